@@ -394,6 +394,7 @@ class Replay:
         """
         sim = Simulation(self.world)
         end = sim.time + int(limit * 1000)
+        # Run a copy up to its first record to learn how long to wait.
         while not sim.records:
             due = sim.peek_time()
             if due is None or due > end:
@@ -435,6 +436,7 @@ class Replay:
         resolved = resolve_input(data, self.world, self._tools or CRM)
         session_input = parse_input(resolved, self.world.machines)
         if self._group_start is not None:
+            # Within an undo group, each input but the first is joined to the previous one.
             session_input = session_input.with_joined(len(self._steps) > self._group_start)
         return self._append(self._run_input(session_input))
 
@@ -468,10 +470,11 @@ class Replay:
         step = run(self.world, session_input)
         fingerprint = cluster_status.compute_fingerprint(step.world)
         saved_version, _, saved_fingerprint = session_input.checksum.rpartition(" ")
-        if saved_fingerprint and saved_fingerprint != fingerprint and self._mismatch is None:
+        has_diverged = saved_fingerprint and saved_fingerprint != fingerprint
+        if has_diverged and self._mismatch is None:
             self._mismatch = ReplayMismatch(len(self._steps) + 1, saved_version)
         checked = replace(step, input=replace(session_input, checksum=f"{__version__} {fingerprint}"))
-        checked._derived.update(step._derived)
+        checked._derived.update(step._derived)  # `replace` does not copy the cached samples.
         return checked
 
     def _append(self, step: Step) -> Step:
@@ -504,7 +507,7 @@ class Replay:
         >>> session.undo(), session.view().failcounts
         (True, {})
         """
-        if (earlier := self._find_undo_target()) is not None:
+        if (earlier := self._find_undo_target()) is not None:  # The last action was `adopt`.
             adopted = self._take_over(earlier)
             self._undone_adoption = adopted, self.world
             self._notify_listeners()
@@ -528,12 +531,13 @@ class Replay:
         >>> session.undo(), session.redo(), session.time
         (True, True, 5.0)
         """
-        if (adopted := self._find_redo_target()) is not None:
+        if (adopted := self._find_redo_target()) is not None:  # The last `undo` reverted an `adopt`.
             self._take_over(adopted)
             self._notify_listeners()
             return True
         before = len(self._steps)
-        self.replay.seek(before + 1 + count_joined(self.replay.redo_stack[1:]))
+        group_length = 1 + count_joined(self.replay.redo_stack[1:])
+        self.replay.seek(before + group_length)
         return len(self._steps) > before
 
     def reset(self) -> None:
@@ -806,6 +810,7 @@ class ReplayAccessor:
         """
         session, steps = self._session, self._session._steps
         step = session._run_input(parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, ()))
+        # If the last step was a tick too, replace it with one that covers both.
         before = steps[-2].world if len(steps) > 1 else self.initial_world
         if steps and (merged := merge_ticks(before, steps[-1], step)):
             steps.pop()
@@ -933,7 +938,9 @@ class ReplayAccessor:
         from hasim.replay.history.timeline import TimelineBuilder
 
         session, steps = self._session, self._session._steps
-        builder = session._timeline = session._timeline or TimelineBuilder()
+        session._timeline = session._timeline or TimelineBuilder()
+        builder = session._timeline
         if not self.setup_steps and (count := count_initial(steps)):
-            return builder.build(steps[count - 1].world, (), steps, count, actions)
-        return builder.build(self.scenario_world, self.setup_steps, steps, 0, actions)
+            # The timeline starts after the inputs that built the initial configuration.
+            return builder.build(steps[count - 1].world, setup=(), history=steps, first=count, actions=actions)
+        return builder.build(self.scenario_world, setup=self.setup_steps, history=steps, first=0, actions=actions)

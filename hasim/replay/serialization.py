@@ -55,15 +55,15 @@ def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | 
             session = cls._from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
         except (BudgetExceeded, WorkLimitExceeded):
             raise SessionError("the configuration is too large to simulate in a session") from None
-        for count, (number, data) in enumerate(rows, 1):
+        for count, (line_number, data) in enumerate(rows, 1):
             try:
                 session.apply(data)
                 spend()
             except SessionError as error:
-                raise ReplayError(f"line {number}: {error}", session) from None
+                raise ReplayError(f"line {line_number}: {error}", session) from None
             except (BudgetExceeded, WorkLimitExceeded):
                 reason = "the session is too large to simulate beyond this line"
-                raise ReplayError(f"line {number}: {reason}", session) from None
+                raise ReplayError(f"line {line_number}: {reason}", session) from None
             if progress is not None:
                 progress(count, len(rows))
     return session
@@ -76,6 +76,7 @@ def mask_secrets(session: ReplayT) -> ReplayT:
     replays: list[ReplayT] = []
 
     def is_equivalent(rows: list[Any]) -> bool:
+        # An equivalent replay is kept, because the last one becomes the result.
         replay = session._from_header(header)
         for row, step in zip(rows, session.history, strict=True):
             replay.apply(row)
@@ -90,7 +91,8 @@ def mask_secrets(session: ReplayT) -> ReplayT:
     except WorkLimitExceeded:
         raise SessionError("the session is too large to mask its passwords; share the session file instead") from None
     if (header, masked) == (session.replay.header, inputs):
-        return session
+        return session  # There was nothing to mask.
+    # If only the header was masked, no replay has been made yet.
     if not replays and not is_equivalent(masked):
         raise SessionError("the configuration depends on a value that looks like a password")
     return replays[-1]

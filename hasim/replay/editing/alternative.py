@@ -110,6 +110,7 @@ def _find_node_count_obstacle(session: Replay, total: int) -> str:
     if session.replay.scenario == "bare":
         return translate("what_if.nodes_by_hand", session.lang)
     header = session.replay.header
+    # These settings of the header are written for particular machines.
     names_machines = any(header.get(key) for key in ("cib", "remotes", "addresses", "power_switch", "domains"))
     # An added node would lack whatever was installed on each of the others.
     prepared_nodes = {getattr(step.input.action, "node", None) for step in session.replay.setup_steps} - {None}
@@ -126,10 +127,8 @@ def read_first_values(session: Replay, name: str, resource: str | None = None) -
     if name == NODE_COUNT.name:
         return {"": len(session.nodes)}
     history = session.history
-    worlds = [
-        session.replay.initial_world,
-        *(step.world for step in history),
-    ]  # Each is the world before the same step.
+    # worlds[index] is the world before history[index].
+    worlds = [session.replay.initial_world, *(step.world for step in history)]
     values: dict[str, Any] = {}
     last_configuration = None
     for index in range(count_initial(history), len(worlds)):
@@ -233,6 +232,7 @@ class AlternativeBuilder(Generic[ReplayT]):
     def build(self) -> Iterator[tuple[int, int]]:
         """Repeat the remaining actions, yielding the inputs done and their total after each. Raises SessionError."""
         history = self.original.history
+        # The initial cluster may be complete already, because it is shared with the original.
         if len(self._repeated) == self._initial_count:
             self._finish_start()
         while len(self._repeated) < len(history):
@@ -266,12 +266,14 @@ class AlternativeBuilder(Generic[ReplayT]):
         """Return the session to build on, which shares the original's initial steps if no change affects them."""
         original = self.original
         if tuple(nodes) == original.nodes:
+            # With the same nodes, go back to the initial cluster, or to before it if it must be built again.
             start = original.fork()
             start.replay.seek(self._initial_count)
             if any(self._affects_first_placement(change, start.world) for change in self._covered):
                 start.replay.seek(0)
             self._repeated = list(start.history)
-            return start.fork()
+            return start.fork()  # A fork has no undone inputs.
+        # Other nodes need a new session.
         if obstacle := _find_node_count_obstacle(original, len(nodes)):
             raise self._refuse(NODE_COUNT.name, obstacle)
         try:
@@ -355,6 +357,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         was_in_force = not differing.isdisjoint(self._covered[change])
         # An instant command comes from an earlier alternative, not from the user.
         is_users_action = bool(steps) and not steps[0].input.is_instant
+        # The value was in force and no longer is, so something has overridden it.
         if is_users_action and was_in_force:
             lines = _list_lines(self._repeated)
             # Without such a command, another node's CIB has replaced the changed one.
@@ -362,20 +365,25 @@ class AlternativeBuilder(Generic[ReplayT]):
                 self.overrides.setdefault(change, lines[-1])
         if differing:
             editor.configure(change.resource, {change.name: change.value})
+        # Remember for which primitives the change is now in force.
         if values:
             self._covered[change] = set(values)
 
     def _replace_settings(self, call: Mapping[str, Any], steps: Sequence[Step]) -> dict[str, Any]:
-        """Return the settings of a call that creates or configures a resource, with the changes in their place."""
+        """Return the settings of a call that creates or configures a resource, with the changes in their place.
+
+        A resource that is created gets each change that is not a cluster property. Otherwise, a change only replaces a
+        value that the call itself sets, which is noted in `overrides`.
+        """
         settings = dict(call["settings"])
         target = call["target"]
         for change in self._covered:
             is_property = get_settings()[change.name].scope == "property"
             if not is_property and change.resource not in (None, target):
-                continue
+                continue  # The change is for another resource.
             actual = read_setting(steps[-1].world, change.name, target).values()
             if all(value == change.value for value in actual):
-                continue
+                continue  # The original call already leads to the wanted value.
             if call["verb"] == "create" and not is_property:
                 settings[change.name] = change.value
             elif change.name in settings:
@@ -399,7 +407,11 @@ class AlternativeBuilder(Generic[ReplayT]):
     # Actions
 
     def _repeat(self, before: World, steps: Sequence[Step], action: Action | None) -> None:
-        """Repeat the steps of one action. If that is not possible, let their time pass instead."""
+        """Repeat the steps of one action. If that is not possible, let their time pass instead.
+
+        A click or a method call is made again. Link faults are adapted to a changed set of nodes, and a typed kill
+        follows its resource. All other inputs are repeated as they are.
+        """
         session = self.alternative
         first = steps[0]
         inputs = [step.input.to_json() for step in steps]
@@ -420,12 +432,18 @@ class AlternativeBuilder(Generic[ReplayT]):
                 for data in inputs:
                     self._repeat_input(data, before, must_succeed=has_succeeded)
         except SessionError as error:
+            # Undo the partial attempt, and record a wait that remembers the action.
             session.replay.seek(start)
             seconds = (steps[-1].world.time - before.time) / 1000
             placeholder: dict[str, Any] = {"wait": seconds, **first.input.metadata}
             if action:
-                fields = {"name": action.verb, "targets": list(action.targets), "input": inputs[0], "more": inputs[1:]}
-                placeholder[SKIPPED_KEY] = fields
+                skipped_record = {
+                    "name": action.verb,
+                    "targets": list(action.targets),
+                    "input": inputs[0],
+                    "more": inputs[1:],
+                }
+                placeholder[SKIPPED_KEY] = skipped_record
                 self.skipped.append(SkippedAction(action, str(error)))
             session.apply(placeholder)
 
@@ -439,12 +457,14 @@ class AlternativeBuilder(Generic[ReplayT]):
         verb = call.get("verb")
         if verb not in (*REPEATABLE_VERBS, "pause") or steps[0].result.exit:
             return False
+        # Adapt the node and the settings of the call to this cluster.
         if verb in ("kill", "pause"):
             call |= self._follow_resource(call)
         else:
             self._check_not_removed([call["target"], call.get("node")])
         if verb in ("create", "configure"):
             call["settings"] = self._replace_settings(call, steps)
+        # The editor writes these two keys anew.
         metadata = {key: value for key, value in recorded.metadata.items() if key not in (CALL_KEY, DEFAULTS_KEY)}
         editor = ConfigEditor(session, metadata)
         start = len(session.history)
@@ -452,7 +472,8 @@ class AlternativeBuilder(Generic[ReplayT]):
             editor.pause(call)
         else:
             editor.perform(call)
-        if call.get("settings") != recorded.call.get("settings"):
+        has_replaced_settings = call.get("settings") != recorded.call.get("settings")
+        if has_replaced_settings:
             self.commands += _list_lines(session.history[start:])
         return True
 
@@ -489,6 +510,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         # For example, the command has a process ID that is not valid here.
         commands = [build_kill_command(world, target) for target in targets if target.node == host]
         nodes, lines = zip(*commands, strict=True)
+        # Keep the pauses of the user's command, so that the same time passes.
         pauses = re.findall(r"\bsleep [\d.]+[smh]?", data.get("run", ""))
         self.alternative.apply({**data, "at": nodes[0], "run": "; ".join([*lines, *pauses])})
 
@@ -505,7 +527,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             # From another node, the command can reach the host only through ssh.
             if has_same_effect and (node == host or "ssh " in data["run"]):
                 return True
-            session.replay.seek(len(session.history) - 1)
+            session.replay.seek(len(session.history) - 1)  # Undo the attempt.
         return False
 
     def _choose_node(self, node: str, before: World) -> str:
@@ -522,6 +544,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             data = {**data, "at": self._choose_node(data["at"], before)}
         self._check_not_removed([data.get("at"), data.get("node"), *data.get("between", ())])
         if DEFAULTS_KEY in data:
+            # The defaults that the input keeps for later resources must reflect the changes, too.
             changed = {each.name: each.value for each in self._covered if each.resource is None}
             defaults = {name: changed.get(name, value) for name, value in data[DEFAULTS_KEY].items()}
             data = {**data, DEFAULTS_KEY: defaults}
@@ -547,6 +570,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         session = self.alternative
         original_cuts = original.network.links[link_number].cuts
         cut_counts = Counter(node for pair in original_cuts for node in pair)
+        # Each added node gets the same cuts as this one, which has the fewest.
         best_connected = min(reversed(original.nodes), key=lambda node: cut_counts[node])
         for other, node in combinations(session.nodes, 2):
             if node not in self._added_nodes:

@@ -22,6 +22,7 @@ from hasim.replay.log.board_actions import (
     list_kill_targets,
 )
 from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, DEFAULTS_KEY, JOINED_KEY, PAUSE_KEY, SettleAction
+from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
 from hasim.simulator.stack.faults.kill_commands import build_kill_command, can_kill, measure_time_to_mid_interval
 from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
@@ -81,6 +82,7 @@ class ConfigEditor:
         try:
             self.run(*command)
         except VerbError:
+            # A move to the resource's current node gets a clearer message than the tool's own.
             resource, node = call["target"], call.get("node", "")
             if call["verb"] == "move" and is_placed(get_movable(world, resource, lang), node):
                 raise VerbError(translate("session.already_there", lang, resource=resource, node=node)) from None
@@ -96,21 +98,23 @@ class ConfigEditor:
     def run(self, node: str, command: str) -> None:
         """Run a command. If it fails, raise VerbError and record nothing."""
         session = self._session
-        result = session.apply({"at": node, "run": command, **self._create_metadata()}).result
+        result = self._record({"at": node, "run": command}).result
         if result.exit:
             session.replay.seek(len(session.history) - 1)
             output = (result.stderr or result.stdout).strip()
             fields = {"command": command, "node": node, "status": result.exit, "output": output}
             raise VerbError(translate("session.command_failed", session.lang, **fields))
 
-    def _create_metadata(self) -> dict[str, Any]:
-        """Return the metadata of the next input. The first input of a call stores it, and the others are joined."""
+    def _record(self, data: Mapping[str, Any]) -> Step:
+        """Apply an input with the editor's metadata, and mark it as a part of the current call, if there is one."""
         if not self._call:
-            return self.metadata
-        if self._has_begun:
-            return {CALL_KEY: True, **self.metadata, JOINED_KEY: True}
-        self._has_begun = True
-        return {CALL_KEY: self._call, **self.metadata}
+            return self._session.apply({**data, **self.metadata})
+        if not self._has_begun:
+            # The first input of a call stores the call itself.
+            self._has_begun = True
+            return self._session.apply({**data, CALL_KEY: self._call, **self.metadata})
+        # A later input only says that it continues the call, and is undone together with it.
+        return self._session.apply({**data, CALL_KEY: True, **self.metadata, JOINED_KEY: True})
 
     @property
     def cib(self) -> Cib:
@@ -134,11 +138,12 @@ class ConfigEditor:
 
     def settle(self) -> None:
         """Let the cluster react."""
-        self._session.apply({"settle": True, "quick": True, **self._create_metadata()})
+        self._record({"settle": True, "quick": True})
 
     def configure(self, resource: str | None, values: Mapping[str, Any]) -> None:
         """Apply validated settings to a resource, or else to all resources."""
         if resource is not None:
+            # This raises if the resource does not exist.
             configuration.get_resource_element(self.cib, resource, self._session.lang)
         else:
             # What the CIB cannot store for future resources is kept with the input, where `add_resource` finds it.
@@ -161,6 +166,7 @@ class ConfigEditor:
         cib = configuration.add_primitive(self.cib, id, self._session.lang, interval)
         cib = write_settings(cib, values, id)
         if cib.constraints != self.cib.constraints:
+            # Create it stopped, together with its constraints, and start it afterward.
             self.commit(write_setting(cib, _TARGET_ROLE, "Stopped", id))
             cib = write_setting(self.cib, _TARGET_ROLE, "Started", id)
         self.commit(cib)

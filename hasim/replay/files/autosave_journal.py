@@ -127,6 +127,7 @@ def parse_journal(text: str) -> JournalContents | None:
         extra = {}
     current = str(extra.get("branch", ""))
     done = tuple(data for _, data in rows)
+    # Move the checksums out of the inputs. An invalid input is left for the replay to report.
     checksums = tuple(data.pop(CHECKSUM_KEY, "") if isinstance(data, dict) else "" for data in done)
     branches = {current: (done, _get_list(extra, "undone"))}
     for other in _get_list(extra, "others"):
@@ -134,7 +135,14 @@ def parse_journal(text: str) -> JournalContents | None:
             branches.setdefault(str(other.get("name", "")), (_get_list(other, "done"), _get_list(other, "undone")))
     session_header = {name: value for name, value in header.items() if name != AUTOSAVE_KEY}
     is_truncated = complete != text
-    return JournalContents(session_header, current, branches, is_truncated, _get_list(extra, "predictions"), checksums)
+    return JournalContents(
+        header=session_header,
+        current_name=current,
+        branches=branches,
+        is_truncated=is_truncated,
+        predictions=_get_list(extra, "predictions"),
+        checksums=checksums,
+    )
 
 
 def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:
@@ -184,14 +192,17 @@ class AutosaveJournal:
         if signature is not None and signature != self._signature:
             raise JournalConflictError(self.path)
         header = state.build_header()
-        previous, self._header = self._header, None  # The header is unknown until the file has been written.
+        previous_header = self._header
+        self._header = None  # The header is unknown until the file has been written.
         try:
-            if signature is not None and previous == header and _starts_with(state.current.done, self._done):
+            only_adds_inputs = previous_header == header and _starts_with(state.current.done, self._done)
+            if signature is not None and only_adds_inputs:
                 added = state.current.done[len(self._done) :]
                 self._append("".join(session_input.to_line() for session_input in added), signature)
             else:
                 self._write(state.dumps())
         except OSError:
+            # A partial write of our own must not look like a conflict at the next save.
             self._signature = self._read_signature()
             raise
         self._header, self._done = header, state.current.done

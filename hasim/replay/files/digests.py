@@ -19,28 +19,35 @@ PLACEHOLDER_DIGEST: Final = "0" * 32
 
 
 def recompute_digests(before: Cib, after: Cib) -> Cib:
-    """Update the digests in `after`, a masked copy of `before`, so that masking is not seen as a parameter change."""
+    """Update the digests in `after`, a masked copy of `before`, so that masking is not seen as a parameter change.
+
+    A digest that matched the original parameters gets the value for the masked ones. An outdated digest becomes
+    `PLACEHOLDER_DIGEST`, so that it still does not match.
+    """
     old, new = (unpack_cluster(cib, read_timestamp(before)) for cib in (before, after))
-    operations: dict[tuple[str, ...], str] = {}
+    operation_digests: dict[tuple[str, ...], str] = {}
     for key, digest in _iter_operation_digests(old, new):
         *_, recorded = key
-        if key not in operations or digest != recorded:
-            operations[key] = digest
-    devices = dict(_iter_device_digests(old, new))
+        # A digest can be computed in several ways. Prefer one that changes it.
+        if key not in operation_digests or digest != recorded:
+            operation_digests[key] = digest
+    device_digests = dict(_iter_device_digests(old, new))
 
     def renew_device(entry: str) -> str:
-        if entry in devices:
-            return devices[entry]
+        """Return the new form of a "DEVICE:DIGEST" entry."""
+        if entry in device_digests:
+            return device_digests[entry]
         if not entry:
             return ""
         device, _, _ = entry.rpartition(":")
         return f"{device}:{PLACEHOLDER_DIGEST}"
 
     def renew(element: Element, node: str) -> Element:
+        """Return a status element with new digests. `node` is the node whose state contains it."""
         if element.tag == "node_state":
             node = element.get("uname") or element.id
         changes = {
-            name: operations.get((node, element.id, name, text), PLACEHOLDER_DIGEST)
+            name: operation_digests.get((node, element.id, name, text), PLACEHOLDER_DIGEST)
             for name, text in element.attributes.items()
             if name in DIGESTS
         }
@@ -62,9 +69,13 @@ def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[
             for name, options in _list_digest_options(operation, before):
                 recorded = operation.other.get(name)
                 original, masked = (compute_parameter_digest(values, **options) for values in (before, after))
-                if recorded is not None and original in (recorded, masked):
-                    key = old_history.node.name, operation.id, name, recorded
-                    yield key, masked if original == recorded else recorded
+                if recorded is None:
+                    continue
+                key = old_history.node.name, operation.id, name, recorded
+                if original == recorded:  # It was up to date, and must stay so.
+                    yield key, masked
+                elif original == masked:  # Masking does not affect it.
+                    yield key, recorded
 
 
 def _list_digest_options(operation: HistoryEntry, parameters: dict[str, str]) -> list[tuple[str, dict[str, Any]]]:

@@ -87,20 +87,24 @@ def strip_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
     referenced = list_rule_attributes(cib)
     nodes = {node.get("uname") for node in cib.nodes.children}
     varying = _list_varying_parameters(masked)
-    assigned: dict[str, int] = {}
+    mask_numbers: dict[str, int] = {}
 
     def strip(element: Element, attribute: str, ancestors: tuple[str, ...]) -> str:
+        """Return the value of an attribute as it may be stored. The first rule that applies decides."""
         value, name = element.attributes[attribute], element.get("name") or ""
         if not value or is_masked(value):
             return value
         if attribute in _FREE_TEXT_ATTRIBUTES and element.tag != "storage-mapping":
             return MASK
+        # The recipient of an alert is kept only if it is plain, like a path or an email address.
         if attribute == "value" and element.tag == "recipient":
             return value if re.fullmatch(r"[\w./@+-]+", value) else MASK
+        # Otherwise, only the value of a name-value pair is masked, unless a rule reads it or it is a utilization.
         if attribute != "value" or element.tag != "nvpair" or name in referenced or "utilization" in ancestors:
             return value
         if "nodes" in ancestors or "status" in ancestors:  # A rule that is added later can read any node attribute.
             return value if name.startswith("#") else _keep_first_word(value)
+        # Keep the settings that Pacemaker reads, and the parameters that the simulated agents read.
         if ancestors[-1] != "instance_attributes":
             if _is_setting(name) or value.upper().lstrip("+-") == "INFINITY":
                 return value
@@ -108,11 +112,12 @@ def strip_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
             return value
         elif name in WORD_PARAMETERS:
             return _keep_first_word(value)
+        # Of the rest, keep only the values that reveal nothing.
         if value in nodes or parse_boolean(value) is not None or _HARMLESS_VALUE.fullmatch(value):
             return value
         if name not in varying:
             return MASK
-        return f"{MASK}{assigned.setdefault(value, len(assigned) + 1)}"
+        return f"{MASK}{mask_numbers.setdefault(value, len(mask_numbers) + 1)}"  # Equal values share a number.
 
     stripped, ids = rewrite_attributes(masked, strip)
     changed = tuple(dict.fromkeys((*secret_ids, *ids)))
@@ -193,12 +198,14 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
     placeholders = _choose_placeholders(values, {checksum for text in found for checksum in find_checksums(text)})
 
     def apply(secrets: Collection[_Secret]) -> list[Any]:
+        """Return the inputs with only these secrets masked."""
+
         def replace(value: str, is_repeat: bool) -> str:
             return placeholders[value] if _Secret(value, is_repeat) in secrets else value
 
         def mask(text: str) -> str:
-            text = replace_spans(text, found[text], lambda value: replace(value, False))
-            return re.sub(r"""[^\s"'=,;|&<>()]+""", lambda word: replace(word[0], True), text)
+            text = replace_spans(text, found[text], lambda value: replace(value, is_repeat=False))
+            return re.sub(r"""[^\s"'=,;|&<>()]+""", lambda word: replace(word[0], is_repeat=True), text)
 
         return _map_texts(inputs, mask)
 
@@ -215,6 +222,7 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
             middle = len(group) // 2
             pending += [group[middle:], group[:middle]]
         elif not group[0].is_repeat:
+            # This single secret cannot be masked. Warn about the first input that contains it.
             rows = zip(inputs, apply(group), strict=True)
             number = next(number for number, (row, masked) in enumerate(rows, 1) if row != masked)
             message = f"input {number} keeps a value that looks like a password, because the replay depends on it"
@@ -226,6 +234,7 @@ def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
     """Return the spans of the secrets in each text of the inputs."""
     programs = {*list_programs(), *BUILTINS}
     found: dict[str, list[Span]] = {}
+    # This call only visits the texts, to fill `found`.
     _map_texts(inputs, lambda text: found.setdefault(text, find_secrets(text, programs)))
     for row in inputs:
         if "run" in row or not _SECRET_PATH.search(str(row.get("write"))):

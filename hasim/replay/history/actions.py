@@ -84,19 +84,23 @@ def find_action_steps(history: Sequence[Step], start: int) -> range:
 
 
 def describe_action(before: World, history: Sequence[Step], steps: range, sampler: StateSampler) -> Action | None:
-    """Return the action that some steps carried out, or None if they only waited, looked, or built the cluster."""
+    """Return the action that some steps carried out, or None if they only waited, looked, or built the cluster.
+
+    A fault, a written file, and a successful call name themselves. Any other command is an action only if it changed
+    something, and is then named by what it changed.
+    """
     step, time = history[steps.start], before.time / 1000
-    given = step.input.action
+    action = step.input.action
     if step.input.is_initial or step.input.is_instant:
         return None
     if skipped := read_skipped(step.input):
         return Action(time, skipped["name"], tuple(map(str, skipped["targets"])), is_skipped=True, steps=steps)
     has_succeeded = not step.result.exit
-    if isinstance(given, FaultAction):
-        verb, *targets = _name_fault(given, history[steps[-1]].world, is_single=len(steps) == 1)
-    elif isinstance(given, WriteAction) and has_succeeded:
+    if isinstance(action, FaultAction):
+        verb, *targets = _name_fault(action, history[steps[-1]].world, is_single=len(steps) == 1)
+    elif isinstance(action, WriteAction) and has_succeeded:
         verb, targets = "edit", []
-    elif not isinstance(given, RunAction):
+    elif not isinstance(action, RunAction):
         return None
     elif step.input.call.get("verb") in _CALL_VERBS and has_succeeded:
         verb, *targets = _name_call(step.input.call)
@@ -104,7 +108,7 @@ def describe_action(before: World, history: Sequence[Step], steps: range, sample
         _, has_intervened = sampler.sample_step(before, step)
         if not has_intervened:
             return None
-        verb, *targets = _name_command(before, step, given, sampler)
+        verb, *targets = _name_command(before, step, action, sampler)
     return Action(time, verb, tuple(targets), steps=steps)
 
 
@@ -132,12 +136,12 @@ def _list_constraint_ends(world: World, id: str) -> list[str]:
 def _name_fault(fault: FaultAction, after: World, *, is_single: bool) -> Sequence[str]:
     """Name a partition by the node that it isolates, or else by the sizes of its sides, which fit on an axis."""
     sides = () if is_single else read_sides(after)
-    if not sides:
+    if not sides:  # It is a single fault, or the links form no clear partition.
         where = fault.where
         if where.get("between"):
             return fault.kind, *where["between"]
         return fault.kind, where.get("node") or where["host"]
-    if len(sides) == 1:
+    if len(sides) == 1:  # The network is intact again.
         return ["heal-all"]
     smallest = min(sides, key=len)
     if len(sides) == 2 and len(smallest) == 1:
@@ -152,6 +156,7 @@ def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
     if verb == "kill" and target:
         return verb, target
     if verb == "configure" and target is None:
+        # Settings without a resource are named by the Pacemaker option of the first one.
         options = [setting.option for name, setting in get_settings().items() if name in call["settings"]]
         return verb, *options[:1]
     names = [name for name in (target, call.get("node"), call.get("other")) if isinstance(name, str)]
@@ -161,7 +166,11 @@ def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
 
 
 def _name_command(before: World, step: Step, command: RunAction, sampler: StateSampler) -> Sequence[str]:
-    """Name a typed command by its most important effect, or else by its program."""
+    """Name a typed command by its most important effect, or else by its program.
+
+    In order of importance: a kill or a signal, an effect with its own verb, a change of the configuration, an event
+    that only the records show, and an edited file.
+    """
     after = step.world
     if named := _name_disruption(before, step, sampler):
         return named
@@ -189,7 +198,7 @@ def _name_disruption(before: World, step: Step, sampler: StateSampler) -> Sequen
         return "kill", *killed[:3]
     if signal is None:
         return ()
-    if signal.process in start.catalog.members:
+    if signal.process in start.catalog.members:  # The process has the name of a resource.
         return signal.verb, signal.process
     return signal.verb, signal.process, signal.node
 
@@ -214,14 +223,18 @@ def _find_signal(before: World, step: Step) -> _Signal | None:
 
 
 def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
-    """Name the first effect that `_EFFECT_VERBS` lists."""
+    """Name the first effect that `_EFFECT_VERBS` lists.
+
+    Its targets are the cluster, a service, or up to two resources. Nodes are named where they matter, or if there is no
+    other target.
+    """
     for kind, verb in _EFFECT_VERBS.items():
         matching = [effect for effect in effects if effect.kind == kind]
         if not matching:
             continue
         effect = matching[0]
         if kind.startswith("software."):
-            if len(matching) > 1:
+            if len(matching) > 1:  # It concerns several nodes, so none is named.
                 return verb, "cluster"
             return verb, "cluster", effect.nodes[0]
         if kind.startswith("service."):

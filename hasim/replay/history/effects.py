@@ -151,6 +151,7 @@ def _date_kill(before: World, step: Step, resource: str, node: str) -> tuple[int
     if step.world.time - before.time <= MAX_COMMAND_MS:
         return before.time, None
     samples, _ = StateSampler().sample_step(before, step)
+    # The kill happened at the first sample in which the resource no longer runs there.
     times_gone = (round(1000 * sample.time) for sample in samples if (resource, node) not in sample.roles)
     time = next(times_gone, step.world.time)
     later_counts = (count for count, record in enumerate(step.records, 1) if record.time > time)
@@ -192,17 +193,18 @@ def _find_node_changes(before: World, step: Step, make: Callable[..., Effect]) -
     """Describe the changes to each node's machine and cluster software, except those that a kill explains."""
     after = step.world
     kills = [record for record in step.records if isinstance(record, records.KillRecord)]
-    died = {kill.node for kill in kills if kill.pid is None}
-    killed = {(kill.node, kill.process) for kill in kills}
+    nodes_with_dead_daemon = {kill.node for kill in kills if kill.pid is None}
+    killed_processes = {(kill.node, kill.process) for kill in kills}
     shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
     for name in after.nodes:
         old, new = before.machines[name], after.machines[name]
         if old is not new and name not in shutting_down:
             for effect in _find_machine_changes(name, old, new, make):
-                is_killed = effect.kind == "service.stopped" and (name, effect.values["service"]) in killed
+                is_killed = effect.kind == "service.stopped" and (name, effect.values["service"]) in killed_processes
                 if not is_killed:
                     yield effect
-        if name not in died:  # The exit of a daemon has its own record, and systemd may restart the service.
+        # The exit of a daemon has its own record, and systemd may restart the service.
+        if name not in nodes_with_dead_daemon:
             yield from _find_software_changes(before, after, name, make)
 
 
@@ -253,6 +255,7 @@ def _find_frozen_pids(machine: Machine, program: str) -> set[int]:
 def _describe_partition(before: World, after: World, sides: Sides) -> Effect | None:
     """Return the effect of simultaneous link faults, or None if they concern one pair of nodes, which they name."""
     links = zip(before.network.links, after.network.links, strict=True)
+    # Collect the pairs of nodes that were cut or healed, each with its link.
     changed = [(new, pair) for old, new in links for pair in old.cuts ^ new.cuts]
     if len({pair for _, pair in changed}) < 2:
         return None
@@ -261,6 +264,7 @@ def _describe_partition(before: World, after: World, sides: Sides) -> Effect | N
         return make("fault.cut.multiple", values={"number": len(sides)})
     if len(sides) == 2:
         return make("fault.cut.sides", values={"one": sides[0], "other": sides[1]})
+    # Only one side is left, so the partition has healed. Another fault may still keep nodes apart.
     if all(link.is_connected(*pair) for link, pair in changed):
         return make("fault.heal.all")
     return make("fault.heal.all.masked")
@@ -281,16 +285,20 @@ def _is_cut_off(world: World, node: str) -> bool:
 def _date_changes(
     before: World, step: Step, node: str, cibs: tuple[Cib, Cib], make: Callable[..., Effect]
 ) -> Iterator[Effect]:
-    """Describe the changes to a node's CIB. One that followed a pause is dated at the first transition that saw it."""
+    """Describe the changes to a node's CIB. One that followed a pause is dated at the first transition that saw it.
+
+    Changes are yielded in the order in which transitions saw them, followed by those that none saw. A change that a
+    transition saw but the final CIB lacks is marked as transient.
+    """
     old, new = cibs
     undated = _find_config_changes(old, new, make)
-    told: list[Effect] = []
+    reported: list[Effect] = []
     for count, record in _list_informed_transitions(step, node, old):
         is_late = record.time - before.time > MAX_COMMAND_MS
         for effect in _find_config_changes(old, record.cib, make):
-            if effect in told:
+            if effect in reported:
                 continue
-            told.append(effect)
+            reported.append(effect)
             if effect in undated:
                 undated.remove(effect)
             else:  # The final configuration no longer has this change.
@@ -299,12 +307,15 @@ def _date_changes(
             if is_late:
                 effect = replace(effect, time=record.time, event_count=count)
             yield effect
-    count, end = len(step.records), step.world.time
-    if undated and count and end - before.time > MAX_COMMAND_MS:
+
+    last_count, end = len(step.records), step.world.time
+    if undated and last_count and end - before.time > MAX_COMMAND_MS:
         # No transition saw these changes, so they may have followed the last event.
-        at_last_event = replay_snapshots(before, step.input, [count]).get(count, step.world)
+        at_last_event = replay_snapshots(before, step.input, [last_count]).get(last_count, step.world)
         visible = _find_config_changes(old, _read_cib(at_last_event, node) or new, make)
-        undated = [effect if effect in visible else replace(effect, time=end, event_count=count) for effect in undated]
+        undated = [
+            effect if effect in visible else replace(effect, time=end, event_count=last_count) for effect in undated
+        ]
     yield from undated
 
 
@@ -333,7 +344,12 @@ def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
 
 
 def _describe_fault(before: World, fault: FaultAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that."""
+    """Describe a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that.
+
+    The kind is "fault.KIND", with the suffix ".gateway" if the host is a gateway, ".link" for one of two links, or
+    ".masked" for a repair that restores nothing. Nothing is yielded if a host becomes reachable or unreachable for a
+    node that is off, or becomes unreachable when it already was.
+    """
     where, key = fault.where, f"fault.{fault.kind}"
     nodes = (where["node"],) if "node" in where else tuple(where.get("between", ()))
     link = where.get("link") or 0
@@ -370,6 +386,7 @@ def _find_config_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -
     structural = _find_resource_changes(before, after, make)
     described = (_describe_change(change, after, make) for change in diff_configurations(before, after))
     others = [effect for effect in described if effect]
+    # Many changes are summed up as one, unless all of them add, or all of them remove, a constraint.
     can_be_counted = {effect.kind for effect in others} in ({"constraint.added"}, {"constraint.removed"})
     if len(others) > MAX_DESCRIBED_CHANGES and not can_be_counted:
         others = [make("changed")]
@@ -389,6 +406,7 @@ def _find_resource_changes(before: Cib, after: Cib, make: Callable[..., Effect])
         effects.append(make("added", resources=added))
     nested: dict[str, list[str]] = {}
     for name, parents in new.items():
+        # An existing primitive is nested if its innermost container is new to it.
         if name in old and parents and parents[-1] not in old[name]:
             nested.setdefault(parents[-1], []).append(name)
     for id, members in nested.items():
@@ -431,6 +449,7 @@ def _find_restarts(before: World, step: Step, make: Callable[..., Effect]) -> It
         key = "machine.off" if new.power == "off" else "machine.restarted"
         effect = make(key, nodes=(name,))
         for count, record in enumerate(step.records, 1):
+            # Date it at the moment when the node left the cluster.
             if isinstance(record, records.MembershipRecord) and name in record.left:
                 effect = replace(effect, time=record.time, event_count=count)
                 break
@@ -486,6 +505,7 @@ def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Eff
             if old is not None:
                 edited = dict(new.attributes.items() - old.attributes.items())
             edited.pop("id", None)
+            # Only the change of a single option, or a new monitor, is described in detail.
             if len(edited) == 1 and (old is not None or new.get("name") == "monitor"):
                 ((name, value),) = edited.items()
                 values = {"operation": new.get("name"), "name": name, "value": value}
@@ -499,10 +519,12 @@ def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Eff
 
 def _describe_constraint(element: Element, make: Callable[..., Effect], *, new: bool) -> Effect:
     """Describe an added or removed constraint."""
+    # The node is named either directly or in a rule.
     rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
     node = element.get("node") or next(rule_nodes, None)
     # A constraint for the promoted role does not say where the resource runs.
     is_for_placement = element.get("role") in (None, "Started")
+    # The constraints that a move or a ban leaves behind are described as that request.
     if is_clearable(element) and node and is_for_placement:
         resources = (element.get("rsc") or "",)
         if element.id.startswith(BAN_PREFIX):
@@ -514,10 +536,15 @@ def _describe_constraint(element: Element, make: Callable[..., Effect], *, new: 
 
 
 def _describe_option(change: changes.AttributeChange, after: Cib, make: Callable[..., Effect]) -> Effect | None:
-    """Describe a changed option, or return None if it is not worth mentioning."""
+    """Describe a changed option, or return None if it is not worth mentioning.
+
+    The first of these that applies is used: a stop, a start, or a switch such as standby; a removed option; an option
+    with an unknown name; and a new value.
+    """
     name = change.name
     if name in AUTOMATIC_PROPERTIES or _is_role_inherited(change):
         return None
+    # Find the resource or the node that the option belongs to. A cluster-wide option has neither.
     owner = changes.find_value_owner(after, change.kind, change.owner) if change.owner else None
     resources: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()
@@ -577,6 +604,7 @@ def _is_known(change: changes.AttributeChange, owner: Element | None) -> bool:
     """Return False if neither Pacemaker nor the OCF agent has an option with this name where it was set."""
     if scope := SCOPES.get(change.kind):
         return SettingUse(scope, change.name, change.new or "").find_setting() is not None
+    # Otherwise, only the parameters of an OCF agent whose parameters are on record can be checked.
     if change.kind is not changes.AttributeKind.PARAMETER or not owner:
         return True
     agent = ":".join(owner.get(part) or "" for part in ("class", "provider", "type"))

@@ -156,6 +156,7 @@ class Episode:
             deadline = outcome.time if trigger.kind in _LATE_TRIGGERS else outcome.decision.time
             if trigger.time <= deadline:
                 known.append(trigger)
+        # An earlier outcome for the same resource, other than a stop, has dealt with the triggers before it.
         handled_at = -1
         for earlier in self.outcomes:
             is_before = earlier.time <= outcome.decision.time
@@ -177,10 +178,14 @@ _Plans = dict[tuple[str, str, str], _Plan]
 
 
 def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
-    """Yield the outcome of each successful operation that a transition among the events planned."""
+    """Yield the outcome of each successful operation that a transition among the events planned.
+
+    A stop, a promotion, or a demotion is its own outcome. A start is a first start, a restart, or a move, depending on
+    where the resource ran before.
+    """
     plans: _Plans = {}
     stopped_on: dict[str, str] = {}
-    not_started: set[tuple[str, str]] = set()
+    failed_starts: set[tuple[str, str]] = set()
     for record in events:
         if isinstance(record, records.TransitionRecord):
             plans = _update_plans(plans, record)
@@ -190,7 +195,7 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
         operation = "start" if record.operation == "migrate_from" else record.operation
         plan = plans.pop((name, record.node, operation), None)
         if record.failed and operation == "start":
-            not_started.add((name, record.node))
+            failed_starts.add((name, record.node))
         if plan is None or record.failed:
             continue
         if operation == "stop":
@@ -198,10 +203,11 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
         if operation != "start":
             yield Outcome(name, _OUTCOME_KINDS[operation], record.node, record.time, plan.decision)
             continue
+        # Find where it ran before: according to the plan, or else where it was last stopped.
         origin = plan.row.origin
         if not origin and ":" not in plan.row.resource:  # Another instance of a clone may have been stopped.
             origin = stopped_on.get(name, "")
-        if (name, origin) in not_started:  # It has only been tried there.
+        if (name, origin) in failed_starts:  # It has only been tried there.
             origin = ""
         yield _describe_start(name, record, plan.decision, origin)
 
@@ -236,15 +242,16 @@ def _list_planned_operations(row: ResourceRow) -> Iterator[tuple[str, str, str]]
 
 def list_fencings(events: Iterable[EventRecord]) -> Iterator[Fencing]:
     """Yield each completed fencing with the request and the transition behind it."""
-    transitions: dict[str, records.TransitionRecord] = {}
+    # The last transition by DC, the last request by target, and the open requests by (asker, target).
+    last_transitions: dict[str, records.TransitionRecord] = {}
     requested: dict[str, Fencing] = {}
     pending: dict[tuple[str, str], records.FenceRequestRecord] = {}
     for record in events:
         if isinstance(record, records.TransitionRecord):
-            transitions[record.node] = record
+            last_transitions[record.node] = record
         elif isinstance(record, records.FenceRequestRecord) and record.action != "on":
             is_by_cluster = record.client.startswith(("pacemaker-controld", "crmd"))
-            decision = transitions.get(record.asker) if is_by_cluster else None
+            decision = last_transitions.get(record.asker) if is_by_cluster else None
             requested[record.target] = Fencing(record.target, record.time, record, decision)
             pending[record.asker, record.target] = record
         elif isinstance(record, records.FenceResultRecord) and record.action != "on":
@@ -253,10 +260,12 @@ def list_fencings(events: Iterable[EventRecord]) -> Iterator[Fencing]:
             pending.pop((asker, record.target), None)
             if not isinstance(record, records.FenceSuccessRecord):
                 continue
+            # Without a device, an administrator has only declared the node to be off.
             if record.client.startswith("stonith_admin") and not record.devices:
                 yield Fencing(record.target, record.time)
             else:
-                yield replace(fencing, time=record.time, rival=pending.pop((record.target, asker), None))
+                rival = pending.pop((record.target, asker), None)  # A request in the opposite direction.
+                yield replace(fencing, time=record.time, rival=rival)
 
 
 def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
@@ -275,14 +284,15 @@ def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
     >>> [(outcome.kind, outcome.node) for outcome in episode.outcomes if outcome.resource == "httpd"]
     [('stopped', 'node1'), ('moved', 'node2')]
     """
-    done = len(steps)
-    while done and steps[done - 1]._derived.get("episodes_from") is not before:
-        done -= 1
+    # Continue after the last step that has cached its episodes for the same starting world.
+    cached_count = len(steps)
+    while cached_count and steps[cached_count - 1]._derived.get("episodes_from") is not before:
+        cached_count -= 1
     world, cached = before, ()
-    if done:
-        world, cached = steps[done - 1].world, steps[done - 1]._derived["episodes"]
+    if cached_count:
+        world, cached = steps[cached_count - 1].world, steps[cached_count - 1]._derived["episodes"]
     builder = _EpisodeBuilder(cached)
-    for step, effects in zip(steps[done:], list_effects(world, steps[done:]), strict=True):
+    for step, effects in zip(steps[cached_count:], list_effects(world, steps[cached_count:]), strict=True):
         builder.add_step(world, step, effects)
         world = step.world
     episodes = tuple(builder.episodes)
@@ -313,13 +323,15 @@ class _EpisodeBuilder:
         if not self.episodes:
             self.episodes.append(Episode(before.time, before))
         if is_only_monitoring(Simulation(before)):
-            self._update(is_closed=True, command=None if effects else _find_waking_command(before, step))
-        waiting = sorted(effects, key=lambda effect: effect.time)
+            # The cluster was at rest before this step, so the current episode is over.
+            command = None if effects else _find_waking_command(before, step)
+            self._update(is_closed=True, command=command)
+        pending_effects = sorted(effects, key=lambda effect: effect.time)
         for record in step.records:
-            while waiting and waiting[0].time <= record.time:
-                self._add_effect(waiting.pop(0))
+            while pending_effects and pending_effects[0].time <= record.time:
+                self._add_effect(pending_effects.pop(0))
             self._add_record(record)
-        for effect in waiting:
+        for effect in pending_effects:
             self._add_effect(effect)
 
     def _update(self, **fields: object) -> None:
@@ -328,8 +340,8 @@ class _EpisodeBuilder:
     def _is_finished(self) -> bool:
         """Return whether a new disturbance meets a cluster that is done with the previous one."""
         current = self.episodes[-1]
-        marks = current.select(records.TransitionRecord, records.TransitionEndRecord)
-        is_complete = bool(marks) and getattr(marks[-1], "end", "") == "complete"
+        transition_records = current.select(records.TransitionRecord, records.TransitionEndRecord)
+        is_complete = bool(transition_records) and getattr(transition_records[-1], "end", "") == "complete"
         return current.is_closed or (is_complete and current.has_reacted)
 
     def _begin(self, time: int) -> None:
@@ -422,6 +434,7 @@ class _EpisodeBuilder:
         return Effect(kind, (), (node,), time=record.time)
 
     def _add_kill(self, record: records.KillRecord) -> None:
+        """Add a trigger for a process that died by itself, or for a daemon or another process that was killed."""
         if record.died:
             kind = "died"
         elif record.pid is None:
@@ -451,48 +464,60 @@ class _EpisodeBuilder:
         if previous is None or previous.kind != trigger.kind or trigger.time - previous.time > _ONE_COMMAND_MS:
             self._add_trigger(trigger, trigger.time)
         elif trigger.kind in ("cleanup", "expired"):
+            # It is the same cleanup or expiry, which now covers more resources and nodes.
             resources = tuple(dict.fromkeys((*previous.resources, *trigger.resources)))
             nodes = tuple(sorted({*previous.nodes, *trigger.nodes}))
             self._update(triggers=(*current.triggers[:-1], replace(previous, resources=resources, nodes=nodes)))
         elif (previous.nodes, previous.values) != (trigger.nodes, trigger.values):
+            # Another process or node was hit at about the same time.
             self._continue(trigger)
 
     def _add_expiry(self, record: records.FailCountRecord) -> None:
         """Add a trigger for failure-timeout. The scheduler also clears failures when the parameters have changed."""
         current = self.episodes[-1]
         edits = [each for each in current.triggers if each.kind in ("resource.set", "resource.unset", "changed")]
-        if self._is_finished() or all(each.values.get("name") == "failure-timeout" for each in edits):
-            self._add_once(Effect("expired", (record.resource.partition(":")[0],), (record.node,), time=record.time))
+        has_other_edit = any(each.values.get("name") != "failure-timeout" for each in edits)
+        if self._is_finished() or not has_other_edit:
+            resource = record.resource.partition(":")[0]
+            self._add_once(Effect("expired", (resource,), (record.node,), time=record.time))
 
     def _add_failure(self, failure: records.MonitorFailureRecord) -> None:
         """Attribute a failed monitor to the kill that it detected. Otherwise, it is a trigger itself."""
         current, name = self.episodes[-1], failure.resource.partition(":")[0]
         kill = self._find_undetected_kill(name, failure.node)
-        if kill in current.triggers:
+        if kill in current.triggers:  # This episode already has the cause.
             self._continue()
-        elif kill:
+        elif kill:  # The kill belongs to an earlier episode, but the reaction begins only now.
             self._add_trigger(kill, failure.time)
         else:
             trigger = Effect("monitor_failed", (name,), (failure.node,), time=failure.time)
             follows_fault = any(each.kind.startswith(("fault.", "interface.")) for each in current.triggers)
-            if follows_fault and not current.has_reacted:
+            if follows_fault and not current.has_reacted:  # It counts as the first consequence of that fault.
                 self._continue(trigger)
             else:
                 self._add_trigger(trigger, failure.time)
 
     def _find_undetected_kill(self, resource: str, node: str) -> Effect | None:
-        """Return the last kill that may have hit a primitive on a node, unless the cluster has seen it since."""
+        """Return the last kill that may have hit a primitive on a node, unless the cluster has seen it since.
+
+        The search goes back through the episodes, and ends at one that has a result for the primitive on that node, or
+        any failed monitor.
+        """
         for episode in reversed(self.episodes):
             results = episode.select(records.OperationResultRecord)
-            seen = [each.time for each in results if (each.resource.partition(":")[0], each.node) == (resource, node)]
+            result_times = [
+                each.time for each in results if (each.resource.partition(":")[0], each.node) == (resource, node)
+            ]
             for trigger in reversed(episode.triggers):
-                # The kill of a process names no resource, so it is attributed to the first monitor that fails.
-                is_hit = resource in trigger.resources
-                if not trigger.resources:
+                if trigger.resources:
+                    is_hit = resource in trigger.resources
+                else:
+                    # The kill of a process names no resource, so it is attributed to the first monitor that fails.
                     is_hit = not any(each.failed and each.time >= trigger.time for each in results)
                 if trigger.kind in KILLS and trigger.nodes == (node,) and is_hit:
-                    return trigger if trigger.time >= max(seen, default=0) else None
-            if seen or episode.select(records.MonitorFailureRecord):
+                    is_undetected = trigger.time >= max(result_times, default=0)
+                    return trigger if is_undetected else None
+            if result_times or episode.select(records.MonitorFailureRecord):
                 return None
         return None
 
@@ -512,7 +537,7 @@ class _EpisodeBuilder:
         elif current.outcomes and all(each.name != record.name for each in current.select(records.AttributeRecord)):
             # The fault has had another consequence first, which the attribute did not cause.
             self._continue(trigger)
-        else:
+        else:  # The fault is the trigger, and the attribute only reports it.
             self._continue()
 
     def _is_read_by_rule(self, attribute: str) -> bool:
@@ -549,8 +574,10 @@ class _EpisodeBuilder:
         elif record.joined and current.is_closed:
             self._begin_unexplained(time)
             return
+        # A node that was rebooted or fenced gets one trigger when it meets other nodes again.
         rebooted = {node for each in current.triggers if each.kind == "machine.restarted" for node in each.nodes}
         has_returned = record.node in rebooted or self._was_fenced(record.node)
         is_known = any((each.kind, each.nodes) == ("joined", (record.node,)) for each in current.triggers[-1:])
-        if has_returned and not is_known and set(record.joined) - {record.node}:
+        joined_peers = set(record.joined) - {record.node}
+        if has_returned and not is_known and joined_peers:
             self._continue(Effect("joined", (), (record.node,), time=time))

@@ -55,7 +55,7 @@ class NodeStateReader:
             reported = report.states.get(name, "offline") if report else "offline"
             if not machine.on:
                 states[name] = "off" if machine.power == "off" else "offline"
-            elif own is None:
+            elif own is None:  # It has no CIB, so rely on what the main partition reports about it.
                 states[name] = reported if reported in ("online", "standby", "maintenance") else "offline"
             else:
                 states[name] = _classify_member(name, reported, partitions)
@@ -78,6 +78,7 @@ class NodeStateReader:
         if cib.configuration is not self._configuration:
             self._configuration = cib.configuration
             self._needs_history = any(map(_affects_nodes, cib.configuration.walk()))
+        # Strip what cannot affect the nodes, so that more CIBs are equal and share a report.
         relevant = cib if self._needs_history else _remove_resources(cib)
         root = relevant.root.with_attributes({"num_updates": "0"})
         for report in self._unpacked:

@@ -85,6 +85,7 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     last = bisect_left(episodes, end_ms, key=attrgetter("start"))
     overlapping = episodes[max(first, 0) : max(last, first + 1)]
 
+    # Find what set the outage off. Only a failure has to be detected, unlike a planned stop.
     triggers: Sequence[Effect] = ()
     detected_ms, detected_by = start_ms, None
     is_planned = first >= 0 and _is_planned(episodes[first], primitives, start_ms)
@@ -92,16 +93,26 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
         triggers = _find_plan_triggers(episodes[first], primitives, start_ms)
     elif first >= 0:
         earlier = [trigger for trigger in episodes[first].triggers if trigger.time <= start_ms]
+        # Take the most recent triggers before the outage.
         triggers = [trigger for trigger in earlier if trigger.time == earlier[-1].time]
         detected_ms, detected_by = _find_detection(overlapping, primitives, start_ms, end_ms)
 
     lengths_ms = dict.fromkeys(PHASES, 0)
     lengths_ms["detection"] = detected_ms - start_ms
-    changes = [change for episode in overlapping for change in _list_activities(episode)]
-    for (since, phase), (until, _) in pairwise([(start_ms, "waiting"), *changes, (end_ms, "")]):
+    # Each activity lasts until the next one, and counts only between the detection and the end.
+    activities = [change for episode in overlapping for change in _list_activities(episode)]
+    for (since, phase), (until, _) in pairwise([(start_ms, "waiting"), *activities, (end_ms, "")]):
         lengths_ms[phase] += max(0, min(until, end_ms) - max(since, detected_ms))
     detection, fencing, recovery, waiting = (length / 1000 for length in lengths_ms.values())
-    return OutagePhases(detection, fencing, recovery, waiting, tuple(triggers), detected_by, is_planned)
+    return OutagePhases(
+        detection=detection,
+        fencing=fencing,
+        recovery=recovery,
+        waiting=waiting,
+        triggers=tuple(triggers),
+        detected_by=detected_by,
+        is_planned=is_planned,
+    )
 
 
 def _find_first_episode(episodes: Sequence[Episode], primitives: Collection[str], start_ms: int) -> int:
@@ -126,8 +137,10 @@ def _acts_on(record: EventRecord, primitives: Collection[str]) -> bool:
 def _is_planned(episode: Episode, primitives: Collection[str], start_ms: int) -> bool:
     """Return whether the cluster itself began an outage, by carrying out a transition."""
     for trigger in episode.triggers:
+        # A fault or a kill at that very moment is the cause, whatever the cluster was doing.
         if trigger.time == start_ms and trigger.kind.startswith(("fault.", *KILLS)):
             return False
+    # Find the DCs whose transition at `start_ms` has an action for the primitives.
     acting_dcs = set()
     for record in episode.select(records.TransitionRecord, records.TransitionEndRecord):
         if record.time <= start_ms and _acts_on(record, primitives):
@@ -152,6 +165,7 @@ def _find_detection(
     hosts = _find_hosts(episodes[0], primitives, start_ms)
     if not hosts:  # It was not running, so nothing failed.
         return start_ms, None
+    # The observers are the nodes that could notice the failure. They change as nodes join and go down.
     observers = {node for node, stack in episodes[0].before.stacks.items() if stack.corosync}
     for record in chain.from_iterable(episode.records for episode in episodes):
         if record.time > end_ms:
@@ -167,7 +181,7 @@ def _find_detection(
             return record.time, None
     if observers:  # The failure went unnoticed until the end.
         return end_ms, None
-    return start_ms, None
+    return start_ms, None  # No node was there to notice it.
 
 
 def _find_hosts(episode: Episode, primitives: Collection[str], time_ms: int) -> set[str]:
@@ -208,31 +222,35 @@ def _get_lost_node(record: EventRecord) -> str:
 
 
 def _list_activities(episode: Episode) -> Iterator[tuple[int, str]]:
-    """Yield the milliseconds from which the cluster was fencing, recovering, or waiting."""
+    """Yield the milliseconds from which the cluster was fencing, recovering, or waiting.
+
+    After each record, the cluster is fencing if a request is open. Otherwise, it is recovering if a transition is
+    running or about to be computed, and else waiting.
+    """
     transitions = episode.select(records.TransitionRecord)
-    requests: set[tuple[str, str]] = set()
+    open_requests: set[tuple[str, str]] = set()
     acting_dcs: set[str] = set()
-    scheduled_at = -1
+    next_transition_ms = -1
     for record in episode.records:
         if isinstance(record, records.FenceRequestRecord) and record.action != "on":
-            requests.add((record.asker, record.target))
+            open_requests.add((record.asker, record.target))
         elif isinstance(record, records.FenceResultRecord):
-            requests = {(asker, target) for asker, target in requests if target != record.target}
+            open_requests = {(asker, target) for asker, target in open_requests if target != record.target}
         elif isinstance(record, records.TransitionRecord):
             acting_dcs.add(record.node)
         elif isinstance(record, records.TransitionEndRecord):
             acting_dcs.discard(record.node)
         if lost := _get_lost_node(record):  # It never finishes what it has begun.
-            requests = {(asker, target) for asker, target in requests if asker != lost}
+            open_requests = {(asker, target) for asker, target in open_requests if asker != lost}
             acting_dcs.discard(lost)
 
         is_aborted = isinstance(record, records.TransitionEndRecord) and record.end != "complete"
         if is_aborted or isinstance(record, _SCHEDULER_EVENTS):
-            scheduled_at = max(scheduled_at, _find_next_transition(transitions, record))
+            next_transition_ms = max(next_transition_ms, _find_next_transition(transitions, record))
 
-        if requests:
+        if open_requests:
             yield record.time, "fencing"
-        elif acting_dcs or record.time < scheduled_at:
+        elif acting_dcs or record.time < next_transition_ms:
             yield record.time, "recovery"
         else:
             yield record.time, "waiting"

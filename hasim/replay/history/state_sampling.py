@@ -140,15 +140,19 @@ class StateSampler:
 
         catalog = self._catalog
         in_executor = frozenset(part.id for part in catalog.parts if part.agent.in_executor)
-        servers = {part.id for part in catalog.parts if part.is_web_server}.intersection(catalog.primitives)
+        web_servers = {part.id for part in catalog.parts if part.is_web_server}.intersection(catalog.primitives)
         activity, roles, workers = {}, {}, {}
         for node, (_, state, running) in inspections.items():
-            devices = in_executor & list_internal_resources(world.stacks[node]) if node in world.stacks else frozenset()
-            serving = (state.serving | devices) - _find_diskless(world, node, catalog)
+            # A fence device has no process on the machine, so only the node's daemons know whether it runs.
+            internal: frozenset[str] = frozenset()
+            if node in world.stacks:
+                internal = in_executor & list_internal_resources(world.stacks[node])
+            serving = (state.serving | internal) - _find_diskless(world, node, catalog)
             activity[node] = state._replace(serving=serving)
-            for name in sorted((state.serving & servers) - running):
+            # A web server that serves without its main process has only its workers left.
+            for name in sorted((state.serving & web_servers) - running):
                 workers[name, node] = True
-            for name in sorted(running | devices):
+            for name in sorted(running | internal):
                 if name in catalog.promotable:
                     roles[name, node] = "Promoted" if name in state.promoted else "Unpromoted"
                 else:
@@ -168,6 +172,7 @@ class StateSampler:
 
     def _update_cluster_state(self, sim: Simulation) -> None:
         """Read the configuration, the fail counts, and the node states, unless their sources are unchanged."""
+        # The sources are immutable, so the same objects give the same result, unless time alone changes it.
         sources: list[object] = [sim.network]
         for stack in sim.stacks.values():
             sources += (stack.cib, stack.disk, stack.corosync, stack.frozen)
@@ -190,7 +195,10 @@ class StateSampler:
             self._response_sources, self._response = sources, probe_website(sim)
 
     def _update_services(self, activity: Mapping[str, ServingPrimitives], unplugged: frozenset[str]) -> None:
-        """Find the providers of each resource, or the reason why it is down, unless nothing has changed."""
+        """Find the providers of each resource, or the reason why it is down, unless nothing has changed.
+
+        The website is judged by the response that a client gets, and every other resource by what runs on the nodes.
+        """
         catalog, response = self._catalog, self._response
         if self._assessed == (activity, unplugged, response):
             return
@@ -217,6 +225,7 @@ class StateSampler:
 
         The result is cached in the step, so that its caption and the timeline share one replay.
         """
+        # Replay the step, unless it has been sampled from this same world.
         if step._derived.get("before") is not before:
             sim = _SampledWorld(before, self, step.input)
             # A command may read the logs, and writing them affects when an input exceeds its budget.
@@ -265,6 +274,7 @@ class StateSampler:
             sections = (cib.resources, cib.rsc_defaults)
             self._has_date_rules = any(child.tag == "date_expression" for each in sections for child in each.walk())
             catalog = _read_catalog(cib, world)
+        # What was inspected and assessed for another configuration is no longer valid.
         if catalog != self._catalog:
             self._catalog, self._machines, self._assessed = catalog, {}, None
 
@@ -313,11 +323,13 @@ def _is_bypassed(
 
 def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
     """Return why a service is unavailable, by finding the condition without which it would be served."""
-    if served.by:
+    if served.by:  # It has providers, so there must be too many.
         return "multiple active"
     without_firewall = {name: state._replace(is_firewalled=False) for name, state in activity.items()}
+    # Would it be served without firewalls and unplugged cables?
     if assess_service(service, without_firewall, ()).by:
         return "unreachable"
+    # Would it be served if, in addition, it needed no promoted instance?
     if assess_service(replace(service, promoted=0), without_firewall, ()).by:
         return "not promoted"
     return "not running"
@@ -335,15 +347,18 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         is_clone = top.tag not in ("primitive", "group")
         promoted = promoted_max.get(top.id, 0)
         clone_max = read_clone_max(top, cib, now, world.timezone)
+        # Nested resources get their own entries, with the clone settings of the top-level one.
         for element in top.walk():
             if element.tag in _RESOURCE_TAGS:
-                members = members_by_id[element.id] = tuple(_list_members(element))
+                members = tuple(_list_members(element))
+                members_by_id[element.id] = members
                 required = select_required_parts({name: parts.get(name) for name in members}, enabled)
                 resources[element.id] = Service(element.id, required, is_clone, promoted, clone_max)
         top_members = _list_members(top)
         if promoted:
             promotable.update(top_members)
-        if any(part is None or part.has_clients for part in map(parts.get, top_members)):
+        may_have_clients = any(part is None or part.has_clients for part in map(parts.get, top_members))
+        if may_have_clients:
             services.append(top.id)
             if top_members[0] not in enabled:
                 disabled.add(top.id)
@@ -371,6 +386,7 @@ def _read_parts(
     }
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
     for bundle in cluster.resources:
+        # A bundle without a primitive is one part, whose instances are its containers.
         if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
             containers = [replica.container for replica in bundle.replicas]
             template = containers[0].element.with_attributes({"id": bundle.id})

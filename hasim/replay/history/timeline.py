@@ -200,17 +200,18 @@ class Timeline:
         if resource in self.cloned:  # Its limits may have changed, so only the samples of that time can tell.
             rows = (row for row in self.outage_reasons if row.resource == resource)
             return [(row.start, row.end) for row in rows if row.reason == "multiple active"]
-        first = self.list_members(resource)[:1]  # A group's first member starts first and stops last.
-        changes: Counter[float] = Counter({self.start: 0})
+        first_member = self.list_members(resource)[:1]  # A group's first member starts first and stops last.
+        # Count the running instances over time, and keep the periods that have more than one.
+        count_changes: Counter[float] = Counter({self.start: 0})
         for interval in self.placement:
-            if interval.resource in first:
-                changes[interval.start] += 1
+            if interval.resource in first_member:
+                count_changes[interval.start] += 1
                 if interval.end is not None:
-                    changes[interval.end] -= 1
+                    count_changes[interval.end] -= 1
         states = []
         instances = 0
-        for time in sorted(changes):
-            instances += changes[time]
+        for time in sorted(count_changes):
+            instances += count_changes[time]
             states.append((time, {resource: True} if instances > 1 else {}))
         return [(start, end) for _, _, start, end in find_intervals(states)]
 
@@ -265,6 +266,7 @@ def sum_periods(periods: Iterable[tuple[float, float]]) -> float:
 
 def _subtract_periods(start: float, end: float, gaps: Iterable[tuple[float, float]]) -> Iterator[tuple[float, float]]:
     """Yield the parts of a period that lie outside the sorted `gaps`."""
+    # The empty gap at the end yields the part after the last real gap.
     for gap_start, gap_end in [*gaps, (end, end)]:
         if start < min(gap_start, end):
             yield start, min(gap_start, end)
@@ -326,15 +328,20 @@ class TimelineBuilder:
     def _update_traces(
         self, world: World, setup: Sequence[Step], history: Sequence[Step], first: int
     ) -> list[_StepTrace]:
-        """Return a trace for the initial world and one for each step, reusing those that are still valid."""
+        """Return a trace for the initial world and one for each step, reusing those that are still valid.
+
+        `traces[0]` is for the initial world, so `traces[n]` is for the nth step. An action is stored in the trace of
+        its first step.
+        """
         steps, traces = (*setup, *history[first:]), self._traces
         if not traces:
             sample = self._sampler.sample(world)
             enabled = frozenset(sample.catalog.resources) - sample.catalog.disabled
-            traces.append(_StepTrace(None, [sample], enabled))
+            traces.append(_StepTrace(step=None, samples=[sample], started=enabled))
         next_action_at = first
         for index, step in enumerate(steps, 1):
             if index == len(traces) or traces[index].step is not step:
+                # The step is new or has replaced an undone one, which also invalidates all later traces.
                 traces[index:] = [self._trace(world, step, traces[index - 1])]
             position = first + index - 1 - len(setup)  # The index of this step in `history`.
             if position == next_action_at:
@@ -350,6 +357,7 @@ class TimelineBuilder:
     def _trace(self, before: World, step: Step, earlier: _StepTrace) -> _StepTrace:
         """Return the trace of a step, without its action. `earlier` is that of the previous step."""
         samples, _ = self._sampler.sample_step(before, step)
+        # Add the resources that started during the previous step.
         started = earlier.started
         for sample in earlier.samples:
             if new := _list_started(sample) - started:
@@ -362,14 +370,17 @@ class TimelineBuilder:
 
 def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
     """Return the index of the trace before the last `actions` actions, and before any outage that ends among them."""
+    # Go back until enough actions are included.
     start, missing = len(traces) - 1, actions
     while start and missing:
         if traces[start].action is not None:
             missing -= 1
         start -= 1
+    # Go further back to the beginning of the outages that are under way there and end later.
     outages = [_list_outages(sample).keys() for trace in traces[start:] for sample in trace.samples]
     down_at_start = set(outages[0])
-    ending = down_at_start - down_at_start.intersection(*outages)
+    down_throughout = down_at_start.intersection(*outages)
+    ending = down_at_start - down_throughout
     while start:
         ending &= set(_list_outages(traces[start].samples[0]))
         if not ending:
@@ -423,6 +434,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
 def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], list[SampledConfiguration]]:
     """Return the samples in which something changed, oldest first, and their configurations, newest first."""
     all_samples = chain.from_iterable(trace.samples for trace in traces)
+    # Keep the first of each run of equal samples.
     changed = [next(same) for _, same in groupby(all_samples)]
     by_identity = {id(sample.catalog): sample.catalog for sample in reversed(changed)}
     configurations = list(by_identity.values())
@@ -497,6 +509,7 @@ def _backdate_website(samples: Iterable[StateSample], latest: SampledConfigurati
     members = {part.id for part in latest.resources[latest.website].parts} if latest.website else set()
     for sample in samples:
         server = sample.catalog.website
+        # The server was down at a time when its present group did not exist yet.
         if server in members and server in sample.down and latest.website not in sample.catalog.resources:
             yield replace(sample, down={**sample.down, latest.website: sample.down[server]})
         else:
@@ -554,7 +567,11 @@ _NOBODY: Final = _Provider(())
 
 
 def _read_providers(samples: Iterable[StateSample], resource: str) -> Iterator[tuple[float, dict[str, _Provider]]]:
-    """Yield the time of each sample and who provides a service. The mapping is empty while it is not offered."""
+    """Yield the time of each sample and who provides a service. The mapping is empty while it is not offered.
+
+    `provider` is `_NOBODY` during an outage, and None while the service is not offered. A website without a response
+    keeps its outage for as long as its server is down.
+    """
     provider: _Provider | None = _NOBODY
     for sample in samples:
         response = sample.response
@@ -581,6 +598,7 @@ def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[
     for time, state in (initial, *dict(later).items()):
         if state == previous:
             continue
+        # Close the rows whose value has changed or is gone, and then open the new ones.
         for key, value in previous.items():
             if state.get(key) != value:
                 index = open_rows.pop(key)
@@ -613,6 +631,7 @@ def _diff_fail_counts(previous: StateSample, samples: Iterable[StateSample], ste
         for name, node in sorted({*previous.fail_counts, *sample.fail_counts}):
             count = sample.fail_counts.get((name, node), 0)
             if count != previous.fail_counts.get((name, node), 0):
+                # Without a record, the count has arrived with another node's CIB, or has vanished.
                 cause = causes.get((sample.time, name, node), "synchronized" if count else "lost")
                 yield FailCountChange(sample.time, node, name, count, cause)
         previous = sample

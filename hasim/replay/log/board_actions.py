@@ -57,6 +57,7 @@ def list_kill_targets(world: World, resource: str, node: str | None, lang: str) 
     targets = list(find_kill_targets(world, selected))
     if node is not None:
         check_name("node", node, world.machines, lang)
+        # A bundle's container also counts for the machine that hosts it.
         carrier = world.network.get_carrier
         targets = [each for each in targets if each.node == node or (selected.bundle and carrier(each.node) == node)]
     if not targets:
@@ -97,6 +98,7 @@ def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
     if not all(isinstance(data.get(key, ""), str) for key in (action, "node", "tools")):
         raise SessionError(f'"{action}", "node", and "tools" must be strings')
     metadata = {key: value for key, value in data.items() if key not in (action, "tools", *BOARD_ACTIONS[action])}
+    # Switching the power is a fault. Every other action is a command.
     if action == "power":
         if not isinstance(data.get("on"), bool):
             raise SessionError('"power" needs "on", which is true or false')
@@ -113,11 +115,13 @@ def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str
     node, tools = call.get("node"), call.get("tools", LOW)
     if action == "kill":
         return _build_kill(world, name, node, lang)
+    # These actions target a node.
     if action in ("standby", "online", "freeze_sbd"):
         check_name("node", name, world.machines, lang)
         if action == "freeze_sbd":
             return name, FREEZE_SBD_COMMAND
         return build_admin_command(world, f"node.{action}", tools, lang, target=name)
+    # The others target a resource. Only a move requires a node.
     movable = get_movable(world, name, lang)
     if node is not None or action == "move":
         check_name("node", node, world.machines, lang)

@@ -30,7 +30,7 @@ def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) ->
         check_name("keyword", keyword, _KEYWORDS[kind], lang)
     choices = {"node": world.machines, "host": _list_hosts(world, kind), "disk": SHARED_DISKS, "link": (0, 1)}
     for keyword in _KEYWORDS[kind]:
-        if keyword not in where and keyword != "link":
+        if keyword not in where and keyword != "link":  # Only "link" is optional.
             raise SessionError(translate("session.missing_keyword", lang, fault=kind, name=keyword))
         if keyword in where and keyword in choices:
             check_name(keyword, where[keyword], choices[keyword], lang)
@@ -53,7 +53,8 @@ def build_partition_faults(world: World, partitions: Sequence[Sequence[str]]) ->
     for number, link in enumerate(world.network.links):
         for one, other in combinations(world.nodes, 2):
             is_apart = sides[one] != sides[other]
-            if is_apart != (frozenset((one, other)) in link.cuts):
+            is_cut = frozenset((one, other)) in link.cuts
+            if is_apart != is_cut:
                 where: dict[str, Any] = {"between": [one, other]}
                 if number:
                     where["link"] = number

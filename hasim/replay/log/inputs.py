@@ -153,7 +153,7 @@ class SessionInput:
                 return call
             case {"verb": str(verb), "target": str() | None} if verb not in ("create", "configure"):
                 return call
-        return {}
+        return {}  # There is no call, it is malformed, or this input only continues it.
 
     def with_joined(self, joined: bool) -> SessionInput:
         """Return a copy that continues the previous undo group or starts a new one."""
@@ -218,6 +218,7 @@ def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str
 
 
 def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], InputAction]:
+    """Return the keys that describe a fault, and that fault. Its kind decides which keys are required."""
     kind = data["fault"]
     if kind in NODE_FAULTS:
         where: dict[str, Any] = {"node": _parse_node(data, "node", nodes)}

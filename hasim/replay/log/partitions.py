@@ -29,6 +29,7 @@ def read_sides(world: World) -> Sides:
             reachable = tuple(other for other in world.nodes if frozenset((node, other)) not in link.cuts)
             if reachable not in sides:
                 sides.append(reachable)
+    # Every node is on at least one side, so the sizes add up only if none is on two.
     are_disjoint = sum(map(len, sides)) == len(world.nodes)
     return tuple(sides) if are_disjoint else ()
 

@@ -60,6 +60,7 @@ def _rejects_parameters(resource: Primitive, agent: ResourceAgent, cluster: Work
 
 
 def _lacks_action(resource: Primitive, agent: ResourceAgent, *, reloads: bool) -> bool:
+    """Return whether the resource needs an action that the simulated agent does not have."""
     needed = {
         "promote": resource.top.promotable or (resource.parent is not None and resource.parent.promotable),
         "migrate_to": is_true(resource.meta.get("allow-migrate")),

@@ -54,6 +54,7 @@ def format_corosync_conf(
     if dialect.has_corosync_2:
         totem = templates["totem_multicast"] % _get_network_address(addresses, prefix)
         if second:
+            # The token line serves as the place at which options are inserted.
             totem = totem.replace("        token:", "        rrp_mode: passive\n        token:", 1)
             totem = totem.removesuffix("}\n") + templates["second_ring"] % _get_network_address(second, prefix)
         if for_pcs:

@@ -47,6 +47,7 @@ def read_imported_conf(text: str, dialect: Dialect) -> CorosyncConf:
     totem = tree.first("totem").keys
     transport = totem.get("transport", "")
     is_encrypted = totem.get("secauth") == "on" or totem.get("crypto_hash", "none") != "none"
+    # Only Corosync 3 has knet. The other signs point to Corosync 2.
     if transport == "knet":
         dialect = Dialect.V2_1
     elif "rrp_mode" in totem or not list_node_sections(tree) or (transport and is_encrypted):
@@ -58,6 +59,7 @@ def read_imported_conf(text: str, dialect: Dialect) -> CorosyncConf:
         raise ConfError("the quorum device needs a host")
     if "token" in totem:
         return conf
+    # Write down the default token timeout, because the simulated release may have another.
     pinned = set_section_options(conf.tree, "totem", {"token": str(get_default_token(dialect))})
     return replace(conf, tree=pinned)
 
@@ -72,6 +74,7 @@ def match_entries(conf: CorosyncConf, nodes: Sequence[str], cib: Cib | None) -> 
         raise ConfError(f"its nodelist ({listed}) does not match the cluster nodes ({', '.join(nodes)})")
     has_ids = all("nodeid" in entry.keys for entry in matched.values())
     node_ids = _choose_node_ids(nodes, ids)
+    # If any entry lacks an ID, all entries get new ones.
     return {node: set_options(matched[node], {} if has_ids else {"nodeid": node_ids[node]}) for node in nodes}
 
 
@@ -79,6 +82,7 @@ def _assign_entries(
     entries: Sequence[ConfSection], nodes: Sequence[str], ids: Mapping[str | None, str]
 ) -> dict[str, ConfSection]:
     """Give each node the first free entry that matches it, trying the stricter rules for all nodes first."""
+    # The same name, the same name without its domain, the same node ID, or else any unnamed entry.
     rules: tuple[Callable[[str, Mapping[str, str]], bool], ...] = (
         lambda node, keys: _get_entry_name(keys) == node.lower(),
         lambda node, keys: _get_entry_name(keys).partition(".")[0] == node.lower().partition(".")[0],
@@ -114,6 +118,7 @@ def adapt_conf(conf: CorosyncConf, dialect: Dialect, links: Sequence[Mapping[str
     for node, entry in match_entries(conf, list(links[0]), cib).items():
         addresses = {f"ring{number}_addr": link[node] for number, link in enumerate(links[: conf.links])}
         entries.append(set_options(entry, {"name": node, **addresses}))
+    # Keep the file's transport, unless it is knet or the simulated release needs knet for this file.
     totem = {"transport": "udpu" if dialect.has_corosync_2 else "knet"}
     needs_knet = not dialect.has_corosync_2 and (conf.links > 1 or conf.encrypted)
     if conf.transport != "knet" and not needs_knet:

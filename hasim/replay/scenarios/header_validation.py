@@ -99,10 +99,22 @@ def parse_header(header: Mapping[str, Any], scenarios: Iterable[str]) -> Scenari
     network = parse_site_network(header, names, profile.interface, _list_reserved_addresses(imported, conf))
     links = _parse_links(header, network, conf)
     configure = _parse_text(header, "configure", "")
-    options = ScenarioOptions(name, dialect, start, timezone, network, cib, configure, remotes=remotes, links=links)
-    options = replace(options, os=profile, system_vg=_parse_system_vg(header, lang))
+    options = ScenarioOptions(
+        scenario=name,
+        dialect=dialect,
+        start=start,
+        timezone=timezone,
+        network=network,
+        cib=cib,
+        configure=configure,
+        remotes=remotes,
+        links=links,
+        os=profile,
+        system_vg=_parse_system_vg(header, lang),
+    )
     if imported is None:
         return options
+    # An imported cluster also brings its own SBD setup, name, and corosync.conf.
     variables = None if header.get("sbd") is None else validate_sbd_variables(header["sbd"])
     sbd = infer_sbd_setup(imported, variables, None if conf is None else conf.device)
     options = replace(options, cluster_name=read_cluster_name(imported), sbd=sbd)
@@ -135,6 +147,7 @@ def _list_reserved_addresses(imported: Cib | None, conf: CorosyncConf | None) ->
 
 
 def _parse_links(header: Mapping[str, Any], network: SiteNetwork, conf: CorosyncConf | None) -> int:
+    """Return the number of networks. By default, it follows the addresses, or else the imported corosync.conf."""
     if network.second_interface or network.second_addresses:
         default = 2
     elif conf is not None:
@@ -229,13 +242,14 @@ def _read_recorded_time(cib: Cib) -> str:
 
 
 def _parse_start(text: str, timezone: str) -> int:
+    """Convert an ISO 8601 time to epoch seconds. Without an offset, it is in `timezone`."""
     try:
         start = datetime.fromisoformat(text)
     except ValueError:
         raise ValueError(f"start is not an ISO 8601 time: {text!r}") from None
     if start.tzinfo is None:
         start = start.replace(tzinfo=get_timezone(timezone))
-    get_timezone(timezone)
+    get_timezone(timezone)  # This validates the name even if the time has its own offset.
     if not FIRST_YEAR <= start.year < LAST_YEAR:
         raise ValueError(f"start must be a time from {FIRST_YEAR} to {LAST_YEAR - 1}: {text!r}")
     return int(start.timestamp())

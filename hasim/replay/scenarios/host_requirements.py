@@ -83,6 +83,7 @@ class HostRequirements:
         )
 
     def _is_simulated(self, agent: str) -> bool:
+        """Return whether the simulator can run every resource of an agent, so that it needs no stub."""
         if agent in self._unsuitable or any(map(_launches_guest, self._select_by_agent(agent))):
             return False
         kind, _, name = agent.partition(":")

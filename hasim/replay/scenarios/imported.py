@@ -76,6 +76,7 @@ def _meet_requirements(machine: Machine, requirements: HostRequirements, reserve
     """Add the agents, services, directories, and interfaces that the configuration needs to a machine."""
     machine = _install_agents(machine, requirements, now)
     for agent in sorted(requirements.stub_agents):
+        # A stub of an OCF agent needs a file at the agent's path.
         match = re.fullmatch(r"ocf:([\w-]+):([\w-]+)", agent)
         path = get_agent_path("ocf", match[1], match[2]) if match is not None else None
         if path is not None and machine.find_file(path) is None:
@@ -87,7 +88,7 @@ def _meet_requirements(machine: Machine, requirements: HostRequirements, reserve
     for directory in (get_parent(normalize_path(path)) for path in requirements.state_files):
         with suppress(OSError):
             machine = replace(machine, files=machine.files.mkdir(directory, now=now, parents=True))
-            if machine.files.resolve(directory).startswith("/run/"):
+            if machine.files.resolve(directory).startswith("/run/"):  # It must be created again at each boot.
                 machine = replace(machine, tmpfiles=(*machine.tmpfiles, directory))
     for address in requirements.virtual_ips:
         machine = _ensure_interface(machine, address, reserved)
@@ -142,8 +143,11 @@ def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str
     if nic and machine.find_interface(nic) is None:
         machine = _add_interface(machine, nic, ())
     wanted = virtual_ip.network if virtual_ip.has_netmask else IPv4Network(virtual_ip.ip)
-    if (nic and virtual_ip.has_netmask) or any(map(wanted.subnet_of, _list_networks(machine, nic))):
+    is_fully_specified = nic and virtual_ip.has_netmask
+    if is_fully_specified or any(map(wanted.subnet_of, _list_networks(machine, nic))):
         return machine
+
+    # The agent has to find the interface or the netmask, so give the machine its own address in that network.
     network = virtual_ip.network
     if network.prefixlen > 29:  # The network is too small for the servers' own addresses.
         network = IPv4Network(f"{virtual_ip.ip}/24", strict=False)

@@ -82,9 +82,9 @@ def read_transient_attributes(cluster: WorkingSet, node: Node) -> dict[str, str]
         if resource not in anonymous:
             continue
         values.pop(attribute, None)
-        if history_ids.get(resource) == attribute.removeprefix("master-"):
+        if history_ids.get(resource) == attribute.removeprefix("master-"):  # The score of this node's instance.
             values[f"master-{resource}"] = node.attributes[attribute]
-        elif resource not in history_ids:
+        elif resource not in history_ids:  # The node has no instance, so any score will do.
             values.setdefault(f"master-{resource}", node.attributes[attribute])
     return values
 
@@ -124,6 +124,7 @@ class RecordedInstance:
             return False
         if last.operation == "monitor":
             return last.rc != NOT_RUNNING
+        # A start counts only if it succeeded.
         return last.operation != "start" or (last.status, last.rc) == (0, 0)
 
     @property
@@ -150,6 +151,7 @@ class RecordedInstance:
         """Build the executor request that the cluster would send for an operation."""
         resource = self.resource
         values = merge_operation_parameters(resource, self.node, operation, interval)
+        # The request keeps the meta-attributes apart from the agent's own parameters.
         meta = {name: text for name, text in values.items() if name.startswith("CRM_meta_")}
         meta |= {
             f"CRM_meta_{name.replace('-', '_')}": text
@@ -159,5 +161,6 @@ class RecordedInstance:
         parameters = {name: text for name, text in values.items() if name not in meta}
         names = resource.agent_class, resource.provider, resource.type
         timeout = int(meta.get("CRM_meta_timeout", "0"))
+        # The expected exit code: a recurring monitor of a promoted instance must report that role.
         target = PROMOTED if self.is_promoted and interval else OK
         return OperationRequest(self.name, *names, operation, interval, timeout, key, target, parameters, meta, call)

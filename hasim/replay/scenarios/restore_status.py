@@ -125,6 +125,7 @@ def _is_lost(cib: Cib, node: Node) -> bool:
     if not node.unclean:
         return False
     if node.is_remote:
+        # A remote node is lost if its connection has failed, unless the connection's own host is unclean.
         if node.online or node.connection is None or not node.connection.failed:
             return False
         host = node.connection.current_node
@@ -142,6 +143,7 @@ def _restore_ping_losses(sim: Simulation, instance: RecordedInstance) -> None:
     multiplier = request.parameters.get("multiplier", "1")
     hosts = [host for host in request.parameters.get("host_list", "").split() if host in sim.network.hosts]
     if value.isdecimal() and multiplier.isdecimal() and int(multiplier):
+        # The attribute is the number of reachable hosts times the multiplier. Block the rest.
         for host in hosts[int(value) // int(multiplier) :]:
             sim.network = sim.network.block_address(instance.node.name, host)
 
@@ -152,6 +154,7 @@ def _run_operations(sim: Simulation, operation: str, instances: list[RecordedIns
     reachable = [instance for instance in instances if instance.node.name in running]
     calls = [AgentCall(sim, item.node.name, item.build_request(operation), started_at=sim.time) for item in reachable]
     while calls and sim.time < START_DEADLINE_MS:
+        # Run each call until it has to wait, and then let the longest wait pass.
         waiting, pause = [], 0
         for call in calls:
             names = call.request.agent_class, call.request.provider, call.request.type
@@ -198,7 +201,9 @@ def _restore_quorum(sim: Simulation, cib: Cib) -> None:
     if corosync.quorate != had_quorum:
         for name in corosync.members:
             set_corosync(sim, name, waiting=not had_quorum)  # Use wait_for_all to withhold quorum.
-        set_expected_votes(sim, corosync.members, corosync.total if had_quorum else 2 * corosync.total + 1)
+        # With more than twice the present votes expected, the members are a minority.
+        expected_votes = corosync.total if had_quorum else 2 * corosync.total + 1
+        set_expected_votes(sim, corosync.members, expected_votes)
 
 
 def _find_persistent_failures(
@@ -207,6 +212,7 @@ def _find_persistent_failures(
     """Yield the operations that failed and have not succeeded since. The simulation makes them fail again."""
     for instance in instances:
         for operation in instance.failures:
+            # An operation has since succeeded if the instance is in the state that it leads to.
             reached = {"start": instance.is_active, "stop": not instance.is_active, "promote": instance.is_promoted}
             if not operation.interval_ms and not reached.get(operation.operation, False):
                 outcome = ImportedFailure(
@@ -222,6 +228,7 @@ def _read_promotion_scores(cluster: WorkingSet, instances: list[RecordedInstance
     scores: dict[str, dict[str, str]] = {}
     for name, target in _read_attribute_targets(cluster).items():
         for node in cluster.nodes:
+            # With the target "host", the score of a guest is kept on the node that hosts it.
             host = node.launcher.current_node if target == "host" and node.launcher is not None else None
             score = values[host or node].get(f"master-{name}", "")
             if (name, node) in active or (score and target != "host"):
@@ -246,32 +253,38 @@ def _restore_daemon_state(sim: Simulation, cib: Cib, cluster: WorkingSet, instan
     recorded = {node.name: read_transient_attributes(cluster, node) for node in cluster.nodes}
     attributes = _merge_attributes(sim, recorded)
     merged = adopt_config(sim, cib)
-    section = merged.status.with_children((*merged.status.children, *cib.status.all("tickets")))
+    status = merged.status.with_children((*merged.status.children, *cib.status.all("tickets")))
     for name in dict.fromkeys((*sim.machines, *recorded)):  # A guest that has crashed has no machine.
-        local = [instance for instance in instances if instance.node.name == name]
+        local_instances = [instance for instance in instances if instance.node.name == name]
+        # Of several instances with the same name, an active one comes last and wins.
         histories = {
             instance.name: _rename_history(instance)
-            for instance in sorted(local, key=lambda instance: instance.is_active)
+            for instance in sorted(local_instances, key=lambda instance: instance.is_active)
         }
         is_up = has_controller(sim, name)
-        section, state = _find_node_state(section, cib, name)
+        status, node_state = _find_node_state(status, cib, name)
+
+        # Restore the daemons of a running node. A remote node has no controller of its own.
         if is_up:
-            _resume_operations(sim, name, local)
+            _resume_operations(sim, name, local_instances)
         if is_up and find_router_node(sim, name) == name:
             set_controller(sim, name, history=histories)
             daemon = sim.stacks[name].attributes
             if daemon is not None:
                 update_stack(sim, name, attributes=replace(daemon, attributes=attributes))
-        if state is not None:
-            section = status_edits.put_section(section, state.id, "lrm", status_edits.build_lrm(state.id, histories))
-            section = status_edits.put_section(section, state.id, "transient_attributes", None)
+
+        # Replace the node's histories and transient attributes in the status section.
+        if node_state is not None:
+            lrm = status_edits.build_lrm(node_state.id, histories)
+            status = status_edits.put_section(status, node_state.id, "lrm", lrm)
+            status = status_edits.put_section(status, node_state.id, "transient_attributes", None)
             values: Mapping[str, str | None] = recorded.get(name, {})
             if is_up:
                 values = {key: known.values.get(name) for key, known in attributes.items()}
             for attribute, value in values.items():
-                section = status_edits.put_attribute(section, state.id, attribute, value)
+                status = status_edits.put_attribute(status, node_state.id, attribute, value)
     assert dc
-    commit_config(sim, merged.with_section(_sort_node_states(section, cib)))
+    commit_config(sim, merged.with_section(_sort_node_states(status, cib)))
     sim.wake_dormant()
 
 
@@ -300,10 +313,10 @@ def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, El
 
 def _resume_operations(sim: Simulation, node: str, instances: list[RecordedInstance]) -> None:
     """Resume the recurring operations and continue the call ID sequence from the recorded history."""
-    calls = [operation.call_id for instance in instances for operation in instance.operations]
+    call_ids = [operation.call_id for instance in instances for operation in instance.operations]
     daemon = sim.stacks[node].executor
     if daemon is not None:
-        update_stack(sim, node, executor=replace(daemon, next_call=max([daemon.next_call - 1, *calls]) + 1))
+        update_stack(sim, node, executor=replace(daemon, next_call=max([daemon.next_call - 1, *call_ids]) + 1))
     for instance in instances:
         history, operations = instance.history, instance.operations
         if instance.node not in instance.resource.active_on:
@@ -313,6 +326,7 @@ def _resume_operations(sim: Simulation, node: str, instances: list[RecordedInsta
             target, rc = max(operation.expected_rc, 0), last.rc
             if rc == target and rc in (OK, PROMOTED):  # The entry may be older than the last change of role.
                 target = rc = PROMOTED if instance.is_promoted else OK
+            # The transition key holds the expected exit code and the UUID of the controller.
             key = f"0:-1:{target}:{get_controller(sim, find_router_node(sim, node)).uuid}"
             request = instance.build_request(operation.operation, operation.interval_ms, key, operation.call_id)
             executor.resume_recurring(sim, node, replace(request, target=target), rc, last.status)
@@ -325,6 +339,7 @@ def _rename_history(instance: RecordedInstance) -> Element:
     for entry in element.all("lrm_rsc_op"):
         if entry.get("op-status") == str(PENDING):
             continue
+        # These attributes begin with the resource's name.
         names = {attribute: entry.get(attribute) or "" for attribute in ("id", "operation_key")}
         changes = {
             attribute: instance.name + text.removeprefix(old)

@@ -50,6 +50,7 @@ WARM_UP_MS = 600_000
 
 def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     """Install and enable the cluster software, and configure Corosync and Apache."""
+    # Disable the firewall, and reboot without it.
     if machine.is_active("firewalld.service"):
         machine = boot_machine(without_power(machine.without_file(FIREWALL_LINK)))
     is_remote = machine.name in options.remotes
@@ -57,6 +58,8 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     machine = install(machine, ("fence-agents" if machine.os.is_stock else COMMON_PACKAGE,), options.start)
     machine = machine.with_file("/etc/pacemaker/authkey", AUTH_KEY, now=options.start, mode=0o640)
     units = ["pacemaker_remote"] if is_remote else [*ENABLED_UNITS]
+
+    # Corosync runs only on the cluster nodes.
     if not is_remote:
         conf = options.corosync_conf or format_corosync_conf(
             options.dialect,
@@ -73,6 +76,8 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
         if settings.encrypted:
             machine = machine.with_file(AUTHKEY, AUTH_KEY, now=options.start, mode=0o400)
         machine = machine.with_file("/etc/corosync/corosync.conf", conf, now=options.start)
+
+    # Apache serves a page that names the machine.
     if machine.os.is_stock:
         machine = install(machine, ("httpd",), options.start)
     apache = machine.os.apache
@@ -83,6 +88,8 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
         machine = machine.append_to_file(apache.config, "PidFile /var/run/httpd/httpd.pid\n", now=options.start)
     page = f"<html><body>{machine.name}</body></html>\n"
     machine = machine.with_file(f"{apache.document_root}/index.html", page, now=options.start)
+
+    # Enable the units, as systemctl would.
     files = machine.files
     for unit in units:
         link = f"/etc/systemd/system/multi-user.target.wants/{unit}.service"
@@ -119,10 +126,12 @@ def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None =
 
 @lru_cache(maxsize=8)
 def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | None) -> World:
+    """Provision the machines, start their daemons before the session begins, and let the cluster form."""
     dialect, start_time, conf = options.dialect, options.start, options.corosync_conf
     machines = {name: _provision(machine, options) for name, machine in build_machines(options).items()}
     world = replace(build_world(options, machines, -WARM_UP_MS), has_implicit_pcsd=True)
     if conf and (device := read_conf(conf, dialect).device) is not None:
+        # The quorum device needs a reachable host.
         world = replace(world, network=replace(world.network, hosts=world.network.hosts | {device.host}))
     if sbd is not None:
         with_sbd = {name: reload_unit_files(enable_sbd(machines[name], sbd, start_time)) for name in options.members}
@@ -131,7 +140,7 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
     for name in options.remotes:
         start(sim, name, "pacemaker_remote.service")
         finish_jobs(sim, name, ("pacemaker_remote.service",))
-    for name in sorted(options.members, key=lambda node: node != dc):
+    for name in sorted(options.members, key=lambda node: node != dc):  # The DC comes first.
         if QDEVICE in machines[name].packages:
             start(sim, name, f"{QDEVICE}.service")
         start(sim, name, "pacemaker.service")
@@ -158,6 +167,7 @@ def apply_initial_config(world: World, options: ScenarioOptions, default: str) -
         commit_config(sim, _load_crm_text(sim, default))
     settle(sim)
     sim.run_until(0)
+    # Of the setup's records, keep only the transitions and the failed operations.
     transitions = tuple(
         record
         for record in sim.records
@@ -192,12 +202,17 @@ def commit_config(sim: Simulation, cib: Cib) -> None:
 def adopt_config(sim: Simulation, imported: Cib) -> Cib:
     """Return the current CIB with the configuration of `imported`, preserving the current node IDs."""
     current = get_cib(sim, find_first_online(sim))
-    ids = {node.get("uname"): node.id for node in current.nodes.all("node")}
-    known = {node.get("uname") for node in imported.nodes.all("node")}
-    nodes = [child.with_attributes({"id": ids.get(child.get("uname"), child.id)}) for child in imported.nodes.children]
-    nodes += [node for node in current.nodes.all("node") if node.get("uname") not in known]
+    # Give the imported nodes their current IDs, and add the current nodes that the import lacks.
+    current_ids = {node.get("uname"): node.id for node in current.nodes.all("node")}
+    imported_names = {node.get("uname") for node in imported.nodes.all("node")}
+    nodes = [
+        child.with_attributes({"id": current_ids.get(child.get("uname"), child.id)})
+        for child in imported.nodes.children
+    ]
+    nodes += [node for node in current.nodes.all("node") if node.get("uname") not in imported_names]
     renumbered = {old.id: new.id for old, new in zip(imported.nodes.children, nodes, strict=False) if old.id != new.id}
     configuration = imported.with_section(imported.nodes.with_children(nodes)).configuration
+    # Rules that test a node's ID must follow it.
     if any(element.get("attribute") == "#id" for element in configuration.walk()):
         configuration = _renumber_rules(configuration, renumbered)
     merged = current.with_section(configuration)

@@ -86,12 +86,14 @@ def _infer_diskless_setup(cib: Cib, fence_devices: list[Element], device: Device
     # sbd ignores a quorum device that is slower than the watchdog.
     device_seconds = 0 if device is None else (device.sync_timeout + 999) // 1000
     default = SbdSetup(timeout=max(DEFAULT_WATCHDOG_SECONDS, device_seconds))
-    if timeout.startswith("-"):
+    if timeout.startswith("-"):  # Pacemaker derives its timeout from that of sbd.
         return default
     if seconds := parse_duration(timeout) // 1000:
+        # Aim for half of Pacemaker's timeout, but allow for the quorum device as far as that timeout permits.
         preferred = min(DEFAULT_WATCHDOG_SECONDS, seconds // 2)
         required = min(device_seconds, seconds)
         return SbdSetup(timeout=max(1, preferred, required))
+    # Without a timeout, assume SBD only if a watchdog is the sole way to fence.
     options = read_properties(cib)
     needs_watchdog = not fence_devices and get_flag(options, "stonith-enabled")
     return default if needs_watchdog and get_flag(options, "have-watchdog") else None

@@ -160,10 +160,11 @@ def parse_site_network(
             hardware_names.append((device, address))
         return address
 
-    shared = devices[0] if isinstance(header.get("power_switch"), str) else ""
-    own = devices if devices and not shared else [""] * len(names)
-    power_switch = assign(shared, POWER_SWITCH)
-    bmcs = [assign(device, get_bmc_address(default)) for device, default in zip(own, defaults, strict=True)]
+    # A string names one device that all machines share, and a list names a BMC for each machine.
+    shared_device = devices[0] if isinstance(header.get("power_switch"), str) else ""
+    own_devices = devices if devices and not shared_device else [""] * len(names)
+    power_switch = assign(shared_device, POWER_SWITCH)
+    bmcs = [assign(device, get_bmc_address(default)) for device, default in zip(own_devices, defaults, strict=True)]
     return SiteNetwork(
         addresses=tuple(zip(names, addresses, strict=True)),
         bmcs=tuple(zip(names, bmcs, strict=True)),
@@ -171,7 +172,7 @@ def parse_site_network(
         prefix=subnet.prefixlen,
         gateway=gateway,
         power_switch=power_switch,
-        hypervisor=power_switch if shared else assign("", HYPERVISOR),
+        hypervisor=power_switch if shared_device else assign("", HYPERVISOR),
         hardware_names=tuple(hardware_names),
         second_interface=second_interface,
         second_addresses=tuple(second),

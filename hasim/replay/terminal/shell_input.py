@@ -45,11 +45,14 @@ def split_commands(text: str) -> list[str]:
 
 def is_complete_command(command: str) -> bool:
     """Return whether a shell would run the command rather than wait for more lines."""
-    if re.search(r"(?<!\\)(\\\\)*\\$", command):
+    if re.search(r"(?<!\\)(\\\\)*\\$", command):  # It ends with an unescaped backslash.
         return False
     heredoc = HEREDOC.search(command)
-    if heredoc and not any(line.strip() == heredoc[2] for line in command.split("\n")[1:]):
-        return False
+    if heredoc:
+        delimiter = heredoc[2]
+        later_lines = command.split("\n")[1:]
+        if not any(line.strip() == delimiter for line in later_lines):
+            return False
     try:
         with isolate_execution():
             parse(command)
@@ -76,19 +79,21 @@ def complete_line(
     from hasim.simulator.tools.completion import NodeCompletionSource, complete  # Loads all of crm and pcs.
 
     before, after = line[:cursor], line[cursor:]
+    # At a program's prompt, complete the line as if it followed the program's name in the shell.
     program, draft = (checkpoint.prefix, checkpoint.cib) if checkpoint else ("", None)
     start, offered = complete(program + line, len(program) + cursor, NodeCompletionSource(world, node, draft))
     start -= len(program)
     texts = [candidate.text for candidate in offered]
     if not texts:
         return LineCompletion(line, cursor)
+    # Extend the word as far as the first and the last candidate agree.
     prefix = ""
     for first, last in zip(texts[0], texts[-1], strict=False):
         if first != last:
             break
         prefix += first
     is_ambiguous = len(texts) > 1
-    end = "" if is_ambiguous or prefix.endswith(("/", "=")) else " "
-    completed = before[:start] + prefix + end
+    separator = "" if is_ambiguous or prefix.endswith(("/", "=")) else " "
+    completed = before[:start] + prefix + separator
     candidates = tuple(texts) if is_ambiguous else ()
-    return LineCompletion(completed + after.removeprefix(end), len(completed), candidates)
+    return LineCompletion(completed + after.removeprefix(separator), len(completed), candidates)

@@ -65,6 +65,16 @@ class _LiveOutput(NamedTuple):
     text: str
 
 
+class _SavedState(NamedTuple):
+    """The state to restore when the history returns to `step`, which is None for the start of the session.
+
+    It is looked up by ``id(step)``. Holding the step keeps Python from reusing that ID.
+    """
+
+    step: Step | None
+    state: TerminalState
+
+
 class Terminal:
     r"""An interactive terminal that is logged in to a simulated node.
 
@@ -99,19 +109,27 @@ class Terminal:
         self._typeahead: deque[str] = deque()
         self._recall: dict[str, list[str]] = {"": []}
         self._live: _LiveOutput | None = None
-        world = session.replay.initial_world
-        self._state = TerminalState(self._log_in(world))
-        # Map each step that this terminal added to the state to restore. Storing the step prevents reuse of its id().
-        self._saved: dict[int, tuple[Step | None, TerminalState]] = {id(None): (None, self._state)}
+        self._state = TerminalState(self._log_in(session.replay.initial_world))
         self._last_step: Step | None = None
+        self._saved: dict[int, _SavedState] = {}
+        self._remember(None, self._state)
+        self._remember_past_commands()
+        self.sync()  # This restores the state for the current position in the history.
+
+    def _remember(self, step: Step | None, state: TerminalState) -> None:
+        """Save the state to restore when undo or redo returns to a step."""
+        self._saved[id(step)] = _SavedState(step, state)
+
+    def _remember_past_commands(self) -> None:
+        """Save the state after each command that the session has run on the node, including the undone ones."""
         state = self._state
-        for step in (*session.history, *session.replay.redo_stack):
+        world = self.session.replay.initial_world
+        for step in (*self.session.history, *self.session.replay.redo_stack):
             action = step.input.action
             if isinstance(action, RunAction) and action.node == self.node:
                 state = self._echo(state, world, action.line, step)
-                self._saved[id(step)] = step, replace(state, logins=self._log_in(step.world))
+                self._remember(step, replace(state, logins=self._log_in(step.world)))
             world = step.world
-        self.sync()
 
     def _echo(self, state: TerminalState, before: World, line: str, step: Step) -> TerminalState:
         """Append a command that was run elsewhere, and its output."""
@@ -152,6 +170,7 @@ class Terminal:
                 return EditorMode(title, text, error, is_modal, original)
             case FollowRequest(_, full_screen):
                 return RunningMode(self._live.text if full_screen and self._live else None)
+        # No program is in the foreground, so the shell shows its own prompt.
         prompt = "> " if state.unfinished else format_prompt(self.session.world, self.host)
         return PromptMode(to_plain_text(prompt).replace("\n", ""))
 
@@ -204,9 +223,10 @@ class Terminal:
         self._state = replace(state.with_output(mode.prompt), unfinished=())
         if state.job:
             self._reply(CTRL_D)
-        elif state.unfinished:
+        elif state.unfinished:  # The end of the input also ends an incomplete command.
             self._run(ForegroundJob(state.logins[-1], "\n".join(state.unfinished)))
         elif self.session.world.machines[state.logins[-1].node].shell.outer_logins:
+            # This is a nested "su" login, which the shell itself must leave.
             self._run(ForegroundJob(state.logins[-1], "exit"))
         else:
             self._update(self._log_out(self._state))
@@ -229,9 +249,11 @@ class Terminal:
         self.sync()
         job, mode = self._state.job, self.mode
         checkpoint = job.checkpoint if job else None
-        if not isinstance(mode, PromptMode) or (job and not checkpoint):
+        is_answering_question = job is not None and not checkpoint
+        if not isinstance(mode, PromptMode) or is_answering_question:
             return LineCompletion(line, cursor)
-        completion = complete_line(self.session.world, job.login.node if job else self.host, line, cursor, checkpoint)
+        node = job.login.node if job else self.host
+        completion = complete_line(self.session.world, node, line, cursor, checkpoint)
         if completion.candidates and completion.line == line:
             rows = [row.rstrip() for row in format_columns(completion.candidates)]
             self._update(self._state.with_output(self._format_output("\n".join([mode.prompt + line, *rows]))))
@@ -271,6 +293,7 @@ class Terminal:
             return
         self._reply(_to_reply(job.wait.request, text))
         if isinstance(self.mode, PromptMode):
+            # Saving has closed the editor, so open it again.
             self._run(ForegroundJob(job.login, job.line))
 
     def cancel(self) -> None:
@@ -300,37 +323,42 @@ class Terminal:
             return
         self.session = session or self.session
         history = self.session.history
+        # Find the newest step that has a saved state. If it is not the one on display, restore that state.
         unseen = list(takewhile(lambda step: id(step) not in self._saved, reversed(history)))
         seen_count = len(history) - len(unseen)
         last = history[seen_count - 1] if seen_count else None
         if last is not self._last_step:
-            _, restored = self._saved[id(last)]
+            restored = self._saved[id(last)].state
             if isinstance(self.mode, EditorMode):  # Closing the editor would lose the unsaved text.
                 restored = replace(restored, logins=self._state.logins, job=self._state.job)
             self._last_step, self._state = last, restored
             self._typeahead.clear()
         state = self._state
+        # Reopen the connections that were lost later than the current position in the history.
         while state.before_drop:
             dropped_at, connected = state.before_drop
             if len(history) >= dropped_at:
                 break
             state = connected  # The input that cut the connection has been undone.
+        # Show the commands that were run elsewhere and are marked to be echoed here.
         for step in reversed(unseen):
             action = step.input.action
             if ECHO_KEY in step.input.metadata and isinstance(action, RunAction) and action.node == self.node:
                 state = self._echo(state, step.world, action.line, step)
                 self._last_step = step
-                self._saved[id(step)] = step, replace(state, job=None)
+                self._remember(step, replace(state, job=None))
         self._update(self._check_connections(state))
 
     def _update(self, state: TerminalState) -> None:
         """Set the current state, and refresh the output of its live program."""
         self._state, world = state, self.session.world
         if not state.is_in_dialog:
-            self._saved[id(self._last_step)] = self._last_step, state
+            self._remember(self._last_step, state)
         if not (state.job and state.job.wait and state.job.is_following):
             self._live = None
-        elif not (self._live and self._live.wait is state.job.wait and self._live.world is world):
+            return
+        is_up_to_date = self._live and self._live.wait is state.job.wait and self._live.world is world
+        if not is_up_to_date:
             output = translate_notices(render_live_output(world, state.job.wait), self.lang)
             self._live = _LiveOutput(state.job.wait, world, to_plain_text(output))
 
@@ -357,7 +385,7 @@ class Terminal:
             line, state = self._typeahead.popleft(), self._state
             self._state = state.with_output(format_echo(mode.prompt, line, echo=mode.echo))
             command = "\n".join([*state.unfinished, line])
-            if state.job:
+            if state.job:  # The line is input for the foreground program, not for the shell.
                 if line.strip():
                     self._get_recall().append(line)
                 self._reply(line if mode.echo else self._mask(state.job, line))
@@ -366,7 +394,7 @@ class Terminal:
             elif is_complete_command(command):
                 self._get_recall().append(command)
                 self._run(ForegroundJob(state.logins[-1], command))
-            else:
+            else:  # The shell waits for more lines.
                 self._update(replace(self._state, unfinished=(*state.unfinished, line)))
 
     def _mask(self, job: ForegroundJob, password: str) -> str:
@@ -387,15 +415,19 @@ class Terminal:
         state = replace(self._state, unfinished=(), job=None)
         if tty.is_cleared:
             state = replace(state, scrollback=())
-        if not (isinstance(request, EditRequest) and request.error):  # The editor shows the error.
+        editor_shows_error = isinstance(request, EditRequest) and request.error
+        if not editor_shows_error:
             state = state.with_output(self._format_output("".join([*tty.notices, *tty.screen])))
-        if isinstance(request, LineRequest | EditRequest) and not waiting.checkpoint:
+        needs_reply = isinstance(request, LineRequest | EditRequest) and not waiting.checkpoint
+        if needs_reply:
             self._update(replace(state, job=waiting))
             return
+
         if tty.is_over_budget:
             state = state.with_output(translate("panel.terminal.over_budget", self.lang))
         elif tty.wait and tty.wait.has_later_commands:
             state = state.with_output(translate("panel.terminal.later_commands", self.lang))
+        # A line at a program's own prompt, such as that of crm, is recorded only if it has side effects.
         stays_at_prompt = job.is_resumed and waiting.checkpoint
         if tty.has_side_effects or not stays_at_prompt:
             self._last_step = self.session.apply(_to_action(job, tty))
@@ -407,6 +439,7 @@ class Terminal:
         tty = Tty(job.replies, deque(pasted))
         run_line(Simulation(self.session.world), job.login.node, job.line, tty)
         if tty.checkpoint:
+            # The program has read pasted lines, and the replies now count from its checkpoint.
             job = replace(job, line=tty.checkpoint.line, replies=tuple(tty.replies))
             read_count = len(pasted) - len(tty.typeahead)
             lines = [self._typeahead.popleft() for _ in range(read_count)]
@@ -421,6 +454,7 @@ class Terminal:
         if isinstance(request, LoginRequest):
             login = NodeLogin(request.node, machines[request.node].booted, request.host, request.address)
             return replace(state, logins=(*state.logins, login))
+        # A program stays in the foreground.
         if tty.wait and tty.wait.process:
             node = tty.wait.process.node  # After "ssh NODE COMMAND", this differs from the login node.
             job = replace(job, login=NodeLogin(node, machines[node].booted, node))
@@ -447,19 +481,23 @@ class Terminal:
         """End any logins and foreground job that have lost their connection, and log in again if the node is up."""
         world = self.session.world
         count = state.count_connected(world)
+        # The outermost login that is gone takes all inner ones with it.
         lost = state.logins[count] if count < len(state.logins) else None
         if lost is None and state.job and not is_up(world, state.job.login):
             lost = state.job.login
         if lost is not None:
             self._typeahead.clear()
+            # Keep a state for undoing the loss. A half-finished dialog is not part of it.
             restorable = state
             if state.is_in_dialog:
-                _, restorable = self._saved[id(self._last_step)]
-            before = len(self.session.history), restorable
+                restorable = self._saved[id(self._last_step)].state
+            before_drop = len(self.session.history), restorable
             state = state.with_output(self._get_stream())
-            if not "".join(state.scrollback[-1:]).endswith(format_connection_lost(lost.node)):
+            last_output = "".join(state.scrollback[-1:])
+            is_reported = last_output.endswith(format_connection_lost(lost.node))
+            if not is_reported:
                 state = state.with_output(format_connection_lost(lost.host))
-            state = TerminalState(state.logins[:count], state.scrollback, before_drop=before)
+            state = TerminalState(state.logins[:count], state.scrollback, before_drop=before_drop)
         return state if state.logins else replace(state, logins=self._log_in(world))
 
     def _format_output(self, text: str) -> str:
@@ -483,6 +521,7 @@ def _to_action(job: ForegroundJob, tty: Tty) -> InputAction:
     """Convert a job to a session action. Replies are included only if the job used the terminal."""
     request = job.wait and job.wait.request
     if isinstance(request, EditRequest) and _PLAIN_EDIT.fullmatch(job.line):
+        # Saving from a plain editor is recorded as writing the file.
         reply = job.replies[-1]
         if request.path and not isinstance(reply, str):
             return WriteAction(job.login.node, request.path, reply["text"])
