@@ -104,8 +104,12 @@ def strip_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
             return value
         if "nodes" in ancestors or "status" in ancestors:  # A rule that is added later can read any node attribute.
             return value if name.startswith("#") else _keep_first_word(value)
+        return strip_option(name, value, is_parameter=ancestors[-1] == "instance_attributes")
+
+    def strip_option(name: str, value: str, *, is_parameter: bool) -> str:
+        """Return the value of an agent's parameter, or of a setting, as it may be stored."""
         # Keep the settings that Pacemaker reads, and the parameters that the simulated agents read.
-        if ancestors[-1] != "instance_attributes":
+        if not is_parameter:
             if _is_setting(name) or value.upper().lstrip("+-") == "INFINITY":
                 return value
         elif name in LIST_PARAMETERS or name.startswith("pcmk_"):
