@@ -22,7 +22,7 @@ def folder() -> Iterator[Path]:
 
 
 @pytest.mark.differential
-@pytest.mark.parametrize("number", range(3), ids=["lesson", "first-exercise", "second-exercise"])
+@pytest.mark.parametrize("number", range(2), ids=["lesson", "exercise"])
 def test_agent_passes_ocf_tester(folder: Path, number: int) -> None:
     tester = require_program("ocf-tester")
     source = (ROOT / "notebooks" / "source" / "21-ocf-agent.md").read_text("utf-8")
