@@ -294,6 +294,7 @@ def _find_concerned(timeline: Timeline, episode: Episode) -> set[str]:
 
     These are the primitives with clients in the first of these sets that has any: those whose fail count changed,
     those that a trigger named and that were affected, those that were affected, and those that were named.
+    If no set has any, they are all those whose fail count changed.
     """
     services = timeline.configuration.services
     counts = (each for each in episode.select(FailCountRecord) if each.cause in ("failure", "cleanup", "expired"))

@@ -134,8 +134,8 @@ _TYPE_NAMES: Final = {
 }
 
 
-def _describe_input(command: Schema, **extras: Schema) -> Schema:
-    """Return the schema of a command line or an input table. Each kind of table also allows the keys in `extras`."""
+def _describe_fault() -> Schema:
+    """Return the schema of a fault. Its kind decides which targets are required."""
     faults = {
         inputs.NODE_FAULTS: ["node"],
         inputs.PATH_FAULTS: ["between"],
@@ -151,6 +151,11 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
     ]
     fault_choice = _describe_choice("fault", (kind for group in faults for kind in group))
     fault = _branch({"const": "kill"}, _forbid({}, 'to kill a resource, write { kill = "RESOURCE" }'), fault_choice)
+    return describe_table({"fault": fault, **targets}) | {"allOf": required_targets}
+
+
+def _describe_input(command: Schema, **extras: Schema) -> Schema:
+    """Return the schema of a command line or an input table. Each kind of table also allows the keys in `extras`."""
     actions = {
         "freeze_sbd": describe_table({"freeze_sbd": _NODE}),
         "power": describe_table({"power": _NODE, "on": BOOLEAN}, "on"),
@@ -162,7 +167,7 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
         "kill": describe_table({"kill": _RESOURCE, "node": _NODE}),
         "settle": describe_table({"settle": {"const": True}}),
         "wait": describe_table({"wait": _NUMBER}),
-        "fault": describe_table({"fault": fault, **targets}) | {"allOf": required_targets},
+        "fault": _describe_fault(),
         "write": describe_table({"at": _NODES, "write": STRING, "text": STRING}, "text"),
         "run": describe_table({"at": _NODES, "run": command, "typed": {"type": "array"}}),
     }

@@ -487,7 +487,7 @@ class Survey:
                 yield Aspect("online", node=node), True
 
     def _read_activity(self) -> Iterator[Quality]:
-        """Yield the number of running instances of each service, and the floating addresses that serve a page."""
+        """Yield the running services, with the number of instances for a clone, and the addresses that serve a page."""
         running = find_running(self.world)
         for name, leaf in self.services.items():
             if nodes := running.get(name):

@@ -28,7 +28,7 @@ def export_own_project(record: NotebookRecord, tools: str, lang: str) -> Cluster
 
 
 def _iter_sessions(record: NotebookRecord, tools: str) -> Iterator[Session]:
-    """Replay and yield the record's sessions that start from the project's cluster, and then its attempts."""
+    """Replay and yield the record's sessions, and then its attempts, if they start from the project's cluster."""
     header = PROJECT.setups[tools].create_session("en").replay.header
     for text in (*record.sessions.values(), *record.attempts.values()):
         with suppress(SessionError):

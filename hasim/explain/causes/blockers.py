@@ -258,7 +258,7 @@ class BlockerSearch:
         return "offline"
 
     def _blame_standby(self, node: Node) -> Iterator[Cause]:
-        """Yield what has put a node in standby: its attribute, or else failures with ``on-fail=standby``."""
+        """Yield what has put a node in standby: failures with ``on-fail=standby``, or else its attribute."""
         if not node.standby_on_fail:
             fix = changes.end_standby(node.name)
             yield Cause("standby", {}, fix.edit, (node.name,), (fix,), elements=("standby",))

@@ -100,11 +100,13 @@ def _minimize(causes: Sequence[Cause], suffices: SufficiencyTest) -> list[Cause]
         """Return the candidates that `background` needs to suffice. It is tested only if it has grown."""
         if has_grown and suffices(background):
             return []
-        if len(candidates) == 1:
+        if len(candidates) == 1:  # The background alone does not suffice, so this one is needed.
             return candidates
         half = (len(candidates) + 1) // 2
         first, second = candidates[:half], candidates[half:]
+        # Assume the whole first half, and find what the second half must add.
         from_second = select_needed([*background, *first], second, has_grown=True)
+        # Then assume only that, and find what the first half must add.
         from_first = select_needed([*background, *from_second], first, has_grown=bool(from_second))
         return [*from_first, *from_second]
 

@@ -92,11 +92,13 @@ def add_fencing_loop(explanation: Explanation, context: Context) -> Explanation:
         return explanation
     named = {explanation.subject, *(node for cause in explanation.causes for node in cause.nodes)}
     is_involved = explanation.primitive == loop.resource or any(node in named for node in loop.nodes)
-    if loop.resource and not is_involved:  # Nodes that fence each other concern every explanation.
+    concerns_everything = not loop.resource  # The nodes fence each other, whatever runs on them.
+    if not (concerns_everything or is_involved):
         return explanation
     fields = {"node": loop.nodes[0], "peer": loop.nodes[-1], "resource": loop.resource}
     fixes = [changes.disable_at_boot(node) for node in loop.nodes if _starts_at_boot(context.world, node)]
-    fixes.append(changes.advise("end-loop.failure" if loop.resource else "end-loop", fields, lambda cib: cib))
+    advice_key = "end-loop.failure" if loop.resource else "end-loop"
+    fixes.append(changes.advise(advice_key, fields, edit=lambda cib: cib))  # The advice does not change the CIB.
 
     def list_remedies() -> list[Remedy]:
         others = [remedy for remedy in explanation.remedies if not _continues_loop(remedy, loop)]

@@ -47,7 +47,8 @@ class LostNodeCauseBuilder:
     def suggest_rejoin(self, node: Node) -> tuple[changes.RemedyChange, ...]:
         """Suggest a change that makes a node rejoin. Suggest nothing for a network fault, which no command repairs."""
         problem = self.facts.missing_nodes.get(node.name)
-        is_member = problem is None and self.facts.votes is not None
+        is_live = self.facts.votes is not None  # A CIB file does not say why a node is missing.
+        is_member = is_live and problem is None
         if problem in ("network", "joining", "booting") or is_member:
             return ()
         if problem == "power":

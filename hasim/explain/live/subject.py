@@ -98,7 +98,7 @@ def _explain_resource(context: Context, name: str) -> Explanation:
     if explanation.situation == "starts":
         return history.add_restart(explanation, context)
     if explanation.situation != "running":
-        return _add_writer(explanation, context)
+        return _add_ping_problem(explanation, context)
     # The cluster reports it as running. Look for what the cluster does not know.
     if failure := unnoticed.find_unnoticed_failure(context.world, context.cib, name, context.lang):
         return failure
@@ -171,25 +171,25 @@ def _find_stray_copy(explanation: Explanation, context: Context) -> Statement | 
     return None
 
 
-def _add_writer(explanation: Explanation, context: Context) -> Explanation:
-    """Start an explanation with the problem of the ping resource whose attribute a rule misses.
+def _add_ping_problem(explanation: Explanation, context: Context) -> Explanation:
+    """If a location rule needs an attribute that a ping resource has not written, say why it has not.
 
-    That resource is the writer of the attribute. Its remedies come first.
+    That resource is called the writer. Its problem starts the explanation, and its remedies come first.
     """
     unwritten = [cause for cause in explanation.causes if cause.key == "attribute-unwritten"]
     writer = unwritten[0].fields["writer"] if unwritten else ""
     if not explanation.is_problem or writer in ("", explanation.primitive):
         return explanation
-    root = _explain_decision(context, writer)
-    if not root.is_problem:  # It runs, but on other nodes.
+    about_writer = _explain_decision(context, writer)
+    if not about_writer.is_problem:  # It runs, but on other nodes.
         search = BlockerSearch(context.decision, context.facts)
         nodes = (node for cause in unwritten for node in cause.nodes)
         leaf = resolve_primitives(search.cluster, writer)[0]
         return add_statements(explanation, find_missing_instance(search, leaf, nodes, context.lang))
-    result = replace(explanation, find_remedies=lambda: [*root.remedies, *explanation.remedies])
-    if root.cause_keys <= explanation.cause_keys:  # The writer has no cause that would be news.
+    result = replace(explanation, find_remedies=lambda: [*about_writer.remedies, *explanation.remedies])
+    if about_writer.cause_keys <= explanation.cause_keys:  # The writer has no cause that would be news.
         return result
-    return add_root_cause(result, root)
+    return add_root_cause(result, about_writer)
 
 
 def add_root_cause(explanation: Explanation, root: Explanation) -> Explanation:

@@ -409,8 +409,8 @@ class AlternativeBuilder(Generic[ReplayT]):
     def _repeat(self, before: World, steps: Sequence[Step], action: Action | None) -> None:
         """Repeat the steps of one action. If that is not possible, let their time pass instead.
 
-        A click or a method call is made again. Link faults are adapted to a changed set of nodes, and a typed kill
-        follows its resource. All other inputs are repeated as they are.
+        A successful click or method call is made again if its verb allows that. Link faults are adapted to a changed
+        set of nodes, and a typed kill follows its resource. All other inputs go through `_repeat_input`.
         """
         session = self.alternative
         first = steps[0]

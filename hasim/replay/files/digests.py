@@ -21,8 +21,9 @@ PLACEHOLDER_DIGEST: Final = "0" * 32
 def recompute_digests(before: Cib, after: Cib) -> Cib:
     """Update the digests in `after`, a masked copy of `before`, so that masking is not seen as a parameter change.
 
-    A digest that matched the original parameters gets the value for the masked ones. An outdated digest becomes
-    `PLACEHOLDER_DIGEST`, so that it still does not match.
+    A digest that matched the original parameters gets the value for the masked ones. An outdated digest of an
+    operation is kept if masking does not affect it. Any other becomes `PLACEHOLDER_DIGEST`,
+    so that it still does not match.
     """
     old, new = (unpack_cluster(cib, read_timestamp(before)) for cib in (before, after))
     operation_digests: dict[tuple[str, ...], str] = {}

@@ -256,7 +256,7 @@ class StateSampler:
         self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.
         last = self.sample(step.world)
         samples = [sample for sample in sim.samples if sample.time < last.time]
-        if not samples or samples[-1] != last:
+        if not samples or samples[-1] != last:  # Samples are equal if their states are, whatever their times.
             samples.append(last)
         return samples, sim.has_intervened
 

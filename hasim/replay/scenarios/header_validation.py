@@ -93,12 +93,14 @@ def parse_header(header: Mapping[str, Any], scenarios: Iterable[str]) -> Scenari
     imported = cib if name == "own" else None  # Only this scenario fits its machines to the CIB.
     default_start = DEFAULT_START if imported is None else _read_recorded_time(imported)
     start = _parse_start(_parse_text(header, "start", default_start), timezone)
+
     conf = _read_corosync_conf(header, name, dialect)
     remotes = _parse_remotes(header, imported)
     names = _validate_names(_parse_members(header, cib), remotes, lang)
     network = parse_site_network(header, names, profile.interface, _list_reserved_addresses(imported, conf))
     links = _parse_links(header, network, conf)
     configure = _parse_text(header, "configure", "")
+
     options = ScenarioOptions(
         scenario=name,
         dialect=dialect,
@@ -114,7 +116,13 @@ def parse_header(header: Mapping[str, Any], scenarios: Iterable[str]) -> Scenari
     )
     if imported is None:
         return options
-    # An imported cluster also brings its own SBD setup, name, and corosync.conf.
+    return _add_imported_options(options, header, imported, conf)
+
+
+def _add_imported_options(
+    options: ScenarioOptions, header: Mapping[str, Any], imported: Cib, conf: CorosyncConf | None
+) -> ScenarioOptions:
+    """Add the SBD setup, the name, and the corosync.conf that an imported cluster brings."""
     variables = None if header.get("sbd") is None else validate_sbd_variables(header["sbd"])
     sbd = infer_sbd_setup(imported, variables, None if conf is None else conf.device)
     options = replace(options, cluster_name=read_cluster_name(imported), sbd=sbd)

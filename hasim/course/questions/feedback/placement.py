@@ -75,8 +75,9 @@ class PlacementExplainer(Explainer):
     def _explain_where(self, node: str) -> Iterator[str]:
         """Explain why the resource does or does not run on a node.
 
-        The first reason that applies is given: the resource runs only once, something excludes the node, the scheduler
-        has chosen this placement, a copy runs unseen, or there is another problem.
+        The first reason that applies is given: the node runs neither the resource nor Pacemaker, the resource runs only
+        once, something excludes the node, the scheduler has chosen this placement, a copy runs unseen, or there is
+        another problem.
         """
         runs_here = node in self.actual
         if not runs_here and not self._has_pacemaker(node):
