@@ -142,6 +142,8 @@ class Mechanisms:
         The unplugged nodes, for each link.
     membership : mapping of str to Countdown
         The token or consensus timeout of the nodes that have lost a peer.
+    frozen : frozenset of str
+        The nodes whose Corosync is frozen.
     beliefs : mapping of str to mapping of str to str
         The state of a node according to the DC of each other partition that can act on it.
     fencing : tuple of FencingView
@@ -161,6 +163,7 @@ class Mechanisms:
     links: tuple[frozenset[frozenset[str]], ...] = (frozenset(),)
     unplugged: tuple[frozenset[str], ...] = ()
     membership: Mapping[str, Countdown] = field(default_factory=dict)
+    frozen: frozenset[str] = frozenset()
     beliefs: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     fencing: tuple[FencingView, ...] = ()
     fencing_enabled: bool = True
@@ -194,6 +197,7 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
         links=tuple(_find_cuts(world, network) for network in networks),
         unplugged=tuple(network.unplugged for network in networks),
         membership=dict(_collect_membership_timers(sim)),
+        frozen=frozenset(node for node, stack in world.stacks.items() if "corosync" in stack.frozen),
         beliefs=_collect_beliefs(sim, reports),
         fencing=tuple(_collect_fencing(sim, reports)),
         fencing_enabled=fencing_enabled,
@@ -268,6 +272,8 @@ def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown
             new_ring_times |= dict.fromkeys(formation.data.group, formation.time)
 
     for node, new_ring_time in new_ring_times.items():
+        if "corosync" in sim.stacks[node].frozen:
+            continue  # A frozen process runs no timers.
         corosync = sim.stacks[node].corosync
         if corosync is None or all(can_communicate(sim, node, member) for member in corosync.members):
             continue  # The node has not lost a peer.

@@ -424,7 +424,7 @@ def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
     ]
     return ResourceSeries(
         resource=resource,
-        is_exclusive=resource not in timeline.cloned,
+        is_exclusive=_is_exclusive(timeline, resource),
         client=build_client_series(timeline, resource),
         threshold=StepSeries.from_intervals(thresholds, timeline.start, 0),
         nodes=tuple(nodes),
@@ -432,12 +432,17 @@ def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
     )
 
 
+def _is_exclusive(timeline: Timeline, resource: str) -> bool:
+    """Return whether a second instance is harmful. Each partition may start a fence device to fence the other."""
+    return resource not in timeline.cloned and resource not in timeline.configuration.fence_devices
+
+
 def _build_roles(
     timeline: Timeline, resource: str, node: str, placement: StepSeries[PlacementSegment]
 ) -> StepSeries[str]:
     """Return the roles of a primitive on one node. See `NodeSeries`."""
     is_promotable = resource in timeline.configuration.promotable
-    is_exclusive = resource not in timeline.cloned
+    is_exclusive = _is_exclusive(timeline, resource)
     services = _list_services(timeline, resource)
     promoted_max = timeline.configuration.resources[services[0]].promoted if services else 0
     rows = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]

@@ -6,12 +6,14 @@ from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.demos import build_demo
 from hasim.explain.summary import summarize_explanation
 from hasim.i18n import LANGUAGES, translate
+from hasim.lab.panels.explanation import render_answer
 from hasim.plotting._outage_details import list_outage_details
 from hasim.plotting._time_scale import TimeScale
+from hasim.session import Session
 from hasim.views.animation import build_headline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import serialize_view
-from hasim.views.timeline_series import build_client_series
+from hasim.views.timeline_series import build_client_series, build_resource_series
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import CUT, create_session, list_states
 
@@ -75,3 +77,56 @@ def test_quorum_demo_ends_with_the_reconnection_and_a_safe_policy() -> None:
             session.apply(row)
     assert translate("caption.fault.plug", "en", node="node3") in build_headline(before, session.history[start:], "en")
     assert build_cluster_view(session).mechanisms.quorum_policy == "stop"
+
+
+def create_lone_survivor() -> Session:
+    """Return a cluster in which both nodes lost power and only node1 has come back."""
+    session = create_session()
+    session.fault("power-off", node="node2")
+    session.fault("power-off", node="node1")
+    session.wait(30)
+    session.fault("power-on", node="node1")
+    session.settle()
+    return session
+
+
+def test_remedy_for_a_lone_node_has_no_needless_change() -> None:
+    (remedy,) = create_lone_survivor().remedies("vip", "node1")
+    assert [change.key for change in remedy.changes] == ["power-on"]
+    assert not remedy.risk
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_start_without_quorum_is_not_explained_by_later_votes(lang: str) -> None:
+    session = create_lone_survivor()
+    animate(session, *run_and_settle("crm configure property no-quorum-policy=ignore"))
+    later_votes = translate("reaction.votes.majority", lang, node="node1", total=2, expected=2)
+    explanation = session.why("vip", lang=lang)
+    assert explanation.reaction
+    assert later_votes[1:] not in explanation.reaction.decider  # Its first letter may be a capital.
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_fencing_after_a_failed_stop_links_to_the_fencing_setting(lang: str) -> None:
+    session = create_session()
+    animate(session, *run_and_settle("pkill -STOP -x httpd"))
+    assert 'data-hasim-link="what_if:fencing"' in render_answer(session, "httpd", lang, with_link=True)
+
+
+def test_fence_device_in_both_partitions_is_no_duplicate() -> None:
+    session = create_session()
+    animate(session, *CUT)
+    timeline = session.replay.timeline()
+    assert {row.node for row in timeline.placement if row.resource == "switch"} == {"node1", "node2"}
+    roles = {role for node in build_resource_series(timeline, "switch").nodes for _, role in node.role.changes}
+    assert roles == {"", "running"}
+    assert not timeline.list_duplications("switch")
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_frozen_corosync_is_marked_and_only_its_peer_counts_down(lang: str) -> None:
+    session = create_session()
+    session.run("node1", "pkill -STOP -x corosync")
+    frame = serialize_view(build_cluster_view(session), lang)
+    assert [fact["text"] for fact in frame["facts"]["node1"]] == [translate("diagram.frozen", lang)]
+    assert [partition["members"] for partition in frame["partitions"] if partition["countdown"]] == [["node2"]]

@@ -480,7 +480,11 @@ class ReactionExplainer:
                 return self._list_takeover_deciders(outcome, host, choice)
         # Quorum decided if it has just been gained, or if the cluster acted without it.
         has_gained_quorum = any(trigger.kind == "quorum.gained" for trigger in episode.triggers)
-        if has_gained_quorum or not self._unpack(outcome.decision).quorate:
+        was_quorate = self._unpack(outcome.decision).quorate
+        if has_gained_quorum or not was_quorate:
+            ring = self.world.stacks[outcome.node].corosync
+            if ring is None or ring.quorate != was_quorate:
+                return []  # The present votes would contradict those of the decision.
             return self.describe_quorum(outcome.node)
         # There was nothing to choose, because the other nodes were unavailable.
         if not choice and then.cause_keys & _NODE_STATES:
@@ -567,7 +571,9 @@ class ReactionExplainer:
     def _name_setting(self, fencing: Fencing) -> str:
         """Return the option that called for a fencing."""
         failures = self._unpack(fencing.decision).failures if fencing.decision else []
-        is_policy = any(each.node.name == fencing.node and each.on_fail is OnFail.FENCE for each in failures)
+        # A failed stop needs no on-fail setting: it leads to fencing whenever fencing is enabled.
+        others = [each for each in failures if each.operation.operation != "stop"]
+        is_policy = any(each.node.name == fencing.node and each.on_fail is OnFail.FENCE for each in others)
         return "on-fail" if is_policy else "stonith-enabled"
 
     def _describe_race(self, episode: Episode, fencing: Fencing) -> Clause | None:

@@ -82,7 +82,7 @@ class Verifier:
         return replace(updated, find_remedies=partial(self._select, explanation, others))
 
     def verify_placement(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
-        """Return the remedies that leave a resource running on a node."""
+        """Return the remedies that leave a resource running on a node, without their needless changes."""
 
         def is_placed(_: Remedy, trial: Trial) -> bool:
             leaves = _list_leaves(trial.world, resource)
@@ -93,7 +93,27 @@ class Verifier:
             running = find_running(trial.world)
             return is_reported and all(node in running.get(leaf.configured_id, ()) for leaf in leaves)
 
-        return self._filter(self._prepare(remedies), is_placed, resource)
+        shortest: dict[frozenset[RemedyChange], Remedy] = {}
+        for remedy in self._filter(self._prepare(remedies), is_placed, resource):
+            shortened = self._shorten(remedy, is_placed, resource)
+            shortest.setdefault(frozenset(shortened.changes), shortened)
+        return list(shortest.values())
+
+    def _shorten(self, remedy: Remedy, goal: Goal, resource: str) -> Remedy:
+        """Drop each change without which a verified remedy still reaches its goal.
+
+        The scheduler cannot foresee what follows from a change, such as the attribute that a ping resource will set.
+        """
+        if remedy.is_manual or len(remedy.changes) == 1 or self._viewpoint is None:
+            return remedy
+        for change in remedy.changes:
+            if change.key == "remove-cli-constraint":
+                continue  # Overriding the constraint works too, but would leave it behind.
+            rest = tuple(other for other in remedy.changes if other is not change)
+            shorter = replace(remedy, changes=rest, risk=changes.assess_risk(self._viewpoint.cib, rest))
+            if verified := self._filter([shorter], goal, resource):
+                return self._shorten(verified[0], goal, resource)
+        return remedy
 
     # -- recorded failures --
 

@@ -58,7 +58,7 @@ class SampledConfiguration:
     have clients, and `disabled` lists the services whose target role is Stopped. `website` is the service that
     contains the website's server, and `website_services` also has those of its address and any other servers.
     `members` lists the primitives of each resource. `website_address` is the primitive of the website's address, if
-    that is certain.
+    that is certain. `fence_devices` are the primitives of the class stonith.
     """
 
     primitives: tuple[str, ...] = ()
@@ -72,6 +72,7 @@ class SampledConfiguration:
     website_services: tuple[str, ...] = ()
     members: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     website_address: str = ""
+    fence_devices: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -364,6 +365,7 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
                 disabled.add(top.id)
     catalog = SampledConfiguration(
         primitives=tuple(dict.fromkeys(primitive.id for primitive in list_primitives(cib))),
+        fence_devices=frozenset(item.id for item in list_primitives(cib) if item.get("class") == "stonith"),
         parts=tuple(filter(None, parts.values())),
         resources=resources,
         services=tuple(services),

@@ -197,6 +197,8 @@ class Timeline:
 
     def list_duplications(self, resource: str) -> list[tuple[float, float | None]]:
         """Return the periods in which a resource was active on too many nodes."""
+        if resource in self.configuration.fence_devices:  # Each partition may run its own.
+            return []
         if resource in self.cloned:  # Its limits may have changed, so only the samples of that time can tell.
             rows = (row for row in self.outage_reasons if row.resource == resource)
             return [(row.start, row.end) for row in rows if row.reason == "multiple active"]

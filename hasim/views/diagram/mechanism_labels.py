@@ -119,7 +119,8 @@ def _serialize_partitions(view: ClusterView, groups: Sequence[list[str]], lang: 
 def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, lang: str) -> PartitionData:
     """Serialize a group of nodes, with the votes and the timer of the first one that has them."""
     mechanisms = view.mechanisms
-    members = [name for name in names if name in mechanisms.votes]
+    # A frozen Corosync counts neither votes nor time.
+    members = [name for name in names if name in mechanisms.votes and name not in mechanisms.frozen]
     shown_votes = None
     if members:
         votes = mechanisms.votes[members[0]]
@@ -176,6 +177,8 @@ def _create_fact(icon: str, tone: str, text: str, countdown: CountdownData | Non
 def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactData]:
     """Yield the lines at the bottom of a node's card."""
     mechanisms, name = view.mechanisms, node.name
+    if name in mechanisms.frozen:
+        yield _create_fact("failure", "error", translate("diagram.frozen", lang))
     yield from _list_failure_facts(view, name, lang)
     yield from _list_storage_facts(view, name, lang)
     for number, unplugged in enumerate(mechanisms.unplugged):
