@@ -7,6 +7,7 @@ from typing import Any, Final
 
 import ipywidgets as widgets
 
+from hasim.analysis.diagnosis import QUORUM_DEVICE
 from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.lab.board import Board
@@ -17,10 +18,11 @@ from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.replay.scenarios.config_files import TUTORIAL_RESOURCES
+from hasim.replay.scenarios.site_network import QNETD_ADDRESS
 from hasim.session import Session
 from hasim.simulator.linux.os_profile import PROFILES
 
-SCENARIOS: Final = {"web": "tutorial", "empty": "two-servers", "bare": "bare"}
+SCENARIOS: Final = {"web": "tutorial", "empty": "two-servers", "qdevice": "own", "bare": "bare"}
 """The scenario of each starting point."""
 SAFE_CONFIG: Final = """\
 property no-quorum-policy=stop stonith-enabled=true
@@ -32,6 +34,8 @@ primitive power-switch stonith:fence_apc \\
 
 Its low priority has it placed last, so that the web server starts on node1, as in lesson 1.
 """
+QDEVICE_COROSYNC_CONF: Final = "totem {\nversion: 2\ntoken: 1000\n}\n" + QUORUM_DEVICE
+"""The token timeout of the other clusters, and a quorum device. The scenario adds the nodes."""
 NODE_COUNTS: Final = (2, 3, 4, 5)
 _NODE_COMMANDS: Final = {
     "crm": ("[root@{node} ~]# crm cluster join -c {first}", "[root@{first} ~]# crm cluster remove -c {node}"),
@@ -151,6 +155,9 @@ class Playground:
         self.board.controller.observe(lambda _: self._refresh(), "revision")
 
     def _create_session(self, start: str) -> Session:
+        if start == "qdevice":
+            config = TUTORIAL_RESOURCES + SAFE_CONFIG
+            return Session.from_config(config, corosync_conf=QDEVICE_COROSYNC_CONF, dialect="2.1", lang=self._lang)
         options: dict[str, dict[str, Any]] = {
             "web": {"configure": TUTORIAL_RESOURCES + SAFE_CONFIG},
             "empty": {"configure": SAFE_CONFIG},
@@ -161,7 +168,8 @@ class Playground:
     def _refresh(self) -> None:
         session = self.board.session
         self._is_refreshing = True
-        self.start.value = next((name for name in SCENARIOS if SCENARIOS[name] == session.replay.scenario), None)
+        self.start.value = _find_start(session)
+        self.node_count.disabled = self.start.value == "qdevice"
         self.node_count.value = len(session.nodes) if len(session.nodes) in NODE_COUNTS else None
         self._is_refreshing = False
         machines = self.servers.widget if session.replay.scenario == "bare" else self._nodes_row
@@ -195,6 +203,14 @@ class Playground:
         self.board._ipython_display_()
 
 
+def _find_start(session: Session) -> str | None:
+    """Return the starting point of a session, or None for an imported cluster without the playground's device."""
+    scenario = session.replay.scenario
+    if scenario == "own" and QNETD_ADDRESS not in session.replay.header.get("corosync_conf", ""):
+        return None
+    return next((name for name in SCENARIOS if SCENARIOS[name] == scenario), None)
+
+
 def _start_over(board: Board, session: Session) -> None:
     """Replace the cluster. The previous one remains available to Undo, and in a copy of its autosave file."""
     if board.controller.autosave:
@@ -214,9 +230,10 @@ def open_playground(start: str | None = None, *, lang: str | None = None, **envi
 
     Parameters
     ----------
-    start : {"web", "empty", "bare"}, optional
-        The web cluster of lesson 1, a cluster without services, or freshly installed servers. Both clusters have a
-        fence device and respect quorum. The default is "bare" if `environment` is given, and otherwise "web".
+    start : {"web", "empty", "qdevice", "bare"}, optional
+        The web cluster of lesson 1, a cluster without services, the web cluster with a quorum device, or freshly
+        installed servers. The clusters have a fence device and respect quorum. The default is "bare" if `environment`
+        is given, and otherwise "web".
     lang : str, optional
         The interface language. Defaults to the notebook's language.
     **environment

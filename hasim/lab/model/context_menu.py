@@ -69,7 +69,11 @@ def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuIte
     yield from _iter_confirmation_items(controller, node)
     # With more than two nodes, the diagram does not draw a link for each pair.
     if len(session.nodes) > 2 and node in session.nodes:
-        yield from (_create_peer_item(controller, node, peer) for peer in session.nodes if peer != node)
+        links = tuple(_create_peer_item(controller, node, peer) for peer in session.nodes if peer != node)
+        if len(session.nodes) >= _MIN_NODES_FOR_SUBMENUS:
+            yield MenuItem("links", translate("menu.links", lang), submenu=links)
+        else:
+            yield from links
     if session.view() is not None:
         yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(node))
 
@@ -91,6 +95,8 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
         yield MenuItem("online", translate("board.online", lang), lambda: controller.online(node))
     elif view is not None:
         yield MenuItem("standby", translate("board.standby", lang), lambda: controller.standby(node))
+    if not session.world.stacks[node].frozen:  # The shutdown would wait for the frozen daemon.
+        yield MenuItem("reboot", translate("menu.reboot", lang), lambda: controller.reboot(node))
     yield MenuItem("power-off", translate("board.power_off", lang), lambda: controller.power(node, False))
     yield _create_fault_item(controller, "broken", node=node)
     for link, network in enumerate(session.world.network.links):
@@ -103,8 +109,11 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
 
 
 def _iter_daemon_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
-    """Yield the items that make the cluster software on a node hang, or let it continue."""
+    """Yield the items that make the cluster software on a node crash or hang, or let it continue."""
     world, lang = controller.session.world, controller.lang
+    if world.stacks[node].corosync is not None:
+        label = translate("board.kill", lang, resource="Corosync")
+        yield MenuItem("kill-corosync", label, lambda: controller.kill_corosync(node))
     if "corosync" in world.stacks[node].frozen:
         label = translate("menu.resume", lang, name="Corosync")
         yield MenuItem("resume", label, partial(controller.resume, node, "corosync"))

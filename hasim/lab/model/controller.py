@@ -133,6 +133,14 @@ class BoardController(ObservableBoardState):
         """Let the frozen processes of a program continue."""
         self._apply(lambda: self.session.run(node, f"pkill -CONT -x {program}"))
 
+    def kill_corosync(self, node: str) -> None:
+        """Make Corosync crash, by sending it SIGKILL."""
+        self._apply(lambda: self.session.run(node, "kill -9 $(pidof corosync)"))
+
+    def reboot(self, node: str) -> None:
+        """Shut a node down cleanly, and let it boot again."""
+        self._apply(lambda: self.session.run(node, "reboot"))
+
     def confirm_fenced(self, node: str, peer: str) -> None:
         """Tell the partition of `peer` that a node is off. The cluster does not check this."""
         world = self.session.world

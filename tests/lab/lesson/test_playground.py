@@ -40,6 +40,17 @@ def test_cluster_starts_safe_from_a_split_brain(start: str, nodes: int) -> None:
 
 
 @pytest.mark.slow
+def test_start_with_a_quorum_device_is_told_from_other_imported_clusters() -> None:
+    panel = open_playground(lang="en")
+    panel.start.value = "qdevice"
+    assert "Qdevice" in panel.board.session.run("node1", "corosync-quorumtool").stdout
+    panel.board.controller.open(Session.loads(panel.board.session.dumps()))
+    assert (panel.start.value, panel.node_count.disabled) == ("qdevice", True)
+    panel.board.controller.open(Session.from_config("property stonith-enabled=false"))
+    assert (panel.start.value, panel.node_count.disabled) == (None, False)
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("name", get_settings())
 def test_setting_is_changed_with_a_command_and_undone(name: str) -> None:
     panel = open_playground(lang="en")
@@ -261,7 +272,7 @@ def test_cluster_is_built_on_servers_from_the_form(lab_page: Any) -> None:
     lab_page.open_lesson("26-playground.ipynb", "ja")
     lab_page.run_cell("playground")
     lab_page.wait_for_board()
-    lab_page.page.select_option(".hasim-playground-start select", index=2)
+    lab_page.page.select_option(".hasim-playground-start select", index=3)
     lab_page.page.fill(".hasim-servers-nodes input", "ash elm")
     lab_page.page.fill(".hasim-servers-addresses input", "10.7.0.11/24 10.7.0.12/24")
     lab_page.page.click(".hasim-servers-create")

@@ -20,8 +20,10 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
         "kill:httpd",
         "kill:vip",
         "kill:ping",
+        "kill-corosync",
         "freeze",
         "standby",
+        "reboot",
         "power-off",
         "broken",
         "unplug",
@@ -29,7 +31,16 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
     ]
     board.view.run_menu_item("node:node1", "standby")
     board.view.run_menu_item("node:node1", "unplug")
-    assert keys(board, "node:node1") == ["freeze", "online", "power-off", "broken", "plug", "why"]
+    assert keys(board, "node:node1") == [
+        "kill-corosync",
+        "freeze",
+        "online",
+        "reboot",
+        "power-off",
+        "broken",
+        "plug",
+        "why",
+    ]
     board.view.run_menu_item("node:node1", "power-off")
     assert keys(board, "node:node1") == ["power-on", "plug", "why"]
     board.view.run_menu_item("node:node1", "plug")

@@ -1,9 +1,9 @@
-"""Tests for the menu items that freeze programs and confirm fencing, from the click to the explanation."""
+"""Tests for the menu items that reboot, freeze, kill, and confirm fencing, from the click to the explanation."""
 
 import pytest
 
 from hasim.i18n import LANGUAGES
-from hasim.lab import Board
+from hasim.lab import Board, open_playground
 from hasim.lab.model.caption_answer import explain_caption
 from hasim.lab.model.context_menu import MenuItem, list_menu_items
 from hasim.session import Session
@@ -15,6 +15,9 @@ from tests.support.caption_oracle import check_narration
 pytestmark = pytest.mark.slow
 
 SWITCH = "host:192.168.0.250"
+QUORUM_DEVICE = "host:192.168.0.252"
+MAX_PROJECTOR_ITEMS = 13
+"""How many items a menu shows without scrolling in projector mode at 1280x720."""
 
 
 def create_board(*, fencing: bool, nodes: int = 2) -> Board:
@@ -45,10 +48,11 @@ def click(board: Board, selection: str, key: str) -> tuple[str, str]:
     ("selection", "key", "cause"),
     [
         ("node:node1", "freeze", "Corosync froze on node1"),
+        ("node:node1", "kill-corosync", "corosync crashed on node1"),
         ("resource:httpd@node1", "fail-stop", "httpd froze on node1"),
     ],
 )
-def test_hang_leads_to_fencing_and_is_undone_in_one_step(selection: str, key: str, cause: str) -> None:
+def test_hang_or_crash_leads_to_fencing_and_is_undone_in_one_step(selection: str, key: str, cause: str) -> None:
     board = create_board(fencing=True)
     before = board.session.world
     caption, answer = click(board, selection, key)
@@ -66,7 +70,7 @@ def test_frozen_node_splits_the_brain_without_fencing_until_it_resumes() -> None
     assert len(board.session.running()["httpd"]) == 2
     assert "Fencing is disabled" in answer
     assert "votes" not in answer  # Those of the frozen node are out of date.
-    assert "confirm-fenced" not in get_items(board, "node:node1")
+    assert get_items(board, "node:node1").keys().isdisjoint({"confirm-fenced", "reboot"})
     caption, _ = click(board, "node:node1", "resume")
     assert len(board.session.running()["httpd"]) == 1
     assert caption.startswith("Corosync resumed on node1. node1 joined")
@@ -116,3 +120,55 @@ def test_false_confirmation_is_warned_about_and_blamed(selection: str, key: str)
     _, answer = click(board, "node:node1", "confirm-fenced:accept")
     assert board.session.running()["vip"] == ["node1", "node2"]
     assert "node1 was still running" in answer
+
+
+def test_killed_corosync_leaves_the_service_running_twice_without_fencing() -> None:
+    board = create_board(fencing=False)
+    caption, _ = click(board, "node:node1", "kill-corosync")
+    assert board.session.running()["httpd"] == ["node1", "node2"]
+    assert "running on node1 and node2 at once" in caption
+    assert "kill-corosync" not in get_items(board, "node:node1")
+
+
+@pytest.mark.parametrize("state", ["online", "standby"])
+def test_rebooted_node_returns_without_being_fenced(state: str) -> None:
+    board = create_board(fencing=True)
+    if state == "standby":
+        click(board, "node:node1", "standby")
+    before = board.session.world
+    caption, _ = click(board, "node:node1", "reboot")
+    assert board.controller.outcome.lines == ["[root@node1 ~]# reboot"]
+    assert (board.session.get_node_state("node1"), board.session.running()["httpd"]) == (state, ["node2"])
+    assert caption.startswith("node1 was rebooted")
+    assert "fenced" not in caption
+    board.undo()
+    assert board.session.world is before
+
+
+@pytest.mark.parametrize("nodes", [2, 3, 4, 5])
+def test_node_menu_fits_on_a_projector_and_can_cut_a_link(nodes: int) -> None:
+    board = create_board(fencing=False, nodes=nodes)
+    assert len(get_items(board, "node:node1")) <= MAX_PROJECTOR_ITEMS
+    board.view.run_menu_item("node:node1", f"cut:node{nodes}")
+    assert bool(board.session.world.network.cuts) == (nodes > 2)
+
+
+def test_quorum_device_gives_quorum_to_one_side_of_a_cut_link() -> None:
+    board = open_playground("qdevice", lang="en").board
+    board.view.run_menu_item("host:192.168.0.250", "host-down")  # Without fencing, both sides stay up.
+    board.view.run_menu_item("link:node1|node2", "cut")
+    assert [board.session.has_quorum(node) for node in board.session.nodes] == [True, False]
+    board.controller.seek(0)
+    board.view.run_menu_item("link:node1|node2", "cut")
+    assert (board.session.get_node_state("node2"), board.session.running()["httpd"]) == ("off", ["node1"])
+
+
+def test_lost_quorum_device_stops_the_service_only_after_a_second_failure() -> None:
+    board = open_playground("qdevice", lang="en").board
+    caption, _ = click(board, QUORUM_DEVICE, "host-down")
+    assert "No resources moved" in caption
+    assert board.session.running()["httpd"] == ["node1"]
+    caption, answer = click(board, "node:node2", "power-off")
+    assert board.session.running()["httpd"] == []
+    assert "node1 lost quorum" in caption
+    assert "1 of 3 votes" in answer
