@@ -42,7 +42,7 @@ LIST_PARAMETERS: Final = frozenset(HOST_PARAMETERS) | frozenset(
 WORD_PARAMETERS: Final = PATH_PARAMETERS | frozenset(
     """
     ip ipaddr nic cidr_netmask netmask broadcast iflabel server addr port reconnect_interval statusurl httpd
-    plug priority type delay login_timeout power_wait random_sleep_range crashdump timeout_bypass
+    plug action priority type delay login_timeout power_wait random_sleep_range crashdump timeout_bypass
     name multiplier dampen attempts timeout failure_score pidfile state op_sleep fail_start_on email
     active_value inactive_value interface bond ping_maxfail notify_delay disable_timeout ssh secure
     startdelay stopdelay mondelay OCF_CHECK_LEVEL
