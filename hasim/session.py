@@ -41,7 +41,7 @@ from hasim.replay.log.board_actions import get_movable, get_resource, is_placed
 from hasim.replay.log.fault_arguments import build_fault, build_partition_faults
 from hasim.replay.log.inputs import CLUSTER_KEY, DEFAULTS_KEY, INITIAL_KEY, FaultAction, RunAction, SettleAction
 from hasim.replay.log.steps import Step
-from hasim.replay.replay import Replay, ReplayMismatch
+from hasim.replay.replay import Replay, ReplayAccessor, ReplayMismatch
 from hasim.replay.serialization import ReplayError
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import World
@@ -72,6 +72,7 @@ if TYPE_CHECKING:
 __all__ = [
     "CommandResult",
     "ConstraintSummary",
+    "ReplayAccessor",
     "ReplayError",
     "ReplayMismatch",
     "ResourceSummary",

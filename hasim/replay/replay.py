@@ -157,7 +157,7 @@ class Replay:
 
     @property
     def replay(self) -> ReplayAccessor:
-        """The machinery behind this session; see :class:`hasim.replay.replay.ReplayAccessor`."""
+        """The machinery behind this session; see :class:`hasim.session.ReplayAccessor`."""
         return ReplayAccessor(self)
 
     @property

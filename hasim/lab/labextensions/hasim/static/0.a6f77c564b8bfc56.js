@@ -349,7 +349,7 @@
   /* The scripts override these properties. */
   --hasim-columns: 1; --hasim-viewport-height: 0px; --hasim-animation-delay: 0s; --hasim-countdown-fraction: 0;
   flex: none; position: relative; isolation: isolate; display: flex; flex-direction: column; align-items: center; gap: .6em;
-  width: 100%; min-height: min(var(--hasim-viewport-height), 19em); padding: 4px; line-height: 1.25;
+  container: hasim-diagram / inline-size; width: 100%; min-height: min(var(--hasim-viewport-height), 19em); padding: 4px; line-height: 1.25;
   &.measuring { position: absolute; visibility: hidden; }
   & .hasim-icon { width: 1.25em; height: 1.25em; flex: none; fill: none; stroke: currentColor; stroke-width: 1.8; stroke-linecap: round; stroke-linejoin: round; }
 
@@ -365,6 +365,10 @@
 
   & .hasim-settings { display: flex; flex-wrap: wrap; gap: 0 1.5em; justify-content: center; margin-bottom: -.2em; line-height: 1.1;
     font-size: clamp(.8em, var(--hasim-min-font-size, 11px), 1em); }
+  /* If there is room beside the client, the settings need no line of their own. */
+  @container hasim-diagram (width >= 46em) {
+    & .hasim-settings:has(+ .hasim-client) { position: absolute; top: 2px; left: 6px; flex-direction: column; }
+  }
 
   /* The client and the devices */
   & :is(.hasim-client, .hasim-device) { display: flex; gap: .5em; align-items: center; padding: .2em .9em; border: 2px solid var(--hasim-border);
