@@ -23,7 +23,7 @@ from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
 from hasim.i18n.display import format_seconds
 from hasim.lab.board import Board
-from hasim.lab.lesson.exercise import ExercisePanel, FeedbackLevel, find_saved_revision
+from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel, find_saved_revision
 from hasim.lab.lesson.task_card import format_inputs, render_inputs
 from hasim.lab.notebook import PREDICT_ENV_VAR, display_markdown
 from hasim.lab.record import RECORD

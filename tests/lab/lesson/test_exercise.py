@@ -10,7 +10,8 @@ from hasim.course.lessons.selections import list_incident_ids
 from hasim.export.report import render_report
 from hasim.i18n import translate
 from hasim.lab import incident
-from hasim.lab.lesson.exercise import ExercisePanel, exercise, get_first_answer, identify_attempt, parse_result
+from hasim.lab.lesson.exercise import exercise
+from hasim.lab.lesson.exercise_panel import ExercisePanel, get_first_answer, identify_attempt, parse_result
 from hasim.lab.model import autosave
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.panels.events import iter_event_rows

@@ -14,7 +14,7 @@ from hasim.course.lessons.selections import list_incident_ids
 from hasim.export.markdown import render_markdown
 from hasim.lab import exercise, incident, on_call, practice
 from hasim.lab.dock import DOCK
-from hasim.lab.lesson.exercise import identify_attempt
+from hasim.lab.lesson.exercise_panel import identify_attempt
 from hasim.lab.lesson.incident import IncidentPanel
 from hasim.lab.magics import shell
 from hasim.lab.model import autosave

@@ -15,7 +15,7 @@ from hasim.course.learner.record import METADATA_KEY
 from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, Lesson, get_lesson
 from hasim.course.lessons.progress import list_cards
 from hasim.lab import show_progress
-from hasim.lab.lesson.exercise import ExercisePanel
+from hasim.lab.lesson.exercise_panel import ExercisePanel
 from hasim.lab.lesson.step import StepPanel, _apply_input
 from hasim.lab.magics.predict import PredictionPrompt
 from hasim.lab.record import RECORD

@@ -1,0 +1,584 @@
+"""The card and the Board of a task or a quiz, and the attempts that it saves."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date
+from enum import IntEnum
+from functools import partial
+from itertools import takewhile
+from typing import Any, TypeVar
+
+from hasim.core.errors import SessionError
+from hasim.course import ExerciseError, ExerciseResult, Question
+from hasim.course.activities.factory import Activity, build_activity
+from hasim.course.activities.task import Task, list_observations
+from hasim.course.exercise import Inputs
+from hasim.course.learner.spaced_repetition import PracticeAttempt, record_attempt
+from hasim.course.lessons.notebooks import detect_command_language
+from hasim.course.lessons.registry import find_revisions
+from hasim.i18n import translate
+from hasim.lab.autosave_folder import get_autosave_folder, hash_text
+from hasim.lab.board import Board
+from hasim.lab.card_progress import CardProgress
+from hasim.lab.dock import DOCK
+from hasim.lab.lesson.task_card import TaskCard, list_attempts, render_inputs
+from hasim.lab.record import RECORD
+from hasim.lab.widgets.card import (
+    CardAction,
+    render_checklist,
+    render_hint,
+    render_instruction,
+    render_note,
+    render_verdict,
+    render_warnings,
+)
+from hasim.replay.files.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
+from hasim.replay.log.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
+from hasim.replay.sandbox import resolve_inputs
+from hasim.session import Session
+
+ActivityT = TypeVar("ActivityT", bound=Activity)
+
+
+class FeedbackLevel(IntEnum):
+    """How much feedback to show besides pass or fail."""
+
+    NONE = 0
+    GOALS = 1
+    ALL = 2
+    """Show the goals and misconception hints."""
+
+
+def identify_attempt(exercise: Activity) -> str:
+    """Return the key of an exercise in the notebook's record. Each initial state, as in an exam, has its own."""
+    setup = exercise.setup
+    start = json.dumps([setup.scenario, setup.inputs, setup.settings, setup.metadata], sort_keys=True, default=dict)
+    return f"{exercise.name}#{hash_text(start)}"
+
+
+def _list_revisions(activity: ActivityT) -> list[ActivityT]:
+    """Build the activity's variant in each of its revisions, oldest first."""
+    name, seed, tools = activity.name, activity.seed, detect_command_language()
+    tables = find_revisions(name).values()
+    built = (activity if table is activity.table else build_activity(name, table, seed, tools) for table in tables)
+    return [each for each in built if isinstance(each, type(activity))] or [activity]
+
+
+def find_saved_revision(activity: ActivityT, header: Mapping[str, Any]) -> ActivityT | None:
+    """Return the revision in which a saved session continues, or None. A task gets its latest goals."""
+    matches = [each for each in _list_revisions(activity) if each.setup.matches_header(header, each.name)]
+    if isinstance(activity, Question):
+        return next((each for each in matches if header.get(REVISION_KEY) in (None, each.setup.revision)), None)
+    return matches[-1] if matches else None
+
+
+def find_answered_revision(quiz: Question) -> Question:
+    """Return the revision of a quiz to which the first answer belongs, or else `quiz`."""
+    headers = filter(None, map(_read_frozen_header, _list_revisions(quiz)))
+    return next(filter(None, (find_saved_revision(quiz, header) for header in headers)), quiz)
+
+
+def _read_frozen_header(activity: Activity) -> Mapping[str, Any]:
+    try:
+        return parse_session_file(RECORD.get_attempt(identify_attempt(activity)))[0]
+    except SessionError:
+        return {}
+
+
+def get_first_answer(quiz: Activity) -> str:
+    """Return the answer to a quiz that counts, or "" if there is none yet."""
+    return str(_read_frozen_header(quiz).get(FIRST_ANSWER_KEY, ""))
+
+
+def keep_first_answer(quiz: Activity, header: Mapping[str, Any], answer: str) -> None:
+    """Freeze an answer unless the quiz already has one. `header` is that of a session of the quiz."""
+    RECORD.keep_attempt(identify_attempt(quiz), format_session_file({**header, FIRST_ANSWER_KEY: answer}, ()))
+
+
+class ExercisePanel:
+    """The card and the Board of a task or a quiz."""
+
+    _TRIAL_BRANCH_KEY = "exercise.trial_branch"
+
+    def __init__(
+        self,
+        exercise: Activity,
+        lang: str,
+        *,
+        feedback: FeedbackLevel = FeedbackLevel.ALL,
+        is_graded: bool = True,
+        board: Board | None = None,
+        investigating: bool = False,
+    ) -> None:
+        self.exercise, self.lang, self.feedback, self.is_graded = exercise, lang, feedback, is_graded
+        self._progress = CardProgress()
+        self._has_own_board = board is None
+        self.board = board or self._create_board()
+        self.board.controller.investigating = investigating or self._is_incident
+        self.board.controller.can_search = False
+        self.board.controller.graded = True
+        resumed = self._has_own_board and self._resume()
+        self._choices = self._list_choices()
+        self._is_live = bool(exercise.table.get("live")) and is_graded and feedback is FeedbackLevel.ALL
+        self._trial_branch, self._home_branch = translate(self._TRIAL_BRANCH_KEY, lang), ""
+        self._trial_html = render_note(translate("exercise.watching", lang))
+        if resumed or not self._has_own_board:
+            self.leave_trial()
+        self._checked, self._shows_hint = self.session.fork(), False
+        result, self._observations = self._read_saved_result()
+        self._set_result(result)
+        if self.result:
+            self._progress.mark_done()
+        self.card = TaskCard("exercise", self.board.view, lang)
+        self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
+        if self._is_live and self.session.history and not (self.result or self._is_watching):
+            self._update_result()
+        self._show(
+            translate("exercise.revised" if self._is_superseded else "exercise.restored", lang) if resumed else ""
+        )
+
+    @property
+    def session(self) -> Session:
+        """The learner's session."""
+        return self.board.session
+
+    @property
+    def _is_incident(self) -> bool:
+        return isinstance(self.exercise, Task) and self.exercise.incident is not None
+
+    @property
+    def _is_superseded(self) -> bool:
+        return isinstance(self.exercise, Task) and _list_revisions(self.exercise)[-1].setup != self.exercise.setup
+
+    def _list_choices(self) -> tuple[str, ...]:
+        if not isinstance(self.exercise, Question):
+            return ()
+        start = self.session.fork()
+        start.reset()
+        return self.exercise.list_choices(start)
+
+    def _create_board(self) -> Board:
+        title = self.exercise.title.render(self.lang).partition(":")[0]
+        return Board(self.exercise.setup.create_session(self.lang, self.exercise.name), lang=self.lang, title=title)
+
+    def _resume(self) -> bool:
+        """Restore the autosaved session and return whether it contains earlier work."""
+        autosave = self.board.controller.autosave
+        if autosave is not None and autosave.resumable is not None and self._find_variant(autosave.resumable.header):
+            autosave.resume(lambda done, of: None)
+        self.exercise = self._find_variant(self.session.replay.header) or self.exercise
+        if autosave is not None and autosave.messages:  # The replay was incomplete, so the saved result is stale.
+            self.session.replay.set_metadata(RESULT_KEY, None)
+        return bool(
+            self.session.history
+            or self.session.replay.redo_stack
+            or self.answer
+            or RESULT_KEY in self.session.replay.header
+        )
+
+    def _read_saved_result(self) -> tuple[ExerciseResult | None, list[str]]:
+        """Return the saved result and its observations, unless it is the failure of another cluster."""
+        saved = self.session.replay.header.get(RESULT_KEY, {})
+        result = parse_result(saved)
+        if result is None or result.done or isinstance(self.exercise, Question):
+            return result, []
+        observations = saved.get("observations")
+        if saved.get("inputs") != hash_attempts(self.session) or not isinstance(observations, list):
+            return None, []
+        return result, list(map(str, observations)) if self.feedback is FeedbackLevel.ALL else []
+
+    def _find_variant(self, header: Mapping[str, Any]) -> Activity | None:
+        """Return the activity of a saved session, or None if the session does not belong to this panel."""
+        return find_saved_revision(self.exercise, header)
+
+    def _create_action(self, key: str, callback: Callable[[], object], *, enabled: object = True) -> CardAction:
+        label = translate(f"exercise.{key}", self.lang)
+        return CardAction(key, label, partial(self._handle_click, callback) if enabled else None)
+
+    def _handle_click(self, callback: Callable[[], object]) -> None:
+        DOCK.activate(self.board.view)
+        self._report_errors(callback)
+
+    def _report_errors(self, callback: Callable[[], object]) -> None:
+        """Run `callback`, displaying errors that ipywidgets would swallow."""
+        try:
+            callback()
+        except ExerciseError as error:
+            self._show(translate("author.for_instructor", self.lang, reason=error))
+        except Exception as error:
+            self._show(self.board.controller.handle_error(error))
+
+    @property
+    def _is_watching(self) -> bool:
+        return self.board.controller.branches.name == self._trial_branch or "exercise" not in self.session.replay.header
+
+    @property
+    def _is_outdated(self) -> bool:
+        """Whether the learner has done more than wait since the last check."""
+        now, checked = ([id(step) for step in list_attempts(each.history)] for each in (self.session, self._checked))
+        return now != checked
+
+    def _follow_cluster(self) -> None:
+        if self._is_live and not (self.result or self._is_watching) and self.session.world is not self._checked.world:
+            self._update_result()
+        self._render()
+
+    def select(self, answer: str) -> None:
+        """Select an answer to a quiz. It is stored in the session header for grading."""
+        self.session.replay.set_metadata("answer", answer)
+        self._copy_first_answer()
+        self._clear_result()
+
+    def _set_result(self, result: ExerciseResult | None) -> None:
+        """Store the result. After a pass, What if has no answer left to reveal, except to other tasks of a test."""
+        self.result = result
+        self.board.controller.graded = not (result and self.feedback is FeedbackLevel.ALL)
+
+    def _clear_result(self) -> None:
+        """Clear the displayed and the saved result."""
+        self._set_result(None)
+        self._shows_hint = False
+        self.session.replay.set_metadata(RESULT_KEY, None)
+        self._show()
+
+    @property
+    def answer(self) -> str:
+        """The selected answer, or ""."""
+        return str(self.session.replay.header.get("answer", ""))
+
+    def check(self) -> ExerciseResult:
+        """Evaluate the cluster or the selected answer, then show, log and return the result."""
+        self.leave_trial()
+        result = self._update_result()
+        if not result:
+            self._record_result(result)
+        self._show()
+        return result
+
+    def _update_result(self) -> ExerciseResult:
+        """Evaluate the attempt. Only a success is recorded, because unfinished work is not a mistake."""
+        result = self._evaluate()
+        self._shows_hint &= self.result is not None and self.result.hint == result.hint
+        self._set_result(result)
+        self._checked = self.session.fork()
+        self._observations = self._list_observations(result) if self.feedback is FeedbackLevel.ALL else []
+        if result:
+            self._record_result(result)
+        return result
+
+    def _record_result(self, result: ExerciseResult) -> None:
+        if not self._has_own_board:  # The lesson has created the session.
+            for key, value in self.exercise.setup.stamp.items():
+                self.session.replay.set_metadata(key, value)
+        saved = serialize_result(result)
+        if not result and isinstance(self.exercise, Task):
+            saved |= {"inputs": hash_attempts(self.session), "observations": self._observations}
+        self.session.replay.set_metadata(RESULT_KEY, saved if result.done is not None else None)
+        self._freeze_attempt(result)
+        if result:
+            self._progress.mark_done()
+        if result.done is not None:
+            self._log_attempt(solved=result.done)
+
+    def _list_observations(self, result: ExerciseResult) -> list[str]:
+        if self._is_incident:  # The later goals would reveal the cause.
+            return [*("" for _ in takewhile(lambda goal: goal[1], result.goals)), result.hint]
+        if isinstance(self.exercise, Task):
+            return list_observations(self.exercise, self.session, result, self.lang)
+        return []
+
+    def show_hint(self) -> None:
+        """Check the cluster, and show the hint for its current state."""
+        if not self.check() and not self._shows_hint:
+            self._record_help("hints", self.session.replay.header.get(ATTEMPT_KEY, {}).get("hints", 0) + 1)
+        self._shows_hint = True
+        self._render()
+
+    def _list_solution(self) -> Inputs:
+        if isinstance(self.exercise, Task) and not self.exercise.is_exam:
+            return self.exercise.list_solution(self.board.controller.tools, self.session.nodes)
+        return ()
+
+    def _resolve_solution(self) -> Inputs:
+        return tuple(
+            resolve_inputs(self.session.replay.initial_world, self._list_solution(), self.board.controller.tools)
+        )
+
+    def show_solution(self) -> None:
+        """Play the sample solution on a copy of the initial cluster. The gradebook reports that it was shown."""
+        self.leave_trial()
+        self._record_help(SOLUTION_KEY, True)
+        self._log_attempt(solved=False)
+        start, inputs = self.session.fork(), self._resolve_solution()
+        start.reset()
+        del start.replay.header["exercise"]  # The copy is neither saved nor graded.
+        self._open_trial(start.fork(), inputs, translate("exercise.showing", self.lang))
+        self._trial_html += render_inputs(inputs, self.lang)
+        self._render()
+
+    def _record_help(self, key: str, value: int) -> None:
+        self.session.replay.set_metadata(ATTEMPT_KEY, {**self.session.replay.header.get(ATTEMPT_KEY, {}), key: value})
+
+    def _evaluate(self) -> ExerciseResult:
+        result = self.exercise.evaluate(self.session, self.answer, self.lang)
+        if self._is_incident and not all(met for _, met in result.goals[:-1]):
+            return replace(result, trial=())  # Watching the failover test would reveal a cause that is still present.
+        return result
+
+    @property
+    def was_helped(self) -> bool:
+        """Whether the solution has been shown."""
+        return SOLUTION_KEY in self.session.replay.header.get(ATTEMPT_KEY, {})
+
+    def _log_attempt(self, *, solved: bool) -> None:
+        if folder := get_autosave_folder():
+            with suppress(OSError):  # Show the result even if the log cannot be written.
+                record_attempt(folder, PracticeAttempt(self.exercise.name, date.today(), solved, self.was_helped))
+
+    def watch_trial(self) -> None:
+        """Play the test that failed in the last check on a temporary branch."""
+        if self.result is not None and self.result.trial:
+            start = self._checked.fork()
+            start.replay.header.update(
+                self.session.replay.header
+            )  # The autosave keeps only the header of the displayed branch.
+            self._open_trial(start, self.result.trial, translate("exercise.watching", self.lang))
+
+    def _open_trial(self, start: Session, inputs: Inputs, note: str) -> None:
+        controller, name = self.board.controller, self._trial_branch
+        if name in controller.branches.names:  # The learner has left an earlier replay through the History tab.
+            controller.switch_branch(name)
+            self.leave_trial()
+        self._home_branch, self._trial_html = controller.branches.name, render_note(note)
+        controller.replay_on_branch(
+            name, start, [parse_input(dict(entry), start.world.machines) for entry in inputs], note
+        )
+
+    def leave_trial(self) -> None:
+        """Discard the branch of `watch_trial` if it is shown, and return to the learner's cluster."""
+        branches = self.board.controller.branches
+        if branches.name == self._trial_branch:
+            # After a kernel restart, the home branch is unknown, and the trial can be the first branch.
+            others = [name for name in branches.names if name != self._trial_branch] or branches.names
+            home = self._home_branch if self._home_branch in others else others[0]
+            self.board.controller.discard_branch(self._trial_branch, home)
+        if "exercise" not in self.session.replay.header:  # The learner has forked a copy.
+            self.board.controller.switch_branch(branches.names[0])
+
+    def _freeze_attempt(self, result: ExerciseResult) -> None:
+        """Keep a passed task or the first answer to a quiz in the notebook's record."""
+        if not self.is_graded or result.done is None:
+            return
+        if isinstance(self.exercise, Question):
+            keep_first_answer(self.exercise, self.session.replay.header, self.answer)
+            self._copy_first_answer()
+        elif result.done:
+            key, text = identify_attempt(self.exercise), self.session.dumps()
+            # Later passes are kept too, because the instructor may have corrected a goal.
+            RECORD.keep_attempt(key if RECORD.get_attempt(key) in ("", text) else f"{key}/{hash_text(text)}", text)
+
+    def _copy_first_answer(self) -> None:
+        """Store the first answer in the session, so that it also counts if only the session file is submitted."""
+        if self.is_graded and (first := get_first_answer(self.exercise)):
+            self.session.replay.set_metadata(FIRST_ANSWER_KEY, first)
+
+    def play(self) -> None:
+        """Rewind and apply a quiz's inputs to show what happens."""
+        if isinstance(self.exercise, Question):
+            self._rewind()
+            with self.session.replay.undo_group():
+                for entry in self.exercise.inputs:
+                    self.session.apply(entry)
+            self.board.controller.refresh()
+
+    def _check_and_play(self) -> None:
+        self.check()
+        self.play()  # Otherwise the Board would contradict the verdict.
+
+    def restart(self) -> None:
+        """Rewind to the initial state and clear the answer. If that state is not the current one, open that."""
+        # What if can replace the cluster with one that has other nodes.
+        if self._is_superseded or not self._find_variant(self.session.replay.header):
+            self.open_new_session()
+        self._rewind()
+        self._clear_answer()
+
+    def open_new_session(self) -> None:
+        """Start a new session, keeping the old one's file."""
+        self.exercise = _list_revisions(self.exercise)[-1]
+        self.board.open(self.exercise.setup.create_session(self.lang, self.exercise.name))
+        self._choices = self._list_choices()
+        self._clear_answer()
+
+    def _clear_answer(self) -> None:
+        """Clear the answer and the result."""
+        if self.answer:
+            self.session.replay.set_metadata("answer", "")
+        self._clear_result()
+
+    def _rewind(self) -> None:
+        self.leave_trial()
+        self.board.controller.seek(0, is_logged=False)
+
+    def _show(self, remark: str = "") -> None:
+        """Update everything after an action of the card. Subclasses add the outputs around it."""
+        self._render(remark)
+
+    def _render(self, remark: str = "") -> None:
+        exercise, lang, result = self.exercise, self.lang, self.result
+        title, text = exercise.title.render(lang), exercise.text.render(lang)
+        if self._is_watching:
+            self.card.show(
+                "done" if result else "open",
+                render_instruction(title),
+                feedback=self._trial_html + render_note(remark),
+                actions=self._list_trial_actions(),
+                has_terminal=True,
+            )
+            return
+        if isinstance(exercise, Question):
+            self._render_quiz(exercise, remark)
+            return
+        attempts = (RECORD.get_attempt(identify_attempt(each)) for each in _list_revisions(exercise))
+        attempt = next(filter(None, attempts), "") if self.is_graded else ""
+        is_assisted = self.is_graded and SOLUTION_KEY in self.session.replay.header.get(ATTEMPT_KEY, {})
+        keys = ["exercise.passed"] * bool(attempt) + ["exercise.assisted"] * is_assisted
+        keys += ["exercise.student_copy"] * (bool(result) and not exercise.has_solution)
+        notes = "".join(map(render_note, [*(translate(key, lang) for key in keys), remark]))
+        self.card.show(
+            "done" if result else "open",
+            render_instruction(title, "" if result else text, self._progress.render(lang)),
+            feedback=notes if result else self._render_goals() + notes,
+            details=self.card.render_transcript(self._checked.history) if result else self._render_hints(),
+            verdict=self._render_verdict(),
+            actions=self._list_actions(),
+            has_terminal=not result,
+            form=None if result else self.card.form.build(exercise, needs_check=result is None or self._is_outdated),
+            saved="" if result else _render_attempt(attempt, lang),
+        )
+
+    def _render_goals(self) -> str:
+        # An exam task states its own requirements.
+        is_permanent = self.feedback is FeedbackLevel.ALL
+        keeps_marks = is_permanent and not self._is_incident  # An old mark would seem to judge a new answer.
+        if self.result is not None and self.feedback and (keeps_marks or not self._is_outdated):
+            # Without a Check button, the learner has not claimed to be done, so an unmet goal is neutral.
+            goals = [(text, (is_met or None) if self._is_live else is_met) for text, is_met in self.result.goals]
+            return render_checklist(goals, self._observations, self.lang) + render_warnings(
+                self.result.warnings, self.lang
+            )
+        if not (is_permanent and isinstance(self.exercise, Task)):
+            return ""
+        return render_checklist([(goal.text.render(self.lang), None) for goal in self.exercise.goals], (), self.lang)
+
+    def _render_hints(self) -> str:
+        result = self.result
+        if result is None or self.feedback is not FeedbackLevel.ALL or result.hint in ("", *self._observations):
+            return ""
+        is_only_feedback = not (self._is_live or any(self._observations))
+        return render_hint(result.hint, self.lang) if self._shows_hint or is_only_feedback else ""
+
+    def _render_verdict(self) -> str:
+        if (result := self.result) is None:
+            return ""
+        if not result and self._is_outdated:
+            return render_note(translate("exercise.outdated", self.lang, met=result.goals_met, total=len(result.goals)))
+        key = "exercise.done" if result else "exercise.incomplete"
+        text = translate(key, self.lang, met=result.goals_met, count=len(result.goals))
+        return render_note(text) if self._is_live and not result else render_verdict(text, bool(result))
+
+    def _list_actions(self) -> list[CardAction]:
+        actions, result = [], self.result
+        if not (self._is_live or (result and self._has_own_board)):
+            actions.append(self._create_action("check", self.check))
+        if self.feedback is FeedbackLevel.ALL and not result:
+            actions.append(self._create_hint_action())
+            if self._has_own_board and self._list_solution():
+                tip = translate("exercise.show.tip", self.lang) if self.is_graded else ""
+                actions.append(self._create_action("show", self.show_solution)._replace(tip=tip))
+            if result is not None and result.trial:
+                actions.append(self._create_action("watch", self.watch_trial))
+        return actions + [self._create_action("restart", self.restart)] * self._has_own_board
+
+    def _create_hint_action(self) -> CardAction:
+        result = self.result if self.session.world is self._checked.world else None
+        is_shown = result is not None and (self._render_hints() or result.hint in self._observations)
+        return self._create_action("next_hint", self.show_hint, enabled=not is_shown)
+
+    def _list_trial_actions(self) -> list[CardAction]:
+        return [self._create_action("return", self.leave_trial)]
+
+    def _render_quiz(self, quiz: Question, remark: str) -> None:
+        lang, result, feedback, verdict = self.lang, self.result, "", ""
+        chosen = self.answer and translate("exercise.answer", lang, answer=quiz.format_choice(self.answer, lang))
+        if result is not None and result.done is not None:
+            verdict = render_verdict(
+                translate("exercise.correct" if result else "exercise.incorrect", lang), result.done
+            )
+            if result and self.feedback is FeedbackLevel.ALL:
+                feedback = render_note(quiz.explanation.render(lang))
+            feedback += "".join(render_note(text) for text, _ in result.goals if text != chosen)  # A tie is explained.
+        if self.is_graded:
+            first = get_first_answer(quiz)
+            key = "exercise.first_answer" if first else "exercise.first_counts"
+            feedback += render_note(translate(key, lang, answer=first and quiz.format_choice(first, lang)))
+        actions = [
+            CardAction(
+                f"choice:{choice}",
+                quiz.format_choice(choice, lang),
+                partial(self.select, choice),
+                choice == self.answer,
+            )
+            for choice in self._choices
+        ]
+        actions.append(self._create_action("check", self._check_and_play, enabled=self.answer and not verdict))
+        self.card.show(
+            "done" if verdict else "open",
+            render_instruction(quiz.title.render(lang), quiz.text.render(lang), self._progress.render(lang)),
+            feedback=feedback + render_note(remark),
+            details=self._render_hints(),
+            verdict=verdict,
+            actions=actions,
+            saved=render_note(chosen),
+        )
+
+    def _display_panel(self) -> None:
+        self.card.display()
+
+    def _ipython_display_(self) -> None:
+        self._display_panel()
+        if self._has_own_board:
+            self.board._ipython_display_()
+        autosave = self.board.controller.autosave
+        RECORD.attach(f"{self.exercise.name}#", *self._progress.keys, *([autosave.record_key] if autosave else []))
+
+
+def hash_attempts(session: Session) -> str:
+    """Return a hash of the inputs that do more than let time pass."""
+    inputs = [step.input.with_joined(False).to_json() for step in list_attempts(session.history)]
+    return hash_text(json.dumps(inputs, sort_keys=True, default=dict))
+
+
+def _render_attempt(attempt: str, lang: str) -> str:
+    """Render the transcript of a frozen attempt as HTML."""
+    with suppress(SessionError, KeyError, TypeError):  # The notebook may have been edited by hand.
+        return render_inputs((data for _, data in parse_session_file(attempt)[1]), lang)
+    return ""
+
+
+def serialize_result(result: ExerciseResult) -> dict[str, Any]:
+    """Convert a result to the form that is stored in a session file."""
+    return {"done": result.done, "marks": result.goals, "slip": result.misconception, "hint": result.hint}
+
+
+def parse_result(data: Any) -> ExerciseResult | None:
+    """Parse a result saved in a session header, or return None if it is invalid."""
+    try:
+        goals = tuple((str(text), bool(met)) for text, met in data["marks"])
+        return ExerciseResult(bool(data["done"]), goals, str(data["slip"]), str(data["hint"]))
+    except (TypeError, KeyError, ValueError):
+        return None

@@ -1,0 +1,148 @@
+"""The card of a project, which plays the acceptance test and shows its results."""
+
+from __future__ import annotations
+
+from hasim.course import ExerciseResult
+from hasim.course.activities.acceptance import AcceptanceCase, list_cases
+from hasim.course.activities.task import Task
+from hasim.i18n import translate
+from hasim.lab.board import Board
+from hasim.lab.lesson.acceptance import AcceptancePlayer, render_conclusion, render_results, summarize_results
+from hasim.lab.lesson.exercise_panel import ExercisePanel, hash_attempts, identify_attempt
+from hasim.lab.notebook import wait_for_delivery
+from hasim.lab.record import RECORD
+from hasim.lab.widgets.card import (
+    CardAction,
+    CardStatus,
+    render_checklist,
+    render_instruction,
+    render_note,
+    render_verdict,
+    render_warnings,
+)
+from hasim.lab.widgets.html_fragments import render_download_link
+from hasim.replay.files.autosave_journal import RESULT_KEY
+from hasim.session import Session
+
+
+class ProjectPanel(ExercisePanel):
+    """The card of a project, whose Check button plays the acceptance test on a copy of the learner's cluster."""
+
+    def __init__(self, task: Task, lang: str, board: Board) -> None:
+        self._task, self._report_link = task, ""
+        self._conclusion_html = ""
+        self._cases: list[AcceptanceCase] = []
+        self._player: AcceptancePlayer | None = None
+        super().__init__(task, lang, board=board)
+        if self.result:
+            self._report_errors(self._restore_results)
+
+    def _restore_results(self) -> None:
+        """Repeat the trials after a restart. If the cluster has changed since it passed, use the frozen attempt."""
+        if self.session.replay.header[RESULT_KEY].get("inputs") != hash_attempts(self.session):
+            if not (attempt := RECORD.get_attempt(identify_attempt(self._task))):
+                return
+            self._checked = Session.loads(attempt)
+        self._update_cases(is_passed=True)
+        self._render()
+
+    def _update_cases(self, *, is_passed: bool) -> None:
+        self._cases = list_cases(self._task, self._checked, self.lang)
+        self._report_link = ""
+        if is_passed and self._cases:
+            self._conclusion_html = render_conclusion(self._cases, self.lang)
+            self.board.view.animator.announce(self._checked.world, summarize_results(self._cases, self.lang))
+
+    def _record_result(self, result: ExerciseResult) -> None:
+        super()._record_result(result)
+        saved = self.session.replay.header[RESULT_KEY]
+        self.session.replay.set_metadata(RESULT_KEY, {**saved, "inputs": hash_attempts(self.session)})
+        self._update_cases(is_passed=bool(result))
+
+    def run_test(self) -> None:
+        """Check the cluster, and play the test unless it has failed for another reason than a fault."""
+        self.leave_trial()
+        self._show_busy("open", "acceptance.preparing")
+        if not (result := self._update_result()):
+            self._record_result(result)
+        if self._cases and self._cases[-1].trial.is_survived == bool(result):
+            self.replay_test()
+        else:
+            self._render()
+
+    def replay_test(self) -> None:
+        """Play the trials of the last check."""
+        self.leave_trial()
+        self.board.controller.panel = ""
+        self._open_trial(self._cases[0].origin.fork(), (), "")
+        self._player = AcceptancePlayer(self.board.view, self._cases, self._follow_player)
+        self._player.advance()
+
+    def _follow_player(self) -> None:
+        if self._player and self._player.is_finished:
+            self.board.controller.trial_note = ""
+            if self.result:
+                self.leave_trial()
+            else:
+                self.board.controller.refresh()
+        self._render()
+
+    def leave_trial(self) -> None:
+        """End the playback, and return to the learner's cluster."""
+        self._player, self.board.controller.trial_note = None, ""
+        super().leave_trial()
+
+    def create_report(self) -> None:
+        """Offer a page with the results of the test and the history of the cluster that passed it."""
+        from hasim.export.report import render_report  # It loads matplotlib.
+
+        self._show_busy("done", "acceptance.reporting", self._render_results())
+        goals = render_checklist([(goal.text.render(self.lang), True) for goal in self._task.goals], (), self.lang)
+        page = render_report(self._checked, self.lang, acceptance_html=self._render_results() + goals)
+        label = translate("save.report.download", self.lang)
+        self._report_link = render_download_link(page, "acceptance-test.html", "text/html", label, "save-report-file")
+        self._render()
+
+    def _render_title(self) -> str:
+        return render_instruction(self._task.title.render(self.lang))
+
+    def _show_busy(self, status: CardStatus, key: str, feedback: str = "") -> None:
+        self.card.show(status, self._render_title(), feedback=feedback, verdict=render_note(translate(key, self.lang)))
+        wait_for_delivery()
+
+    def _render_results(self) -> str:
+        verdict = render_verdict(translate("acceptance.passed", self.lang), True)
+        warnings = render_warnings(self.result.warnings, self.lang) if self.result else ""
+        return f"<p>{verdict}</p>{self._conclusion_html}{warnings}{render_results(self._cases, self.lang)}"
+
+    def _list_actions(self) -> list[CardAction]:
+        if not self.result:
+            check = self._create_action("check", self.run_test)
+            return [check if action.key == "check" else action for action in super()._list_actions()]
+        actions = [self._create_action("retest", self.run_test)]
+        if self._cases:
+            actions.append(self._create_action("replay_test", self.replay_test))
+        if not self._report_link:
+            actions.append(self._create_action("report", self.create_report))
+        return actions
+
+    def _render(self, remark: str = "") -> None:
+        if self._player and self.board.controller.branches.name == self._trial_branch:
+            self._render_playback(self._player, remark)
+        elif self.result and not self._is_watching:
+            feedback = self._render_results() + render_note(remark or translate("acceptance.saved", self.lang))
+            actions = self._list_actions()
+            self.card.show("done", self._render_title(), feedback=feedback, actions=actions, unsaved=self._report_link)
+        else:
+            super()._render(remark)
+
+    def _render_playback(self, player: AcceptancePlayer, remark: str) -> None:
+        table = render_results(self._cases[: player.index + 1], self.lang, is_last_running=not player.is_revealed)
+        if player.is_finished:
+            remark = remark or next(filter(None, self._observations), "")
+            actions = [*self._list_trial_actions(), self._create_action("replay_test", self.replay_test)]
+        else:
+            key, toggle = ("resume", player.advance) if player.is_paused else ("pause", player.pause)
+            actions = [self._create_action("skip_test", player.skip), self._create_action(key, toggle)]
+        feedback = table + render_note(remark)
+        self.card.show("open", self._render_title(), feedback=feedback, actions=actions)
