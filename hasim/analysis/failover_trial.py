@@ -334,7 +334,9 @@ class _TrialRun:
     def _recover(self, step: TrialStep, node: str) -> TrialStep:
         """Repair the last fault as an administrator would, and bring the cluster back to full strength."""
         sandbox = Sandbox(step.world)
-        repairs = [*iter_repairs(step.world), *[Disturbance("online", node)] * (step.events[-1].kind == "standby")]
+        repairs = list(iter_repairs(step.world))
+        if step.events[-1].kind == "standby":
+            repairs.append(Disturbance("online", node))
         for repair in (each for each in repairs if each not in set(iter_repairs(self._start.world))):
             sandbox.apply(*build_inputs(sandbox.world, repair))
         sandbox.settle()

@@ -230,7 +230,10 @@ class TimeChart:
         key = "conflict" if status == "down" and client.reason.current in CONFLICTS else status
         text = translate(f"plot.client.{key}", self.lang)
         service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
-        return [f"{service}: {text}"] + [text] * (not is_named)
+        labels = [f"{service}: {text}"]
+        if not is_named:
+            labels.append(text)
+        return labels
 
     def add_client(
         self, scene: Scene, scale: TimeScale, client: ClientSeries, top: float, rows: int, *, is_named: bool
@@ -244,7 +247,8 @@ class TimeChart:
         brief = self._find_brief_outages(scale, client)
         for period in reversed(client.status.list_periods()):
             is_down, is_current = period.value == "down", period.end == inf
-            gid = f"{'current-' * is_current}client:{period.value}"
+            prefix = "current-" if is_current else ""
+            gid = f"{prefix}client:{period.value}"
             fill, zorder = fills[period.value], 2 + is_down / 10
             if is_down and period.start in brief:
                 fill, zorder = self.brief_outage_fill, 2.05

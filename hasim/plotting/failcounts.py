@@ -272,8 +272,9 @@ class LaneChart(TimeChart):
     def compress(self, end: float) -> TimeScale:
         """Return the scale of the page that ends at `end` seconds."""
         actions = [action.time for action in self.series.actions if action.time <= end]
-        is_first = len(actions) <= RECENT_ACTIONS and not self.timeline.is_partial
-        starts = [-inf] * is_first + actions[-RECENT_ACTIONS:]
+        starts = actions[-RECENT_ACTIONS:]
+        if len(actions) <= RECENT_ACTIONS and not self.timeline.is_partial:
+            starts.insert(0, -inf)  # Nothing was cut off, so the page may start before the first action.
         series = self.series.crop(starts[0] if starts else -inf, end)
         changes = self.list_changes(series)
         spans = self.list_spans(series)
@@ -460,7 +461,8 @@ class LaneChart(TimeChart):
 
     def _add_roles(self, scene: Scene, scale: TimeScale, node: NodeSeries, lane: _Lane) -> None:
         for start, end, role in (period for period in node.role.list_periods() if period.value):
-            gid = f"{'current-' * (end == inf)}role:{node.name}={role}"
+            prefix = "current-" if end == inf else ""
+            gid = f"{prefix}role:{node.name}={role}"
             rect = self.add_bar(scene, scale, (start, end), (lane.floor, lane.bottom), self.role_fills[role], gid)
             if self.is_roomy and (end == inf or role != "running"):
                 self.label_bar(scene, rect, [self._label_role(role)], None if role in _PALE_ROLES else self.background)
@@ -495,7 +497,9 @@ class LaneChart(TimeChart):
         for start, end, state in reversed(node.state.list_periods()):
             if state == "online" and (end < inf or start < scale.start):  # Only a recent return needs a label.
                 continue
-            gid, zorder = f"{'current-' * (end == inf)}state:{node.name}={state}", 1.4 if state == "fenced" else 1.3
+            prefix = "current-" if end == inf else ""
+            gid = f"{prefix}state:{node.name}={state}"
+            zorder = 1.4 if state == "fenced" else 1.3
             fill = self.state_fills.get(state, self.lane_fill)
             rect = self.add_bar(scene, scale, (start, end), (lane.top, lane.bottom), fill, gid, zorder)
             if rect is None:
@@ -507,8 +511,10 @@ class LaneChart(TimeChart):
             # Where the resource does not run, the label takes the place of its bar.
             busy = max([start, *(run.end for run in runs if run.start < end)])
             idle = scale.locate(busy), rect.x + rect.width / 2
-            places = [Rect(sum(idle) / 2, (lane.floor + lane.bottom) / 2, idle[1] - idle[0], 1)] * self.is_roomy
-            for place, align in product([*places, rect._replace(y=lane.label_y)], ("left", "center", "right")):
+            places = [rect._replace(y=lane.label_y)]
+            if self.is_roomy:
+                places.insert(0, Rect(sum(idle) / 2, (lane.floor + lane.bottom) / 2, idle[1] - idle[0], 1))
+            for place, align in product(places, ("left", "center", "right")):
                 if self.label_bar(scene, place, [self._label_state(state)], align=align, gid="state"):
                     break
 

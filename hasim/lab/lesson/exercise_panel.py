@@ -343,9 +343,8 @@ class ExercisePanel:
         """Play the test that failed in the last check on a temporary branch."""
         if self.result is not None and self.result.trial:
             start = self._checked.fork()
-            start.replay.header.update(
-                self.session.replay.header
-            )  # The autosave keeps only the header of the displayed branch.
+            # The autosave keeps only the header of the displayed branch.
+            start.replay.header.update(self.session.replay.header)
             self._open_trial(start, self.result.trial, translate("exercise.watching", self.lang))
 
     def _open_trial(self, start: Session, inputs: Inputs, note: str) -> None:
@@ -445,10 +444,7 @@ class ExercisePanel:
             return
         attempts = (RECORD.get_attempt(identify_attempt(each)) for each in _list_revisions(exercise))
         attempt = next(filter(None, attempts), "") if self.is_graded else ""
-        is_assisted = self.is_graded and SOLUTION_KEY in self.session.replay.header.get(ATTEMPT_KEY, {})
-        keys = ["exercise.passed"] * bool(attempt) + ["exercise.assisted"] * is_assisted
-        keys += ["exercise.student_copy"] * (bool(result) and not exercise.has_solution)
-        notes = "".join(map(render_note, [*(translate(key, lang) for key in keys), remark]))
+        notes = self._render_grading_notes(exercise, has_passed=bool(attempt)) + render_note(remark)
         self.card.show(
             "done" if result else "open",
             render_instruction(title, "" if result else text, self._progress.render(lang)),
@@ -460,6 +456,17 @@ class ExercisePanel:
             form=None if result else self.card.form.build(exercise, needs_check=result is None or self._is_outdated),
             saved="" if result else _render_attempt(attempt, lang),
         )
+
+    def _render_grading_notes(self, task: Task, *, has_passed: bool) -> str:
+        """Render the notes that say how the attempt counts for a grade."""
+        keys = []
+        if has_passed:
+            keys.append("exercise.passed")
+        if self.is_graded and self.was_helped:
+            keys.append("exercise.assisted")
+        if self.result and not task.has_solution:
+            keys.append("exercise.student_copy")
+        return "".join(render_note(translate(key, self.lang)) for key in keys)
 
     def _render_goals(self) -> str:
         # An exam task states its own requirements.
@@ -502,7 +509,9 @@ class ExercisePanel:
                 actions.append(self._create_action("show", self.show_solution)._replace(tip=tip))
             if result is not None and result.trial:
                 actions.append(self._create_action("watch", self.watch_trial))
-        return actions + [self._create_action("restart", self.restart)] * self._has_own_board
+        if self._has_own_board:
+            actions.append(self._create_action("restart", self.restart))
+        return actions
 
     def _create_hint_action(self) -> CardAction:
         result = self.result if self.session.world is self._checked.world else None

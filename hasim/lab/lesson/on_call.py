@@ -61,8 +61,10 @@ class OnCallPanel(IncidentPanel):
         self._list.selected_index = None if self.session.history else 0
 
     def _list_actions(self) -> list[CardAction]:
-        recommended = self._create_action("recommended", lambda: self._select(recommend_incident()))
-        return super()._list_actions() + [recommended] * bool(self.result)
+        actions = super()._list_actions()
+        if self.result:
+            actions.append(self._create_action("recommended", lambda: self._select(recommend_incident())))
+        return actions
 
     def _select(self, name: str) -> None:
         self._list.selected_index = None

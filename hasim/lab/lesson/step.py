@@ -520,10 +520,11 @@ class StepPanel:
         instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang), progress)
         if self.status != "open":
             transcript = self.card.render_transcript((self._result or session).history[self._count_earlier_inputs() :])
-            can_retry = self.status == "skipped" or self._was_shown
-            actions = [CardAction("restart", translate("step.reopen", lang), self._resume)] * can_retry
+            actions = []
             if self._warnings:
-                actions = [CardAction("restart", translate("exercise.restart", lang), self._resume)]
+                actions.append(CardAction("restart", translate("exercise.restart", lang), self._resume))
+            elif self.status == "skipped" or self._was_shown:
+                actions.append(CardAction("restart", translate("step.reopen", lang), self._resume))
             has_terminal = bool(self._warnings) and self._is_watching
             self.card.show(
                 self.status,

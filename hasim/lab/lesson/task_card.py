@@ -89,8 +89,11 @@ class TaskCard(TerminalPane, Card):
             output = to_plain_text(f"{rest}\n{output}"[-MAX_OUTPUT_LENGTH:]).strip("\n")
             if is_answer(step):
                 output = ""
-            body = f"<summary>{escape(command)}</summary><pre>{escape(output)}</pre>"
-            rows.append(f"<details{' open' * is_last}>{body}</details>" if output else f"<pre>{escape(command)}</pre>")
+            if output:
+                start_tag = "<details open>" if is_last else "<details>"
+                rows.append(f"{start_tag}<summary>{escape(command)}</summary><pre>{escape(output)}</pre></details>")
+            else:
+                rows.append(f"<pre>{escape(command)}</pre>")
         return f'<div class="hasim-card-transcript">{"".join(rows)}</div>' if rows else ""
 
 
