@@ -141,7 +141,7 @@ class ImportedConfig:
         Returns
         -------
         dict
-            The argument for `hasim.Session._from_header`, which does not repeat the warnings in `notes`.
+            The first line of a session file. Loading it does not repeat the warnings in `notes`.
 
         Raises
         ------
@@ -349,7 +349,7 @@ def parse_config(
 def _read_script(
     text: str, nodes: tuple[str, ...], conf_nodes: tuple[str, ...], settings: StackSettings, notes: list[ImportNote]
 ) -> Cib:
-    """Run pcs commands on `nodes` or, if neither they nor the script name any, on those of corosync.conf."""
+    """Run pcs commands on `nodes`. Without any, the nodes of corosync.conf replace the default node1 and node2."""
     if not nodes and pcs_commands.find_nodes(text) == crmsh.DEFAULT_NODES:
         nodes = conf_nodes
     cib, failed = pcs_commands.run_script(text, nodes, settings)

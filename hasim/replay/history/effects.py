@@ -1,6 +1,6 @@
 """What an input changed: faults, kills, and changes to the configuration, the software, or the power.
 
-The worlds before and after the input are compared. Commands are never interpreted.
+The worlds before and after the input are compared. Only a resumed process is recognized by the command line.
 """
 
 from __future__ import annotations
