@@ -77,7 +77,7 @@ def test_failback_in_aborted_transition_names_stickiness() -> None:
 @pytest.mark.parametrize(
     ("policy", "subject", "cause"),
     [
-        ("restart", "app", "below migration-threshold (INFINITY)"),
+        ("restart", "app", "no migration-threshold forces it to leave"),
         ("ignore", "app", "on-fail=ignore"),
         ("fence", "node2", "on-fail=fence"),
     ],
