@@ -10,8 +10,8 @@ from itertools import combinations, product
 from typing import Any, Final
 
 from hasim.core.cib import INFINITY, Cib
-from hasim.core.cib.value_parsing import is_true
 from hasim.core.moves import is_clearable
+from hasim.core.properties import get_flag, read_properties
 from hasim.i18n import format_list, translate
 from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.simulator.linux.machine import PowerState
@@ -301,8 +301,7 @@ def iter_admin_actions(world: World, services: Collection[str]) -> Iterator[Dist
         yield Disturbance("clear" if service in moved else "move", other=service)
     for resource in status.failcounts:
         yield Disturbance("cleanup", other=resource)
-    options = (pair for block in cib.crm_config.children for pair in block.children)
-    in_maintenance = any(pair.get("name") == "maintenance-mode" and is_true(pair.get("value")) for pair in options)
+    in_maintenance = get_flag(read_properties(cib), "maintenance-mode")
     yield Disturbance("maintenance-off" if in_maintenance else "maintenance-on")
 
 

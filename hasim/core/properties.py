@@ -56,6 +56,7 @@ DEFAULTS: Final = {
     "stonith-enabled": "true",
     "stonith-max-attempts": "10",
     "stonith-timeout": "60s",
+    "stonith-watchdog-timeout": "0",
     "stop-all-resources": "false",
     "stop-orphan-actions": "true",
     "stop-orphan-resources": "true",
@@ -82,6 +83,18 @@ def list_names(name: str) -> list[str]:
     return [name]
 
 
+def find_effective_name(values: Mapping[str, str], name: str) -> str:
+    """Return the name under which a property has its effective value, or `name` if it is not set.
+
+    >>> find_effective_name({"fencing-timeout": "5s", "stonith-timeout": "9s"}, "stonith-timeout")
+    'fencing-timeout'
+    """
+    for each in list_names(name):
+        if values.get(each):
+            return each
+    return name
+
+
 def get_property(values: Mapping[str, str], name: str, default: str | None = None) -> str:
     """Return a property from the result of `read_properties`. If unset, return `default`, its own default, or "".
 
@@ -90,9 +103,8 @@ def get_property(values: Mapping[str, str], name: str, default: str | None = Non
     >>> get_property({}, "stonith-timeout")
     '60s'
     """
-    for each in list_names(name):
-        if values.get(each):
-            return values[each]
+    if value := values.get(find_effective_name(values, name)):
+        return value
     return DEFAULTS.get(name, "") if default is None else default
 
 

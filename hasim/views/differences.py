@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, Literal, NamedTuple
 
-from hasim.core.cib import INFINITY
+from hasim.core.failcount import sum_fail_counts
 from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.history.timeline import OutageInterval, Timeline
 from hasim.replay.replay import Replay
@@ -89,7 +89,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
         state=state,
         nodes=final.nodes,
         promoted=final.promoted,
-        fail_count=min(sum(counts.values()), INFINITY),
+        fail_count=sum_fail_counts(counts.values()),
         outages=len(outages),
         downtime=round(float(downtime), 3),
         duplicated=round(float(duplicated), 3),

@@ -16,6 +16,8 @@ from hasim.core.cib import Cib
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from hasim.course.lessons.project import PROJECT, build_sample_project
 from hasim.export.script import ClusterScript, NoClusterError, export_script
+from hasim.export.script.configuration import find_idle_primitives
+from hasim.importers import parse_config
 from hasim.lab import export_project
 from hasim.session import Session
 from scripts.real_nodes import course
@@ -291,3 +293,12 @@ def test_current_script_has_survived_the_drill_on_real_nodes(tools: str, fencing
     states = [line["state"] for line in lines if "state" in line]
     assert {tuple(state["resources"]["httpd"]) for state in states} == {("node1",), ("node2",)}
     assert states[-1]["nodes"] == {"node1": "online", "node2": "online"}
+
+
+@pytest.mark.parametrize("name", ["stonith-enabled", "fencing-enabled"])
+def test_missing_fence_device_does_not_make_a_resource_idle(name: str) -> None:
+    text = f"""node 1: a
+property {name}=true
+primitive web ocf:pacemaker:Dummy
+primitive spare ocf:pacemaker:Dummy meta target-role=Stopped"""
+    assert find_idle_primitives(parse_config(text).cib, 0) == {"spare"}

@@ -13,6 +13,7 @@ from functools import cached_property, reduce
 from itertools import combinations, pairwise, product
 from typing import Any, Final, NamedTuple
 
+from hasim.core import properties
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.duration import read_duration
 from hasim.core.cib.nvset import unpack_nvpairs
@@ -206,11 +207,12 @@ class ConditionChecker:
 
         `misplaced` holds a resource's parameters if `values` are its meta-attributes, and vice versa.
         """
+        defaults = properties.DEFAULTS if kind == "cluster" else load_toml("defaults").get(kind, {})
         for name, wanted in expected.items():
             if wanted is None:
                 continue
             actual = _format_value(values.get(name, ""))
-            default = load_toml("defaults").get(kind, {}).get(name, "")
+            default = defaults.get(name, "")
             met = matches_value(actual, wanted) or (not actual and matches_value(default, wanted))
             subject = translate("condition.of", self._lang, name=name, owner=owner) if owner else name
             # Choose the message: the value is set, is set in the wrong place, or is not set.
@@ -513,7 +515,9 @@ class ConditionChecker:
 
     def check_property(self, /, **values: Any) -> Iterator[Finding]:
         """Check cluster properties."""
-        yield from self._compare(self._cluster.options.values, values, kind="cluster")
+        actual = self._cluster.options.values
+        expected = {properties.find_effective_name(actual, name): wanted for name, wanted in values.items()}
+        yield from self._compare(actual, expected, kind="cluster")
 
     def check_resource_defaults(self, /, **values: Any) -> Iterator[Finding]:
         """Check resource defaults."""

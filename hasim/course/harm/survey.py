@@ -14,6 +14,7 @@ from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import add
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.moves import is_from_move
+from hasim.core.properties import find_effective_name, get_property
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
@@ -223,9 +224,11 @@ class Survey:
     def _find_weak_protections(self, cluster: WorkingSet) -> Iterator[Aspect]:
         """Yield the settings that weaken quorum or fencing."""
         values = cluster.options.values
-        unsafe = (name for name, value in LATENT_PROPERTIES.items() if matches_value(values.get(name, ""), value))
-        for name in unsafe:
-            setting = f"{name}={values[name]}"
+        for name, unsafe_value in LATENT_PROPERTIES.items():
+            value = get_property(values, name)
+            if not matches_value(value, unsafe_value):
+                continue
+            setting = f"{find_effective_name(values, name)}={value}"
             if setting == "no-quorum-policy=ignore" and not self.services:
                 continue  # Guides for two nodes begin with it, and there is nothing to protect yet.
             yield Aspect("weakened", setting)
@@ -265,7 +268,7 @@ class Survey:
                 parameters = {key: value for key, value in get_parameters(leaf).items() if "delay" not in key}
                 banned = [node for node, score in self._score_nodes(cluster, name).items() if score < 0]
                 setup.append((leaf.type, parameters, _is_disabled(leaf), banned))
-        return [*setup, cluster.options.values.get("stonith-watchdog-timeout")]
+        return [*setup, get_property(cluster.options.values, "stonith-watchdog-timeout")]
 
     def _read_corosync(self) -> Iterator[Quality]:
         for path in KEY_FILES:
@@ -325,7 +328,7 @@ class Survey:
         _, loser_longest = delays[loser]
         winner_shortest, _ = delays[winner]
         has_priority = any(leaf.priority or leaf.top.priority for leaf in self.services.values())
-        priority_delay = parse_duration(cluster.options.values.get("priority-fencing-delay"))
+        priority_delay = parse_duration(get_property(cluster.options.values, "priority-fencing-delay"))
         if not has_priority:
             priority_delay = 0
         if winner_shortest > loser_longest + priority_delay:

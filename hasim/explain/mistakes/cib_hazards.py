@@ -12,7 +12,7 @@ from hasim.core.cib import INFINITY
 from hasim.core.cib.duration import parse_duration, read_duration
 from hasim.core.cib.score import parse_score
 from hasim.core.cib.value_parsing import parse_boolean
-from hasim.core.properties import get_flag
+from hasim.core.properties import find_effective_name, get_flag
 from hasim.core.resource import Primitive
 from hasim.core.roles import MultipleActive, OnFail, Requires
 from hasim.core.scheduler.configured_operations import get_on_fail, read_op_options
@@ -127,7 +127,8 @@ def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterato
         "stop-orphan-resources": not options.stop_removed_resources,
     }
     yield from (build_hazard(name) for name, is_unsafe in unsafe.items() if is_unsafe)
-    for name, (lowest, highest) in load_toml("hazards")["limits"].items():
+    for option, (lowest, highest) in load_toml("hazards")["limits"].items():
+        name = find_effective_name(options.values, option)
         if not (text := options.values.get(name)):
             continue
         # The limits are in seconds for a duration, and plain numbers otherwise.

@@ -11,7 +11,8 @@ from hasim.core.cib import Cib, Dialect, Element
 from hasim.core.cib.secrets import find_secrets, is_secret
 from hasim.core.moves import is_from_move
 from hasim.core.scheduler import schedule
-from hasim.explain.remedies.cib_edits import mark_online, set_property
+from hasim.core.settings import write_settings
+from hasim.explain.remedies.cib_edits import mark_online
 from hasim.export.script.writer import ScriptWriter, refer_to
 from hasim.simulator.linux.network.hosts_file import is_address
 from hasim.simulator.tools.equivalents import CommandLanguage, translate_change
@@ -153,7 +154,7 @@ def find_idle_primitives(cib: Cib, now: int) -> set[str]:
     for node in cib.nodes.all("node"):
         cib = mark_online(cib, node.get("uname") or node.id)
     # The script can add a fence device that the project lacks.
-    decision = schedule(set_property(cib, "stonith-enabled", "false"), now)
+    decision = schedule(write_settings(cib, {"fencing": False}, None), now)
     actions = decision.graph.list_executable_actions()
     started = {each.primitive.id.partition(":")[0] for each in actions if each.primitive and each.operation == "start"}
     return {each.id for each in cib.resources.walk() if each.tag == "primitive"} - started

@@ -223,3 +223,12 @@ def test_unwanted_constraint_is_described(condition: str, text: str) -> None:
 def test_trial_within_a_trial_is_mentioned_once() -> None:
     finding = evaluate(build_session("web"), 'after = {inputs="true", can_be_fenced="node1"}')
     assert finding.text.count("on a copy") == 1
+
+
+def test_property_is_read_under_its_newer_name() -> None:
+    session = Session("two-servers")
+    session.run("node1", "crm_attribute --name fencing-enabled --update false")
+    finding = evaluate(session, "property.stonith-enabled = true")
+    assert not finding.met
+    assert "fencing-enabled is false" in finding.text
+    assert evaluate(session, "property.stonith-enabled = false").met

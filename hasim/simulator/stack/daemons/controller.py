@@ -10,7 +10,7 @@ from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.value_parsing import parse_integer
-from hasim.core.properties import get_flag, get_property, read_properties
+from hasim.core.properties import DEFAULTS, get_flag, get_property, read_properties
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.process import finish
 from hasim.simulator.linux.time_formats import get_timezone
@@ -35,7 +35,7 @@ from hasim.simulator.stack.world import Simulation
 STARTUP_MS, CIB_RETRY_MS = 130, 1100
 """Time in ms until a new controller is connected, and the additional time if the CIB manager is not yet running."""
 EXIT_DELAY_MS = 20
-SHUTDOWN_ESCALATION_MS = 20 * 60_000
+SHUTDOWN_ESCALATION_MS = parse_duration(DEFAULTS["shutdown-escalation"])
 """Time in ms that a controller waits for the DC's permission to exit, unless shutdown-escalation is set."""
 DC_STATES = frozenset(
     {"S_INTEGRATION", "S_FINALIZE_JOIN", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE", "S_IDLE", "S_RELEASE_DC"}
@@ -237,7 +237,7 @@ def add_nodes(sim: Simulation, node: str) -> None:
 
 def get_dc_deadtime(sim: Simulation, node: str) -> int:
     """Return how long (ms) a controller waits for a DC before it starts an election."""
-    return parse_duration(get_cluster_option(sim, node, "dc-deadtime")) or 20_000
+    return parse_duration(get_cluster_option(sim, node, "dc-deadtime")) or parse_duration(DEFAULTS["dc-deadtime"])
 
 
 def announce_features(sim: Simulation, node: str) -> None:

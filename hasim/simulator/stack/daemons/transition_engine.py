@@ -16,6 +16,7 @@ from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import INFINITY
 from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.failcount import get_fail_count
+from hasim.core.properties import DEFAULTS
 from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision, schedule
 from hasim.core.scheduler.transition import GraphAction, Synapse
@@ -47,7 +48,7 @@ from hasim.simulator.stack.status.records import BanRecord, TransitionEndRecord,
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
 
-DEFAULT_RECHECK_INTERVAL_MS = 900_000
+DEFAULT_RECHECK_INTERVAL_MS = parse_duration(DEFAULTS["cluster-recheck-interval"])
 """The default of cluster-recheck-interval in ms."""
 RECHECK_MARGIN_MS = 150
 """The measured delay in ms between the scheduler's recheck time and the actual recheck."""

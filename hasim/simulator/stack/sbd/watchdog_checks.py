@@ -22,7 +22,7 @@ from hasim.simulator.stack.world import Simulation
 
 def read_configured_timeout(cib: Cib) -> str:
     """Return the value of stonith-watchdog-timeout in a CIB, or an empty string if it is not set."""
-    return get_property(read_properties(cib), "stonith-watchdog-timeout")
+    return get_property(read_properties(cib), "stonith-watchdog-timeout", "")
 
 
 def get_watchdog_timeout(sim: Simulation, node: str) -> int:
