@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Final
 
-from hasim.course.activities.acceptance import SHORT_MONITOR_SECONDS, AcceptanceCase, find_improvement, sum_downtime
+from hasim.course.activities.acceptance import AcceptanceCase, find_improvement, sum_downtime
 from hasim.export.markdown import render_code_spans
 from hasim.export.templating import SafeHtml, render_table
 from hasim.i18n import join_sentences, translate
@@ -109,12 +109,11 @@ def summarize_results(cases: Sequence[AcceptanceCase], lang: str) -> str:
 
 def render_conclusion(cases: Sequence[AcceptanceCase], lang: str) -> str:
     """Render the totals of a passed test and the change that would have helped most. This takes a few seconds."""
+    sentences = [summarize_results(cases, lang)]
     if improvement := find_improvement(cases, lang):
         seconds = format_seconds(improvement.downtime_seconds)
-        advice = translate("acceptance.improvement", lang, change=improvement.description, seconds=seconds)
-    else:
-        advice = translate("acceptance.no_improvement", lang, seconds=SHORT_MONITOR_SECONDS)
-    return f"<p>{render_code_spans(join_sentences([summarize_results(cases, lang), advice], lang))}</p>"
+        sentences.append(translate("acceptance.improvement", lang, change=improvement.description, seconds=seconds))
+    return f"<p>{render_code_spans(join_sentences(sentences, lang))}</p>"
 
 
 def render_results(cases: Sequence[AcceptanceCase], lang: str, *, is_last_running: bool = False) -> str:
