@@ -130,15 +130,7 @@ MISTAKES = {
     "random delay": Mistake("crm", "fencing", ('pcmk_delay_base="node1:10s;node2:0s"', "pcmk_delay_max=15")),
     "other name": Mistake("crm", "fencing", ("primitive switch", "primitive apc")),
     "delay for node2": Mistake("pcs", "fencing", ("node1:10s;node2:0s", "node2:10s")),
-    "old name of the login": Mistake(
-        "crm",
-        "fencing",
-        ("username=", "login="),
-        (),
-        "acceptance",
-        "username and password",
-        ("crm resource param switch set username apc", "crm resource param switch delete login"),
-    ),
+    "old name of the login": Mistake("crm", "fencing", ("username=", "login=")),
     "port not saved": Mistake(
         "pcs",
         "website",

@@ -128,6 +128,6 @@ def test_study_runs_and_opens_in_the_browser(lab_page: Any) -> None:
     lab_page.page.click(".hasim-study-cancel")
     lab_page.page.wait_for_selector(".hasim-study-plot svg[role=img]")
     lab_page.page.click(".hasim-study-open")
-    lab_page.wait_for_text("[data-hasim-stage]", "powered off")
+    lab_page.wait_for_text("[data-hasim-stage]", "hardware failure")
     lab_page.page.click(".hasim-study-back")
     lab_page.wait_for_resource("httpd", "node1")
