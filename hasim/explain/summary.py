@@ -39,7 +39,7 @@ def split_lead(text: str, lang: str) -> tuple[str, str]:
 def summarize_explanation(explanation: Explanation) -> str:
     """Return one sentence for what happened to the subject, or else its state, and one for the main cause.
 
-    If the cause is a fault that prevents fencing, a sentence in between says why recovery depends on it.
+    If the cause is a fault that prevents fencing, they also say why recovery depends on it.
 
     >>> from hasim import Session
     >>> session = Session("tutorial")
@@ -66,17 +66,18 @@ def summarize_explanation(explanation: Explanation) -> str:
         decisive = explanation.actual_state
     if not decisive:
         return join_sentences([state, _summarize_cause(explanation)], lang)
-    return join_sentences([state, _describe_fencing_wait(explanation), split_sentences(decisive)[0]], lang)
+    return _join_with_obstacle(explanation, state, split_sentences(decisive)[0])
 
 
-def _describe_fencing_wait(explanation: Explanation) -> str:
-    """Return the sentence that links a lost resource to a fault of the fence device, or "" if it does not wait."""
-    if not explanation.reaction or not explanation.causes:
-        return ""
-    lang, cause = explanation.lang, explanation.causes[0]
-    if not cause.key.startswith("unfenced"):
-        return ""
-    return translate("summary.unfenced", lang, subject=explanation.subject, nodes=format_names(cause.nodes, lang))
+def _join_with_obstacle(explanation: Explanation, state: str, obstacle: str) -> str:
+    """Join two sentences. If a lost resource waits for fencing, add the clause that links it to the obstacle."""
+    lang, causes = explanation.lang, explanation.causes
+    waits_for_fencing = explanation.reaction and causes and causes[0].key.startswith("unfenced")
+    if not waits_for_fencing:
+        return join_sentences([state, obstacle], lang)
+    event = state.removesuffix(translate("sentence.end", lang))
+    nodes = format_names(causes[0].nodes, lang)
+    return translate("summary.unfenced", lang, event=event, subject=explanation.subject, nodes=nodes, obstacle=obstacle)
 
 
 def _summarize_cause(explanation: Explanation) -> str:

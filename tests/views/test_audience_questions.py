@@ -5,7 +5,7 @@ import pytest
 from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.demos import build_demo
 from hasim.explain.summary import summarize_explanation
-from hasim.i18n import LANGUAGES, translate
+from hasim.i18n import LANGUAGES, split_sentences, translate
 from hasim.lab.panels.explanation import render_answer
 from hasim.plotting._outage_details import list_outage_details
 from hasim.plotting._time_scale import TimeScale
@@ -61,9 +61,10 @@ def test_failed_fencing_is_shown_as_retried_and_as_holding_up_recovery() -> None
         session.wait(seconds)
         facts = serialize_view(build_cluster_view(session), "en")["facts"]["node1"]
         assert ("is retrying" in facts[-1]["text"]) == is_retry
-    for lang in LANGUAGES:
+    for lang, words in (("en", "recovery waits for the fencing of node1"), ("ja", "復旧の前にフェンシングが必要")):
         answer = summarize_explanation(session.why("vip", lang=lang))
-        assert translate("summary.unfenced", lang, subject="vip", nodes="node1") in answer
+        assert words in answer
+        assert len(split_sentences(answer)) == 2
         assert "192.168.0.250" in answer
 
 
