@@ -23,6 +23,11 @@ FIND_PROBLEMS = """() => {
     if (hits.some((point) => !part.parentElement.contains(document.elementFromPoint(...point))))
       problems.push(`covered: ${part.className}`);
   }
+  const overlaps = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  for (const setting of all('.hasim-viewport .hasim-setting'))
+    for (const other of all('.hasim-viewport :is(.hasim-message, .hasim-client)'))
+      if (overlaps(setting.getBoundingClientRect(), other.getBoundingClientRect()))
+        problems.push(`covered: ${setting.textContent}`);
   const [plot] = all('.hasim-plot');
   if (plot.scrollWidth > plot.clientWidth || plot.scrollHeight > plot.clientHeight) problems.push('the plots scroll');
   return problems;

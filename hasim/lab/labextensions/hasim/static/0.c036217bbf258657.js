@@ -365,9 +365,9 @@
 
   & .hasim-settings { display: flex; flex-wrap: wrap; gap: 0 1.5em; justify-content: center; margin-bottom: -.2em; line-height: 1.1;
     font-size: clamp(.8em, var(--hasim-min-font-size, 11px), 1em); }
-  /* If there is room beside the client, the settings need no line of their own. */
+  /* If there is room beside the client, the settings need no line of their own. Messages of the nodes would cover a second line. */
   @container hasim-diagram (width >= 46em) {
-    & .hasim-settings:has(+ .hasim-client) { position: absolute; top: 2px; left: 6px; flex-direction: column; }
+    & .hasim-settings:has(+ .hasim-client) { position: absolute; inset: 4px 6px auto; height: 0; justify-content: space-between; }
   }
 
   /* The client and the devices */
@@ -514,6 +514,8 @@
     &:has(.hasim-device.fence) .hasim-client { margin-bottom: .6em; } /* room for the label of a fencing request */
     & .hasim-nodes + .hasim-devices { margin-top: 1em; }
     & :is(.hasim-client, .hasim-device) { padding-block: .1em; }
+    & .hasim-nodes + .hasim-devices:not(:has(> :nth-child(3))) .hasim-device > div { display: flex; flex-wrap: wrap; gap: 0 .6em; }
+    & .hasim-fact.error.fence { font-weight: 400; } /* bold text would often need a second line */
     & .hasim-nodes.grid { gap: .35em .5em; }
     & .hasim-node { gap: .15em; padding: 0 .25em .25em; }
     & .hasim-node-header { padding-top: .1em; column-gap: .25em; }
