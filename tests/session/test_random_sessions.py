@@ -77,7 +77,7 @@ META_ATTRIBUTES = ("migration-threshold", "failure-timeout", "resource-stickines
 PROPERTIES = ("stonith-timeout", "batch-limit", "cluster-recheck-interval", "stonith-max-attempts", "dc-deadtime")
 PLOTS = [name for name in vars(PlotAccessor) if name == "__call__" or not name.startswith("_")]
 QUERIES: dict[str, tuple[str, ...]] = {
-    **dict.fromkeys(("running", "events", "placement", "failcounts", "records", "timeline", "diagnose"), ()),
+    **dict.fromkeys(("running", "events", "placement", "failcounts", "records", "replay.timeline", "diagnose"), ()),
     **dict.fromkeys(("placement_graph", "constraint_graph", "transition_graph", "timestamp", "dumps"), ()),
     **dict.fromkeys(("view", "cib", "scores"), ("node?",)),
     **dict.fromkeys(("why", "remedies"), ("resource", "node?")),

@@ -75,7 +75,7 @@ def test_lecture_can_be_controlled_by_keyboard(lab_page: Any) -> None:
     keys.press("h")
     lab_page.wait_for_resource("httpd", "node2")
     keys.press("w")
-    lab_page.wait_for_text(".hasim-why", "httpd runs on node2")
+    lab_page.wait_for_text(".hasim-why", "started httpd on node2")
     keys.press("u")
     lab_page.wait_for_resource("httpd", "node1")
     keys.press("m")
