@@ -6,6 +6,7 @@ This module must not use the code of `hasim.views`, apart from reading its resul
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from functools import cached_property
 from itertools import combinations, pairwise, product
 from typing import TYPE_CHECKING, Any
@@ -241,8 +242,25 @@ class Evidence:
         }
         if key in checks:
             return bool(checks[key]())
+        if key == "restart_requested":
+            return self._was_temporary(replace(claim, key="role.stopped"), name, node)
+        if key == "move_requested" and self._was_temporary(claim, name, node):
+            return True
         changes = pairwise(self.worlds)
         return any(_has_changed(claim, name, node, old, new) for old, new in changes if old.time <= until)
+
+    def _was_temporary(self, claim: Claim, name: str, node: str) -> bool:
+        """Return whether the scheduler saw a change that the same input reverted, and the resource still exists."""
+        for before, step in zip(self.worlds, self.steps, strict=False):
+            transitions: list[Any] = [record for record in step.records if record.kind == "transition"]
+            for transition in transitions:
+                old, new = _read_cib(before, transition.node), _read_cib(step.world, transition.node)
+                if old is None or new is None or new.by_id(name) is None or before.time > claim.time:
+                    continue
+                was_seen = _is_configured(claim, name, node, old, transition.cib)
+                if was_seen and not _is_configured(claim, name, node, old, new):
+                    return True
+        return False
 
     def _was_killed(self, name: str, node: str, until: float) -> bool:
         """Return whether a resource ended during a command, on a running machine and without a stop operation."""

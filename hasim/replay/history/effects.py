@@ -302,7 +302,7 @@ def _date_changes(
             if effect in undated:
                 undated.remove(effect)
             else:  # The final configuration no longer has this change.
-                kind = "restart_requested" if effect.kind == "role.stopped" else effect.kind
+                kind = "restart_requested" if _is_restart(effect, new) else effect.kind
                 effect = replace(effect, kind=kind, is_transient=True)
             if is_late:
                 effect = replace(effect, time=record.time, event_count=count)
@@ -317,6 +317,17 @@ def _date_changes(
             effect if effect in visible else replace(effect, time=end, event_count=last_count) for effect in undated
         ]
     yield from undated
+
+
+def _is_restart(effect: Effect, final: Cib) -> bool:
+    """Return whether an effect disabled a resource that is enabled again. A deletion also begins by disabling it."""
+    if effect.kind != "role.stopped":
+        return False
+    resource = final.by_id(effect.resources[0])
+    if resource is None:
+        return False
+    roles = (pair.get("value", "") for pair in resource.walk() if pair.get("name") == "target-role")
+    return all(role.lower() != "stopped" for role in roles)
 
 
 def _list_informed_transitions(step: Step, node: str, old: Cib) -> Iterator[tuple[int, records.TransitionRecord]]:

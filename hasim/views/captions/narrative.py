@@ -74,8 +74,8 @@ def _caption_effects(effects: Iterable[Effect], step: int, rebooting: Collection
     for effect in effects:
         if effect.kind == "machine.restarted" and effect.nodes[0] in rebooting:
             continue  # The user did not request this restart.
-        if effect.is_transient and effect.kind != "move_requested":
-            continue  # Only a request for a move stays true after its constraint is gone.
+        if effect.is_transient and effect.kind not in ("move_requested", "restart_requested"):
+            continue  # Only a request stays true after the change that carried it is gone.
         yield Claim.from_effect(effect, step)
 
 

@@ -221,3 +221,15 @@ def test_false_claim_is_rejected(line: str, sentence: str, change: dict[str, Any
     claims: dict[str, Any] = {sentence: [replace(claim, **change) for claim in getattr(headline, sentence)]}
     with pytest.raises(AssertionError):
         evidence.check_headline(replace(headline, **claims), narrative.last)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("line", "is_restart"),
+    [("crm resource restart vip", True), ("pcs resource restart vip", True), ("pcs resource delete vip", False)],
+)
+def test_temporary_stop_is_a_restart_unless_the_resource_is_deleted(line: str, is_restart: bool) -> None:
+    session = Session("tutorial")
+    summary = animate(session, *run_and_settle(line)).summary
+    assert ("restart of vip was requested" in summary) == is_restart
+    assert ("restart of vip was requested" in session.why("httpd").cause) == is_restart
