@@ -326,7 +326,8 @@ def _is_restart(effect: Effect, final: Cib) -> bool:
     resource = final.by_id(effect.resources[0])
     if resource is None:
         return False
-    roles = (pair.get("value", "") for pair in resource.walk() if pair.get("name") == "target-role")
+    pairs = (pair for block in resource.all("meta_attributes") for pair in block.all("nvpair"))
+    roles = (pair.get("value", "") for pair in pairs if pair.get("name") == "target-role")
     return all(role.lower() != "stopped" for role in roles)
 
 

@@ -233,3 +233,12 @@ def test_temporary_stop_is_a_restart_unless_the_resource_is_deleted(line: str, i
     summary = animate(session, *run_and_settle(line)).summary
     assert ("restart of vip was requested" in summary) == is_restart
     assert ("restart of vip was requested" in session.why("httpd").cause) == is_restart
+
+
+@pytest.mark.slow
+def test_group_with_a_disabled_member_is_restarted() -> None:
+    session = Session("tutorial")
+    for line in ("pcs resource disable httpd", "pcs resource restart web"):
+        session.run("node1", line)
+        session.settle()
+    assert "because a restart of web was requested" in session.why("vip").cause
