@@ -327,7 +327,7 @@ def _is_restart(effect: Effect, final: Cib) -> bool:
     if resource is None:
         return False
     pairs = (pair for block in resource.all("meta_attributes") for pair in block.all("nvpair"))
-    roles = (pair.get("value", "") for pair in pairs if pair.get("name") == "target-role")
+    roles = (pair.get("value") or "" for pair in pairs if pair.get("name") == "target-role")
     return all(role.lower() != "stopped" for role in roles)
 
 
