@@ -78,7 +78,7 @@ PROPERTIES = ("stonith-timeout", "batch-limit", "cluster-recheck-interval", "sto
 PLOTS = [name for name in vars(PlotAccessor) if name == "__call__" or not name.startswith("_")]
 QUERIES: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("running", "events", "placement", "failcounts", "records", "replay.timeline", "diagnose"), ()),
-    **dict.fromkeys(("placement_graph", "constraint_graph", "transition_graph", "timestamp", "dumps"), ()),
+    **dict.fromkeys(("placement_graph", "constraint_graph", "transition_graph", "dumps"), ()),
     **dict.fromkeys(("view", "cib", "scores"), ("node?",)),
     **dict.fromkeys(("why", "remedies"), ("resource", "node?")),
     "downtime": ("resource?",),
