@@ -1,40 +1,30 @@
-"""The worlds reachable by sequences of events, explored in this process or by an executor.
-
-Worlds are too large to send between processes. Workers receive the session text and event paths, replay what they have
-not cached, and return only summaries.
-"""
+"""The worlds that the outage search reaches by sequences of faults and administrator actions."""
 
 from __future__ import annotations
 
-from collections import OrderedDict, deque
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from concurrent.futures import Executor, Future, wait
+from collections import deque
+from collections.abc import Iterable, Iterator, Sequence
+from concurrent.futures import Executor
 from dataclasses import dataclass
 from itertools import groupby, islice
-from threading import Lock
 from typing import Final, Protocol, TypeVar
 
-from hasim._version import __version__
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
 from hasim.analysis.state_key import compute_state_key, drop_symmetric_events, group_symmetric_nodes
+from hasim.analysis.workers import TaskRunner, WorldCache
 from hasim.replay.log.inputs import SessionInput
 from hasim.replay.replay import Replay
-from hasim.replay.serialization import dumps, loads
 from hasim.simulator.stack.status.http_client import stop_client
 from hasim.simulator.stack.status.service_availability import Service, find_services
 from hasim.simulator.stack.world import World
 
 EventPath = tuple[Disturbance, ...]
 
-MAX_CACHED_WORLDS: Final = 1000
-"""Cache size per process. Eviction is first in, first out, which matches the search order."""
 BATCH_SIZE: Final = 4
 """The number of events per task. It is large enough to amortize the transfer and small enough to stop promptly."""
 BATCH_PREFETCH: Final = 64
 """The number of batches submitted ahead of the first awaited result. It limits the number of busy workers."""
-DEFAULT_PREFETCH: Final = 8
-"""The number of other tasks submitted ahead of the first awaited result."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,17 +53,14 @@ class HasEventPath(Protocol):
 
 
 HolderT = TypeVar("HolderT", bound=HasEventPath)
-TaskT = TypeVar("TaskT")
-ResultT = TypeVar("ResultT")
 
 
-class StateSpace:
-    """A cache of the worlds reachable from an initial world, indexed by event path."""
+class StateSpace(WorldCache[Disturbance]):
+    """The worlds that disturbances reach, and their effects on the services that run at the start."""
 
     def __init__(self, start: World) -> None:
-        self.start = stop_client(start)
+        super().__init__(stop_client(start))
         self.services: tuple[Service, ...] = find_services(start)
-        self._cache: OrderedDict[EventPath, World] = OrderedDict()
         self._visited: set[str] = set()
         """The keys of all states seen, including evicted ones."""
 
@@ -81,24 +68,13 @@ class StateSpace:
         """Return the state key of the initial world."""
         return compute_state_key(self.start)
 
-    def get_world(self, path: EventPath) -> World | None:
-        """Return the world after a path, or None if one of its events does not apply."""
-        if not path:
-            return self.start
-        if path not in self._cache:
-            result = self._inject(path[:-1], path[-1])
-            if result is not None:
-                self._store(path, result.world)
-        return self._cache.get(path)
+    def _simulate_last_event(self, path: EventPath) -> World | None:
+        result = self._inject(path[:-1], path[-1])
+        return result.world if result is not None else None
 
     def _inject(self, path: EventPath, event: Disturbance) -> InjectionResult | None:
         world = self.get_world(path)
         return inject_disturbance(world, event, self.services) if world is not None else None
-
-    def _store(self, path: EventPath, world: World) -> None:
-        self._cache[path] = world
-        if len(self._cache) > MAX_CACHED_WORLDS:
-            self._cache.popitem(last=False)
 
     def list_worlds(self, path: EventPath) -> tuple[World, ...]:
         """Return the world before each event and the final one. Raise KeyError if an event does not apply."""
@@ -141,42 +117,14 @@ class StateSpace:
         return [self.inject(path, event) for event in events]
 
 
-_process_cache: dict[str, StateSpace] = {}
-"""The state space of the most recent session, by session text. Forked workers inherit it."""
-_process_lock: Final = Lock()
-"""Serializes the tasks of a multithreaded worker, because the caches are not thread-safe."""
-
-
-def _run_in_worker(version: str, text: str, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT) -> ResultT:
-    """Run a task against the state space of the serialized session."""
-    if version != __version__:
-        raise RuntimeError(f"the worker has hasim {__version__}, but {version} is required")
-    with _process_lock:
-        if text not in _process_cache:
-            _process_cache.clear()
-            _process_cache[text] = StateSpace(loads(Replay, text).world)
-        return function(_process_cache[text], task)
-
-
-class InjectionRunner:
-    """A runner for injections on an executor, or in this process if there is no working executor.
-
-    Results are returned in request order, so they do not depend on the number of workers.
-    """
+class InjectionRunner(TaskRunner[StateSpace]):
+    """A runner for injections, which remembers their results."""
 
     def __init__(self, session: Replay, executor: Executor | None = None) -> None:
-        self.state_space = StateSpace(session.world)
+        super().__init__(StateSpace, session, executor)
         self.injection_count = 0
         """The number of results delivered."""
-        self.on_wait: Callable[[], None] = lambda: None
-        """Called once a second while waiting for a worker; may raise to abort."""
-        self.worker_error = ""
-        """The first failure of a worker. The remaining tasks then run in this process."""
-        self._text = dumps(session)
-        self._executor = executor
         self._results: dict[tuple[EventPath, Disturbance], InjectionSummary | None] = {}
-        _process_cache.clear()
-        _process_cache[self._text] = self.state_space
 
     def inject(self, path: EventPath, event: Disturbance) -> InjectionSummary | None:
         """Inject one event in this process, unless its result is cached."""
@@ -196,7 +144,7 @@ class InjectionRunner:
         self, requests: Iterable[tuple[HolderT, Disturbance]]
     ) -> Iterator[tuple[HolderT, Disturbance, InjectionSummary | None]]:
         """Yield each request with its result, which is None if the event does not apply."""
-        if self._executor is None:
+        if self.executor is None:
             for node, event in requests:
                 yield node, event, self.inject(node.path, event)
             return
@@ -221,49 +169,3 @@ class InjectionRunner:
                 new = [event for event in events if (path, event) not in self._results]
                 pending.append((batch[0][0], events, new))
                 yield path, new
-
-    def map(
-        self, function: Callable[[StateSpace, TaskT], ResultT], tasks: Iterable[TaskT], prefetch: int = DEFAULT_PREFETCH
-    ) -> Iterator[ResultT]:
-        """Yield the result of each task in order, submitting up to `prefetch` tasks in advance."""
-        pending: deque[tuple[TaskT, Future[ResultT] | None]] = deque()
-        try:
-            for task in tasks:
-                pending.append((task, self._submit(function, task)))
-                if len(pending) > prefetch or self._executor is None:
-                    yield self._await_result(function, *pending.popleft())
-            while pending:
-                yield self._await_result(function, *pending.popleft())
-        finally:
-            for _, future in pending:
-                if future is not None:
-                    future.cancel()
-
-    def _submit(self, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT) -> Future[ResultT] | None:
-        if self._executor is None:
-            return None
-        try:
-            return self._executor.submit(_run_in_worker, __version__, self._text, function, task)
-        except OSError:  # No worker process can be started, so fall back to running the tasks in this process.
-            self._executor = None
-        except Exception as error:
-            self._abandon_executor(error)
-        return None
-
-    def _await_result(
-        self, function: Callable[[StateSpace, TaskT], ResultT], task: TaskT, future: Future[ResultT] | None
-    ) -> ResultT:
-        while future is not None and self._executor is not None:
-            if future.done():
-                try:
-                    return future.result()
-                # Exception types vary by executor. An error in the task itself is raised again below.
-                except Exception as error:
-                    self._abandon_executor(error)
-            elif wait([future], 1).not_done:
-                self.on_wait()
-        return function(self.state_space, task)
-
-    def _abandon_executor(self, error: Exception) -> None:
-        self._executor = None
-        self.worker_error = self.worker_error or f"{type(error).__name__}: {error}"
