@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import copy
 from dataclasses import replace
+from datetime import timedelta
 from os import PathLike
 from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
 
@@ -56,18 +57,17 @@ from hasim.views.graph_export import flatten_attributes
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
-    from datetime import timedelta
 
     import networkx as nx
     import pandas as pd
 
     from hasim.comparison import Comparison
+    from hasim.expected_downtime import ExpectedDowntime
     from hasim.explain import ScoreBreakdown
     from hasim.explain.explanation import Explanation
     from hasim.explain.remedies import Remedy
     from hasim.plotting.accessor import PlotAccessor
     from hasim.simulator.engine import EventRecord
-    from hasim.study import FailureStudy
 
 __all__ = [
     "CommandResult",
@@ -82,6 +82,9 @@ __all__ = [
     "UnknownNameError",
     "VerbError",
 ]
+
+MeanTimes = float | timedelta | Iterable[float | timedelta | None] | None
+"""A mean time in seconds, None for never, or several of these to compare."""
 
 
 class Session(Replay):
@@ -1450,95 +1453,157 @@ class Session(Replay):
                 pass
         return Comparison(builder, trial)
 
-    def simulate_failures(
+    def expected_downtime(
         self,
-        duration: float | timedelta,
-        *,
-        node_mttf: float | timedelta | None = None,
-        node_mttr: float | timedelta | None = None,
-        resource_mttf: float | timedelta | None = None,
-        runs: int = 1,
-        seed: int = 0,
-        executor: Executor | None = None,
-        response_time: float | timedelta | None = 3600,
         resource: str | None = None,
+        *,
+        node_mttf: MeanTimes = None,
+        node_mttr: MeanTimes = None,
+        partition_mttf: MeanTimes = None,
+        partition_mttr: MeanTimes = None,
+        resource_mttf: MeanTimes = None,
+        response_time: MeanTimes = 3600,
+        duration: float | timedelta = timedelta(days=365),
+        executor: Executor | None = None,
         **settings: Any,
-    ) -> FailureStudy[Self]:
-        """Measure the availability of this cluster under random failures, and compare it with other designs.
+    ) -> ExpectedDowntime[Self]:
+        """Compute how long this cluster's services are down on average, and why, and compare it with other designs.
 
-        Each run starts from a copy of this cluster with all nodes running and no fail counts. Failures are independent,
-        and all times to failure and to repair are exponentially distributed. The network is left as it is. All
-        durations are seconds or `datetime.timedelta`. This session is not changed.
+        hasim simulates each failure and repair once from each state in which the cluster can rest, and solves the
+        resulting Markov chain. Nothing is sampled, so rare outages count in full. This session is not changed.
+
+        The period starts with a healthy copy of this cluster: all nodes and links work, there are no fail counts, and
+        the cluster software starts at boot. Failures are independent, and all times are exponentially distributed.
+        Durations are seconds or `datetime.timedelta`. A list of values, for a mean time or a setting, compares them.
 
         Parameters
         ----------
-        duration : float or timedelta
-            The simulated length of each run.
-        node_mttf, node_mttr : float or timedelta, optional
+        resource : str, optional
+            The resource to measure. By default, all enabled services must be up, as in `availability`.
+        node_mttf, node_mttr : float, timedelta or list, optional
             The mean time to failure and the mean time to repair of each node. A failed node stays off until it is
-            repaired, even if it is fenced, and then rejoins the cluster, because the copy starts Pacemaker at boot.
-            Its fence device keeps working.
-        resource_mttf : float or timedelta, optional
-            The mean time between two kills of each primitive of a service. A kill misses if the primitive is stopped.
-        runs : int, default 1
-            The number of runs of each design. A confidence interval needs at least two.
-        seed : int, default 0
-            Selects the failures. With the same seed, a node or resource fails at the same times in every design.
+            repaired, even if it is fenced. Its fence device keeps working.
+        partition_mttf, partition_mttr : float, timedelta or list, optional
+            The mean time until a given node is cut off from the others, on all links, and until it is connected again.
+            Clients, fence devices, and a quorum device still reach it. Split brain counts as downtime.
+        resource_mttf : float, timedelta or list, optional
+            The mean time between two kills of each primitive of a service.
+        response_time : float, timedelta, list or None, default 3600
+            The mean time until an administrator powers on fenced nodes and, if a service is down, cleans up all
+            failures. Nobody forces quorum, confirms fencing, or repairs anything else. None means no administrator.
+        duration : float or timedelta, default 365 days
+            The length of the period.
         executor : concurrent.futures.Executor, optional
             Where to simulate, such as a process pool or Dask's ``client.get_executor()``. By default, in this process.
             The results are the same.
-        response_time : float, timedelta or None, default 3600
-            How long a service stays down before the administrator cleans up all fail counts and powers on the intact
-            nodes that are off. After each further failure or repair, the administrator looks again. Nobody forces
-            quorum or confirms fencing. With None, there is no administrator.
-        resource : str, optional
-            The resource to measure. By default, all services must be up, as in `availability`.
         **settings
-            The settings of `what_if`, which apply to all resources. A list of values compares them, and several lists
-            compare every combination.
+            The settings of `what_if`, which apply to all resources. In a list of commands, None stands for no command.
 
         Returns
         -------
-        hasim.study.FailureStudy
-            The table ``runs``, with ``summary()``, ``plot()``, and ``session(index)`` to open a run.
+        hasim.expected_downtime.ExpectedDowntime
+            The result, with ``summary()``, ``causes()``, ``plot()``, and ``session(index)`` to open a cause.
 
         Raises
         ------
         ValueError
-            Before the first run, if an argument is invalid, nothing would fail, or the cluster has no service.
+            Before any state is explored, if an argument is invalid, nothing would fail, or there is no enabled service.
 
         Warns
         -----
         UserWarning
-            If a run could not be simulated, or an interrupt ended the study. The finished runs are kept.
+            If an interrupt, or the limit of about a minute for each design, leaves a result incomplete. It then has
+            only bounds, which ``refine()`` narrows.
+
+        See Also
+        --------
+        simulate_failures : One random history with the same failures.
+
+        Notes
+        -----
+        The cluster's reaction to an event counts as downtime, but no other failure strikes during it. A
+        ``failure-timeout`` of more than ten minutes is treated as a random time with that mean.
+        :doc:`/explanation/expected-downtime` gives the size of these errors.
 
         Examples
         --------
-        >>> from datetime import timedelta
-        >>> cluster = Cluster(["node1", "node2"])
+        >>> hour, year = 3600, 365 * 86400
+        >>> cluster = Cluster(["node1", "node2"], stickiness=100)
         >>> cluster.add_resource("web")
-        >>> study = cluster.simulate_failures(
-        ...     timedelta(days=30), node_mttf=timedelta(days=30), node_mttr=timedelta(days=2), node_count=[1, 2, 3]
-        ... )
-        >>> study.summary().textbook.round(3).tolist()
-        [0.938, 0.996, 0.989]
+        >>> result = cluster.expected_downtime(node_mttf=year, node_mttr=4 * hour, node_count=[1, 2])
+        >>> result.summary()[["node_count", "downtime"]].round()
+           node_count  downtime
+        0           1   14434.0
+        1           2      23.0
         """
-        from hasim.study import FailureStudy
+        from hasim.expected_downtime import ExpectedDowntime
 
-        study = FailureStudy(
-            self,
-            duration,
-            node_mttf=node_mttf,
-            node_mttr=node_mttr,
-            resource_mttf=resource_mttf,
-            runs=runs,
-            seed=seed,
-            response_time=response_time,
-            resource=resource,
-            settings=settings,
-        )
-        study._simulate_with_progress(executor)
-        return study
+        rates = {
+            "node_mttf": node_mttf,
+            "node_mttr": node_mttr,
+            "partition_mttf": partition_mttf,
+            "partition_mttr": partition_mttr,
+            "resource_mttf": resource_mttf,
+            "response_time": response_time,
+        }
+        result = ExpectedDowntime(self, rates, resource=resource, duration=duration, settings=settings)
+        result.refine(executor)
+        return result
+
+    def simulate_failures(
+        self,
+        duration: float | timedelta,
+        *,
+        seed: int = 0,
+        node_mttf: float | timedelta | None = None,
+        node_mttr: float | timedelta | None = None,
+        partition_mttf: float | timedelta | None = None,
+        partition_mttr: float | timedelta | None = None,
+        resource_mttf: float | timedelta | None = None,
+        response_time: float | timedelta | None = 3600,
+    ) -> Self:
+        """Return one random history of failures and repairs, starting from a healthy copy of this cluster.
+
+        One history says little about availability, because rare outages cause most of the downtime. Use
+        `expected_downtime` for that. This session is not changed.
+
+        Parameters
+        ----------
+        duration : float or timedelta
+            The simulated length of the history, in seconds.
+        seed : int, default 0
+            Selects the failures. With the same seed, a node or resource fails at the same times in every cluster.
+        node_mttf, node_mttr, partition_mttf, partition_mttr, resource_mttf, response_time : float or timedelta
+            The mean times, as in `expected_downtime`.
+
+        Returns
+        -------
+        Session
+            A new session of the same class, whose plots and tables show only this history.
+
+        Raises
+        ------
+        ValueError
+            If an argument is invalid, nothing would fail, or the cluster keeps retrying an operation for hours.
+
+        Examples
+        --------
+        >>> day = 86400
+        >>> history = Session("tutorial").simulate_failures(30 * day, node_mttf=10 * day, node_mttr=day)
+        >>> history.availability() < 1
+        True
+        """
+        from hasim.expected_downtime import simulate_history
+
+        rates = {
+            "node_mttf": node_mttf,
+            "node_mttr": node_mttr,
+            "partition_mttf": partition_mttf,
+            "partition_mttr": partition_mttr,
+            "resource_mttf": resource_mttf,
+            "response_time": response_time,
+        }
+        return simulate_history(self, duration, seed, rates)
 
     # Explanations
 

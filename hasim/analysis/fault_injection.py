@@ -45,12 +45,15 @@ class LivelockDetector:
     def __init__(self) -> None:
         self.start_ms: int | None = None
         """The start of the detected livelock, if any."""
+        self._simulation: Simulation | None = None
         self._record_count = 0
         self._transition_count = 0
         self._visited: dict[Hashable, tuple[int, frozenset[int]]] = {}
 
     def detect(self, sim: Simulation) -> bool:
         """Return whether the cluster has returned to an earlier state."""
+        if sim is not self._simulation:  # Each input has a simulation of its own.
+            self._simulation, self._record_count = sim, 0
         new = sim.records[self._record_count :]
         self._record_count = len(sim.records)
         transitions = sum(isinstance(record, TransitionRecord) for record in new)

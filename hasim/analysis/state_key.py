@@ -35,13 +35,14 @@ def compute_state_key(world: World | Simulation) -> str:
     """Return a key that is equal for equivalent worlds, even in different processes."""
     machines = sorted(world.machines)
     nodes = tuple(
-        (name, _digest(normalize_machine(world.machines[name])), _digest_stack(world.stacks[name])) for name in machines
+        (name, compute_digest(normalize_machine(world.machines[name])), _digest_stack(world.stacks[name]))
+        for name in machines
     )
-    return _digest((_digest(normalize_network(world)), nodes, frozenset(world.imported_status.failures)))
+    return compute_digest((compute_digest(normalize_network(world)), nodes, frozenset(world.imported_status.failures)))
 
 
 @lru_cache(maxsize=2000)
-def _digest(value: Hashable) -> str:
+def compute_digest(value: Hashable) -> str:
     """Hash a value independently of the hash seed. Cached, because worlds share most of their parts."""
     return blake2b(_serialize(value).encode(), digest_size=16).hexdigest()
 
@@ -113,7 +114,7 @@ def _freeze(value: Any) -> Hashable:
 
 def _digest_stack(stack: NodeDaemonStates) -> Hashable:
     cib = stack.cib or stack.disk
-    return _digest(normalize_stack(stack)), cib and _digest(_digest_cib(cib)), stack.cib is not None
+    return compute_digest(normalize_stack(stack)), cib and compute_digest(_digest_cib(cib)), stack.cib is not None
 
 
 def normalize_stack(stack: NodeDaemonStates) -> Hashable:
@@ -144,7 +145,7 @@ def normalize_section(element: Element) -> Hashable:
 
 @cache_by_identity(500)
 def _digest_section(element: Element) -> str:
-    return _digest(normalize_section(element))
+    return compute_digest(normalize_section(element))
 
 
 def _normalize_element(element: Element) -> Hashable:
@@ -181,11 +182,11 @@ def normalize_node_state(state: Element) -> Hashable:
 
 @cache_by_identity(500)
 def _digest_node_state(element: Element) -> str:
-    return _digest(normalize_node_state(element))
+    return compute_digest(normalize_node_state(element))
 
 
 SymmetryGroups = tuple[frozenset[str], ...]
-_HOST_LIST_PARAMETERS: Final = frozenset({"pcmk_host_list"})
+_HOST_LIST_PARAMETERS: Final = frozenset({"pcmk_host_list", "pcmk_host_map"})
 """Resource parameters that hold an unordered list of nodes."""
 
 
@@ -236,8 +237,22 @@ def swap_nodes(world: World, state: Hashable, first: str, second: str) -> Hashab
     if len(first_addresses) != len(second_addresses):
         return None
     names = {first: second, **dict(zip(first_addresses, second_addresses, strict=True))}
+    names[_format_outlet(world, first)] = _format_outlet(world, second)
     names |= {new: old for old, new in names.items()}
     return _rename(state, names, _compile_pattern(frozenset(names)))
+
+
+def mask_node_names(world: World, state: Hashable, own: str) -> Hashable:
+    """Replace the names of nodes in a normalized value, so that it tells only `own` from the others."""
+    names = {}
+    for node in world.nodes:
+        names[node] = names[_format_outlet(world, node)] = "#own" if node == own else "#other"
+    return _rename(state, names, _compile_pattern(frozenset(names)))
+
+
+def _format_outlet(world: World, name: str) -> str:
+    """Return the entry of ``pcmk_host_map`` that connects a node to its own outlet of the power switch."""
+    return f"{name}:{world.nodes.index(name) + 1}"
 
 
 def _list_addresses(world: World, name: str) -> list[str]:
@@ -253,7 +268,8 @@ def _list_addresses(world: World, name: str) -> list[str]:
 
 @lru_cache(maxsize=1024)
 def _compile_pattern(names: frozenset[str]) -> re.Pattern[str]:
-    return re.compile(r"(?<![\w.])(?:" + "|".join(map(re.escape, sorted(names))) + r")(?![\w.])")
+    longest_first = sorted(names, reverse=True)
+    return re.compile(r"(?<![\w.])(?:" + "|".join(map(re.escape, longest_first)) + r")(?![\w.])")
 
 
 def _rename(value: Hashable, names: Mapping[str, str], pattern: re.Pattern[str]) -> Hashable:
@@ -281,8 +297,13 @@ def normalize_world(world: World, excluded: frozenset[str] = frozenset()) -> Has
 
 
 def _normalize_cib(cib: Cib) -> Hashable:
-    sections = tuple(_normalize_unordered(element) for element in cib.configuration.children)
-    return sections, frozenset(normalize_node_state(element) for element in cib.status.all("node_state"))
+    states = frozenset(normalize_node_state(element) for element in cib.status.all("node_state"))
+    return normalize_configuration(cib), states
+
+
+def normalize_configuration(cib: Cib) -> Hashable:
+    """Return a hashable form of the configuration that does not depend on node order."""
+    return tuple(_normalize_unordered(element) for element in cib.configuration.children)
 
 
 @cache_by_identity(500)

@@ -95,6 +95,17 @@ class StateSample:
     workers: Mapping[tuple[str, str], bool]
     """The web servers whose main process is dead while their child processes still answer."""
 
+    def is_duplicated(self, resource: str) -> bool:
+        """Return whether a resource is active on too many nodes."""
+        if self.catalog.resources[resource].clone:
+            return self.down.get(resource) == "multiple active"
+        first = self.catalog.members[resource][0]
+        return sum(name == first for name, _ in self.roles) > 1
+
+    def select_unavailable(self, resources: Sequence[str]) -> tuple[str, ...]:
+        """Return those of the resources that are down or active on too many nodes."""
+        return tuple(name for name in resources if name in self.down or self.is_duplicated(name))
+
 
 class _Inspection(NamedTuple):
     """What the primitives on a machine do, and those of them whose main process runs."""
@@ -107,11 +118,12 @@ class _Inspection(NamedTuple):
 class StateSampler:
     """Take samples of successive states, inspecting only the machines that have changed.
 
-    `logs` is whether the machines write their logs during `run_step`.
+    `logs` is whether the machines write their logs during `run_step`. With `services_only`, the samples have no fail
+    counts and no node states, which are the most expensive parts.
     """
 
-    def __init__(self, *, logs: bool = True) -> None:
-        self._logs = logs
+    def __init__(self, *, logs: bool = True, services_only: bool = False) -> None:
+        self._logs, self._services_only = logs, services_only
         self._configuration: Element | None = None
         self._catalog = SampledConfiguration()
         self._has_date_rules = False
@@ -135,7 +147,10 @@ class StateSampler:
     def sample(self, world: World | Simulation) -> StateSample:
         """Return the current state. Most events change only a part of it, so the rest is reused."""
         sim = Simulation(world) if isinstance(world, World) else world
-        self._update_cluster_state(sim)
+        if self._services_only:
+            self._update_catalog(sim)
+        else:
+            self._update_cluster_state(sim)
         inspections = {node: self._inspect(machine) for node, machine in sim.machines.items()}
         self._update_response(sim, inspections)
 

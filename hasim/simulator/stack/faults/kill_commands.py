@@ -81,8 +81,11 @@ def can_kill(world: World, target: RunningPrimitive) -> bool:
     return is_running(world.machines[node], agent, read_parameters(target.element))
 
 
-def measure_time_to_mid_interval(world: World, target: RunningPrimitive) -> float:
-    """Return the seconds until a target is halfway between two runs of its monitor, or 0 if it has none."""
+def measure_time_to_mid_interval(world: World, target: RunningPrimitive, *, after: float = 0) -> float:
+    """Return the seconds until a target is halfway between two runs of its monitor, or 0 if it has none.
+
+    They are counted from `after` seconds from now.
+    """
     executor = world.stacks[target.node].executor if target.node in world.stacks else None
     if executor is None:
         return 0
@@ -92,7 +95,7 @@ def measure_time_to_mid_interval(world: World, target: RunningPrimitive) -> floa
             # The skipped runs of a dormant monitor take time, too.
             events = (*world.dormant.values(), *world.agenda)
             period_ms = next((event.period for event in events if event.number == monitor.event), 0) or interval_ms
-            return (monitor.last_run_at + interval_ms // 2 - world.time) % period_ms / 1000
+            return (monitor.last_run_at + interval_ms // 2 - world.time - round(1000 * after)) % period_ms / 1000
     return 0
 
 

@@ -1,0 +1,219 @@
+"""What fails and how it is repaired, for both the expected downtime and a random history."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, fields
+from enum import StrEnum
+from typing import Any, Final, NamedTuple
+
+from hasim.core.errors import SessionError
+from hasim.i18n import translate
+from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.history.state_sampling import SampledConfiguration, StateSample
+from hasim.replay.log.admin_node import read_resources
+from hasim.replay.log.board_actions import build_command
+from hasim.replay.log.inputs import INITIAL_KEY, SessionInput
+from hasim.replay.log.steps import SETUP_KEY
+from hasim.replay.replay import Replay
+from hasim.replay.serialization import ReplayT
+from hasim.simulator.linux.services.unitfile import list_boot_units
+from hasim.simulator.stack import World
+from hasim.simulator.stack.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
+from hasim.simulator.stack.status.cluster_status import read_fail_counts
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+
+InputData = dict[str, Any]
+"""An input in the format of a session file."""
+
+_WARMUP_SECONDS: Final = 60
+"""Time for a freshly imported or repaired cluster to set its node attributes."""
+
+
+class EventKind(StrEnum):
+    """What can happen to a cluster."""
+
+    FAIL = "node failure"
+    REPAIR = "node repair"
+    ISOLATE = "partition"
+    RECONNECT = "partition repair"
+    KILL = "process failure"
+    VISIT = "administrator"
+    EXPIRE = "failure timeout"
+
+    @property
+    def is_failure(self) -> bool:
+        """Whether the event breaks something."""
+        return self in (EventKind.FAIL, EventKind.ISOLATE, EventKind.KILL)
+
+
+class FailureEvent(NamedTuple):
+    """A failure or repair. Only a process failure has a `resource`."""
+
+    kind: EventKind
+    node: str = ""
+    resource: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class FailureModel:
+    """The mean times between events in seconds, or None for never. `Session.expected_downtime` has the details."""
+
+    node_mttf: float | None = None
+    node_mttr: float | None = None
+    partition_mttf: float | None = None
+    partition_mttr: float | None = None
+    resource_mttf: float | None = None
+    response_time: float | None = None
+
+    def get_mean_seconds(self, kind: EventKind) -> float | None:
+        """Return the mean time until an event. The time until a failure expires is a setting of the cluster."""
+        means = {
+            EventKind.FAIL: self.node_mttf,
+            EventKind.REPAIR: self.node_mttr,
+            EventKind.ISOLATE: self.partition_mttf,
+            EventKind.RECONNECT: self.partition_mttr,
+            EventKind.KILL: self.resource_mttf,
+            EventKind.VISIT: self.response_time,
+        }
+        return means[kind]
+
+
+RATE_NAMES: Final = tuple(field.name for field in fields(FailureModel))
+
+
+# The healthy cluster at the start
+
+
+def prepare_cluster(original: ReplayT, settings: Mapping[str, Any]) -> ReplayT:
+    """Return a healthy copy of a session with other settings. Raises SessionError if they cannot be applied."""
+    session = original.fork()
+    if settings:
+        builder = AlternativeBuilder(session, [SettingChange(name, value) for name, value in settings.items()])
+        for _ in builder.build():
+            pass
+        session = builder.alternative.fork()
+
+    if repairs := [*_list_network_repairs(session.world), *_list_power_inputs(session.world, session.nodes)]:
+        _apply_all(session, [*repairs, {"settle": True}])
+    _apply_all(session, list(_list_boot_inputs(session.world)))
+    _apply_all(
+        session, [*_list_cleanup_inputs(session.world), {"wait": _WARMUP_SECONDS}, {"settle": True, "quick": True}]
+    )
+    if find_viewpoint(session.world) is None:
+        raise SessionError(translate("session.cluster_down", session.lang))
+    return session
+
+
+def restart_history(session: ReplayT) -> ReplayT:
+    """Return a copy whose inputs all count as building the cluster, so that its plots and tables start now."""
+    header = {key: value for key, value in session.replay.header.items() if key != SETUP_KEY}
+    copy = session._from_header(header)
+    copy.replay.tools = session.replay.tools
+    for step in (*session.replay.setup_steps, *session.history):
+        copy.apply(SessionInput(step.input.action, {**step.input.metadata, INITIAL_KEY: True}).to_json())
+    return copy
+
+
+def _apply_all(session: Replay, inputs: Sequence[InputData]) -> None:
+    for data in inputs:
+        session.apply(data)
+
+
+def _list_network_repairs(world: World) -> Iterator[InputData]:
+    for number, link in enumerate(world.network.links):
+        repairs: list[InputData] = [{"fault": "plug", "node": node} for node in sorted(link.unplugged)]
+        repairs += [{"fault": "heal", "between": pair} for pair in sorted(map(sorted, link.cuts))]
+        repairs += [{"fault": "reachable", "node": node, "host": host} for node, host in sorted(link.unreachable)]
+        repairs += [{"fault": "host-up", "host": host} for host in sorted(link.down)]
+        yield from (_select_link(repair, number) for repair in repairs)
+
+
+def _list_boot_inputs(world: World) -> Iterator[InputData]:
+    """Yield the commands that start the cluster software now and after each boot."""
+    for node in world.nodes:
+        machine, stack = world.machines[node], world.stacks[node]
+        needed = {
+            "pacemaker": stack.disk is not None,
+            "pacemaker_remote": stack.remoted is not None,
+            "corosync-qdevice": stack.disk is not None and machine.is_active("corosync-qdevice.service"),
+        }
+        enabled = list_boot_units(machine.files)
+        for name in (name for name in needed if needed[name]):
+            unit = f"{name}.service"
+            if not (unit in enabled and machine.is_active(unit)):
+                yield {"at": node, "run": f"systemctl enable --now {name}"}
+
+
+# What can fail
+
+
+def list_cluster_nodes(world: World) -> tuple[str, ...]:
+    """Return the cluster nodes and remote nodes of a healthy cluster. Other machines, such as qnetd's, never fail."""
+    viewpoint = find_viewpoint(world)
+    members = viewpoint.members if viewpoint else ()
+    return tuple(node for node in world.nodes if node in members or world.stacks[node].remoted)
+
+
+def list_enabled_services(configuration: SampledConfiguration) -> tuple[str, ...]:
+    """Return the services that should be running."""
+    return tuple(name for name in configuration.services if name not in configuration.disabled)
+
+
+def list_failing_primitives(configuration: SampledConfiguration) -> list[str]:
+    """Return the primitives that have process failures."""
+    return [name for service in list_enabled_services(configuration) for name in configuration.members[service]]
+
+
+def find_instances(world: World, primitive: str) -> dict[str, RunningPrimitive]:
+    """Return the running instances of a primitive by node."""
+    resource = read_resources(world).get(primitive)
+    return {target.node: target for target in find_kill_targets(world, resource)} if resource else {}
+
+
+# The inputs of each event
+
+
+def build_event_inputs(
+    world: World, event: FailureEvent, nodes: Sequence[str], isolated: Collection[str]
+) -> list[InputData]:
+    """Return the inputs of an event that has a node. `isolated` are those of `nodes` that are cut off before it."""
+    match event.kind:
+        case EventKind.FAIL:
+            return [{"fault": "broken", "node": event.node, "keep_bmc": True}]
+        case EventKind.REPAIR:
+            return [{"fault": "power-on", "node": event.node}]
+        case EventKind.KILL:
+            node, line = build_kill_command(world, find_instances(world, event.resource)[event.node])
+            return [{"at": node, "run": line}]
+    # The links to another isolated node are already cut, and stay so.
+    peers = [node for node in nodes if node != event.node and node not in isolated]
+    fault = "cut" if event.kind is EventKind.ISOLATE else "heal"
+    links = range(len(world.network.links))
+    return [_select_link({"fault": fault, "between": [event.node, peer]}, link) for peer in peers for link in links]
+
+
+def build_visit_inputs(world: World, sample: StateSample) -> list[InputData]:
+    """Return what the administrator does: power on fenced nodes, and clean up if a service is down."""
+    intact = [node for node in world.nodes if not world.machines[node].broken]
+    inputs = _list_power_inputs(world, intact)
+    if not sample.down.keys().isdisjoint(list_enabled_services(sample.catalog)):
+        inputs += _list_cleanup_inputs(world)
+    return inputs
+
+
+def _select_link(fault: InputData, number: int) -> InputData:
+    return {**fault, "link": number} if number else fault
+
+
+def _list_power_inputs(world: World, nodes: Collection[str]) -> list[InputData]:
+    return [{"fault": "power-on", "node": node} for node in nodes if world.machines[node].power == "off"]
+
+
+def _list_cleanup_inputs(world: World) -> list[InputData]:
+    if find_viewpoint(world) is None:
+        return []
+    failed = dict.fromkeys(name for name, _ in read_fail_counts(world))
+    known = read_resources(world)
+    commands = [build_command(world, {"verb": "cleanup", "target": name}, "en") for name in failed if name in known]
+    return [{"at": node, "run": line} for node, line in commands]

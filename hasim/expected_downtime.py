@@ -1,0 +1,615 @@
+"""`ExpectedDowntime`, the result of `Session.expected_downtime`, and the history of `Session.simulate_failures`."""
+
+from __future__ import annotations
+
+import sys
+import warnings
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import Executor
+from datetime import timedelta
+from itertools import product
+from math import isfinite
+from numbers import Integral, Real
+from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, TypeVar
+
+from hasim.analysis.failure_model import (
+    RATE_NAMES,
+    FailureModel,
+    list_enabled_services,
+    list_failing_primitives,
+    prepare_cluster,
+    restart_history,
+)
+from hasim.analysis.markov_chain import MAX_WORK, CauseTotal, MarkovChain
+from hasim.analysis.random_failures import RandomHistory
+from hasim.core.errors import SessionError, check_name
+from hasim.core.roles import Role
+from hasim.core.settings import read_property
+from hasim.i18n import translate
+from hasim.i18n.display import display_text
+from hasim.replay.dataframes import build_frame
+from hasim.replay.editing.alternative import COMMAND, NODE_COUNT, AlternativeBuilder, SettingChange
+from hasim.replay.history.state_sampling import StateSampler
+from hasim.replay.log.admin_node import read_resources
+from hasim.replay.replay import Replay
+from hasim.replay.serialization import ReplayT
+from hasim.views import expected_downtime as wording
+from hasim.views.expected_downtime import YEAR_SECONDS, DowntimeRow, PlotText
+from hasim.views.progress import ProgressLine
+
+if TYPE_CHECKING:
+    import networkx as nx
+    import pandas as pd
+    from matplotlib.axes import Axes
+    from matplotlib.figure import Figure
+
+RowT = TypeVar("RowT")
+
+_MAX_DURATION_SECONDS: Final = 1000 * YEAR_SECONDS
+_MIN_MTTF_SECONDS: Final = 3600
+"""A failure must be rare compared with the cluster's reaction to it. Less usually means that days were meant."""
+_MAX_HISTORY_SECONDS: Final = 50 * YEAR_SECONDS
+_MAX_HISTORY_FAILURES: Final = 5000
+"""The limit that keeps a random history within minutes."""
+
+
+class _Design(NamedTuple, Generic[ReplayT]):
+    """A healthy cluster with one combination of settings."""
+
+    settings: Mapping[str, Any]
+    session: ReplayT
+    chain: MarkovChain
+
+
+class ExpectedDowntime(Generic[ReplayT]):
+    """The expected downtime of one or more designs, with its causes. `Session.expected_downtime` creates it.
+
+    Examples
+    --------
+    >>> from hasim import Cluster
+    >>> cluster = Cluster(["node1", "node2"])
+    >>> cluster.add_resource("web")
+    >>> result = cluster.expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600)
+    >>> result.causes()["cause"].tolist()
+    ['waiting for all nodes (wait_for_all)', 'all nodes down', 'failover', 'move after a repair']
+    >>> result.session(0)
+    <Cluster: web stopped; node2 off>
+    """
+
+    def __init__(
+        self,
+        session: ReplayT,
+        rates: Mapping[str, Any],
+        *,
+        resource: str | None = None,
+        duration: float | timedelta = YEAR_SECONDS,
+        settings: Mapping[str, Any] | None = None,
+        lang: str = "",
+    ) -> None:
+        """Validate the arguments. Nothing is simulated before `explore` or `refine`."""
+        self.lang = lang = lang or session.lang
+        self._original, self._resource = session.fork(), resource
+        self._duration = _convert_duration(duration, _MAX_DURATION_SECONDS, lang)
+        self._rates: dict[str, list[float | None]] = {}
+        self._rows: list[DowntimeRow] | None = None
+        self.set_rates(**rates)
+        if resource is not None:
+            check_name("resource", resource, read_resources(session.world), lang)
+        self._combinations = _list_combinations(session, settings or {}, lang)
+        self._designs: list[_Design[ReplayT]] = []
+
+    # Exploration
+
+    def set_rates(self, **rates: Any) -> None:
+        """Change some of the mean times. The states that were explored are kept, so new results are ready at once.
+
+        Call `refine` afterward, because the new rates may make other states likely. Until then, a result can be
+        incomplete.
+
+        Parameters
+        ----------
+        **rates
+            The mean times of `Session.expected_downtime`, such as ``node_mttf`` or ``response_time``.
+
+        Raises
+        ------
+        ValueError
+            If a rate is invalid. Nothing is changed.
+
+        Examples
+        --------
+        >>> result = Session("tutorial").expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600)
+        >>> result.set_rates(node_mttr=[3600, 8 * 3600])
+        >>> result.refine()
+        >>> result.summary()["node_mttr"].tolist()
+        [3600.0, 28800.0]
+        """
+        changed = self._rates | {name: _convert_rates(name, value, self.lang) for name, value in rates.items()}
+        self._models = _list_models(changed, self.lang)
+        self._rates, self._rows = changed, None
+
+    def explore(self, executor: Executor | None = None) -> Iterator[int]:
+        """Do the work of `refine` in small steps. The results can be read, or the work abandoned, after each.
+
+        Parameters
+        ----------
+        executor : concurrent.futures.Executor, optional
+            Where to simulate. By default, in this process.
+
+        Yields
+        ------
+        int
+            The number of states that have been found.
+
+        Raises
+        ------
+        ValueError
+            In the first step, if a setting cannot be applied or there is no service to measure.
+
+        Examples
+        --------
+        >>> result = ExpectedDowntime(Session("tutorial"), {"node_mttf": 86400, "node_mttr": 3600})
+        >>> next(result.explore()), result.is_complete
+        (1, False)
+        """
+        if executor is not None and not isinstance(executor, Executor):
+            raise SessionError(translate("downtime.invalid_executor", self.lang, value=executor))
+        if not self._designs:
+            self._designs = [self._prepare_design(settings) for settings in self._combinations]
+            self._rows = None
+            yield self._count_states()
+        for design in self._designs:
+            design.chain.runner.executor = executor
+            max_work = design.chain.work + MAX_WORK
+            for model in self._models:
+                for _ in design.chain.explore(model, self._duration, max_work):
+                    self._rows = None
+                    yield self._count_states()
+
+    def refine(self, executor: Executor | None = None) -> None:
+        """Explore more states, until the results are complete or about another minute has passed for each design.
+
+        Parameters
+        ----------
+        executor : concurrent.futures.Executor, optional
+            Where to simulate. By default, in this process.
+
+        Warns
+        -----
+        UserWarning
+            If a result is still incomplete. An interrupt also keeps what has been explored.
+
+        Examples
+        --------
+        >>> result = ExpectedDowntime(Session("tutorial"), {"node_mttf": 86400, "node_mttr": 3600})
+        >>> result.refine()
+        >>> result.is_complete
+        True
+        """
+        progress = ProgressLine()
+        try:
+            for count in self.explore(executor):
+                progress.update(translate("downtime.progress", self.lang, number=count))
+        except KeyboardInterrupt:
+            if not self._designs:
+                raise
+            self._rows = None
+        finally:
+            progress.clear()
+        if not self.is_complete:
+            warnings.warn(self._describe_incompleteness(), stacklevel=2)
+
+    def _prepare_design(self, settings: Mapping[str, Any]) -> _Design[ReplayT]:
+        changes = {name: value for name, value in settings.items() if (name, value) != (COMMAND, None)}
+        session = prepare_cluster(self._original, changes)
+        return _Design(settings, session, MarkovChain(session, _select_services(session, self._resource, self.lang)))
+
+    def _count_states(self) -> int:
+        return sum(len(design.chain.states) for design in self._designs)
+
+    # Results
+
+    @property
+    def rows(self) -> Sequence[DowntimeRow]:
+        """The data behind the tables and the plot, with one item for each row of `summary`, without using pandas."""
+        if self._rows is None:
+            self._rows = [self._solve(design, model) for design in self._designs for model in self._models]
+        return self._rows
+
+    def _solve(self, design: _Design[ReplayT], model: FailureModel) -> DowntimeRow:
+        rates = {name: getattr(model, name) for name, values in self._rates.items() if len(values) > 1}
+        varied = {
+            name: value
+            for name, value in design.settings.items()
+            if any(other[name] != value for other in self._combinations)
+        }
+        label = wording.format_values(varied | rates or {NODE_COUNT.name: len(design.session.nodes)}, self.lang)
+        solution = design.chain.solve(model, self._duration)
+        return DowntimeRow(label, {**design.settings, **rates}, model, design.chain, solution)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the bounds of each result are within 1% of each other."""
+        return bool(self.rows) and all(row.solution.is_complete for row in self.rows)
+
+    def summary(self) -> pd.DataFrame:
+        """Return the expected downtime of each combination of settings and rates.
+
+        Returns
+        -------
+        pandas.DataFrame
+            The columns are the settings, the rates that have several values, and:
+
+            - ``downtime``: the expected seconds of downtime in the period, including split brain.
+            - ``availability``: the remaining fraction of the period.
+            - ``downtime_low``, ``downtime_high``: bounds for ``downtime``. They assume that the service is always up,
+              or always down, from the first event that was not explored. If they are far apart, ``downtime`` is only
+              a guess, which assumes that such an event leaves the cluster healthy.
+
+        Examples
+        --------
+        >>> result = Session("tutorial").expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600)
+        >>> result.summary().columns.tolist()
+        ['downtime', 'availability', 'downtime_low', 'downtime_high']
+        """
+        solutions = (row.solution for row in self.rows)
+        values = [(each.downtime, 1 - each.downtime / self._duration, each.low, each.high) for each in solutions]
+        frame = build_frame(values, dict.fromkeys(("downtime", "availability", "downtime_low", "downtime_high"), float))
+        return _insert_values(frame, self.rows)
+
+    def list_causes(self) -> list[tuple[DowntimeRow, CauseTotal]]:
+        """Return the rows of `causes` without using pandas.
+
+        Examples
+        --------
+        >>> result = Session("tutorial").expected_downtime(partition_mttf=365 * 86400, partition_mttr=3600)
+        >>> row, cause = result.list_causes()[0]
+        >>> row.label, cause.services
+        ('2 nodes', ('web',))
+        """
+        causes = [(row, cause) for row in self.rows for cause in row.solution.causes]
+        return sorted(causes, key=lambda pair: -pair[1].downtime)
+
+    def causes(self) -> pd.DataFrame:
+        """Return what makes the services unavailable, how often it happens, and what it costs.
+
+        Returns
+        -------
+        pandas.DataFrame
+            One row for each combination and cause, the largest first. The columns are those of the combination, as in
+            `summary`, and:
+
+            - ``cause``: a short name, such as "failover", "no quorum", "split brain", or "never recovers".
+            - ``service``: the services that are unavailable together, separated by commas.
+            - ``frequency``: the expected number of such outages in the period.
+            - ``downtime``: their expected seconds. The rows of a combination add up to its downtime.
+
+        Examples
+        --------
+        >>> result = Session("tutorial").expected_downtime(partition_mttf=365 * 86400, partition_mttr=3600)
+        >>> result.causes().head(1).round()
+                 cause service  frequency  downtime
+        0  split brain     web        2.0    7199.0
+        """
+        causes = self.list_causes()
+        values = [
+            (
+                translate(f"downtime.cause.{each.cause}", self.lang),
+                ", ".join(each.services),
+                each.frequency,
+                each.downtime,
+            )
+            for _, each in causes
+        ]
+        frame = build_frame(values, {"cause": str, "service": str, "frequency": float, "downtime": float})
+        return _insert_values(frame, [row for row, _ in causes])
+
+    def session(self, index: int) -> ReplayT:
+        """Return an ordinary session whose history is a short and typical way into an outage.
+
+        An outage that waits for a repair is still going on at the end. One that ends by itself, such as a failover,
+        has just ended.
+
+        Parameters
+        ----------
+        index : int
+            The label of a row of `causes`.
+
+        Returns
+        -------
+        Session
+            A new session, which you can show on a Board, ask why, or plot. Each undo reverts one event.
+
+        Raises
+        ------
+        IndexError
+            If there is no such row.
+
+        Examples
+        --------
+        >>> result = Session("tutorial").expected_downtime(partition_mttf=365 * 86400, partition_mttr=3600)
+        >>> result.session(0).running()["httpd"]
+        ['node1', 'node2']
+        """
+        row, cause = _select_row(self.list_causes(), index, "causes", self.lang)
+        session = restart_history(next(design.session for design in self._designs if design.chain is row.chain))
+        for edge in cause.route:
+            assert edge.result is not None
+            with session.replay.undo_group():
+                for data in edge.result.inputs:
+                    session.apply(data)
+        return session
+
+    def graph(self, index: int = 0) -> nx.MultiDiGraph[int]:
+        """Return the part of the Markov chain that has been explored.
+
+        Parameters
+        ----------
+        index : int, default 0
+            The label of a row of `summary`.
+
+        Returns
+        -------
+        networkx.MultiDiGraph
+            The nodes are the numbers of the states, and 0 is the healthy cluster. Their attributes are ``nodes_up``
+            and ``isolated`` (numbers of nodes), ``down`` (a tuple of services), ``cause`` (as in `causes`, or ""), and
+            ``seconds`` (the expected time in the state). The edges have ``event`` (such as "node failure"), ``rate``
+            (per second), and ``downtime`` (the seconds until the services are up, if that needs no further event).
+
+        Raises
+        ------
+        IndexError
+            If there is no such row.
+
+        Examples
+        --------
+        >>> graph = Session("tutorial").expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600).graph()
+        >>> {event for _, _, event in graph.out_edges(0, data="event")}
+        {'node failure'}
+        """
+        return wording.build_chain_graph(_select_row(self.rows, index, "summary", self.lang), self.lang)
+
+    def plot(self, *, figsize: tuple[float, float] | None = None, figure: Figure | None = None) -> Figure:
+        """Plot the downtime of each combination on a logarithmic scale, and the shares of its causes.
+
+        Parameters
+        ----------
+        figsize : tuple of float, optional
+            The width and height in inches. By default, the height fits the rows.
+        figure : matplotlib.figure.Figure, optional
+            An empty figure to draw on, which keeps its size. By default, a new one.
+
+        Returns
+        -------
+        matplotlib.figure.Figure
+            A figure with two Axes. An incomplete result is drawn as the range between its bounds.
+
+        Examples
+        --------
+        >>> figure = Session("tutorial").expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600).plot()
+        """
+        from hasim.plotting.expected_downtime import plot_expected_downtime
+
+        text = self._compose_text()
+        return plot_expected_downtime(self.rows, self._duration, text, self.lang, figsize=figsize, figure=figure)
+
+    def plot_chain(self, index: int = 0, *, ax: Axes | None = None) -> Axes:
+        """Draw the states of a small Markov chain, with the expected time in each.
+
+        States with the same numbers of nodes and the same cause are merged, and the 12 likeliest are shown.
+
+        Parameters
+        ----------
+        index : int, default 0
+            The label of a row of `summary`.
+        ax : matplotlib.axes.Axes, optional
+            The Axes to draw on. By default, those of a new figure.
+
+        Returns
+        -------
+        matplotlib.axes.Axes
+
+        Examples
+        --------
+        >>> ax = Session("tutorial").expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600).plot_chain()
+        """
+        from hasim.plotting.expected_downtime import plot_chain
+
+        graph = self.graph(index)
+        period = wording.format_period(self._duration, self.lang)
+        title = translate("plot.downtime.chain", self.lang, label=self.rows[index].label, period=period)
+        return plot_chain(graph, title, self.lang, ax)
+
+    @property
+    def notes(self) -> tuple[str, ...]:
+        """The warnings about the results, followed by their assumptions and the failures that they leave out."""
+        text = self._compose_text()
+        return (*text.warnings, *text.assumptions)
+
+    def _compose_text(self) -> PlotText:
+        lang = self.lang
+        cautions = [] if self.is_complete else [self._describe_incompleteness()]
+        for row in self.rows:
+            cautions += wording.describe_dead_ends(row, lang)
+        protections = {_read_protection(design.session) for design in self._designs}
+        if len(protections) > 1 and not any(model.partition_mttf for model in self._models):
+            cautions.append(translate("downtime.needs_partitions", lang))
+        for design in self._designs:
+            cautions += _list_caveats(design.session, design.chain, self._resource, lang)
+
+        is_unfenced = not all(protection.has_fencing for protection in protections)
+        omissions = wording.describe_omissions(self._models, lang, is_unfenced=is_unfenced)
+        services = list(dict.fromkeys(name for design in self._designs for name in design.chain.services))
+        period = wording.format_period(self._duration, lang)
+        title = translate("downtime.title", lang, services=wording.format_services(services, lang), period=period)
+        return PlotText(title, list(dict.fromkeys(cautions)), [*wording.describe_model(self._models, lang), omissions])
+
+    def _describe_incompleteness(self) -> str:
+        can_continue = any(row.solution.can_improve for row in self.rows if not row.solution.is_complete)
+        return translate("downtime.incomplete" if can_continue else "downtime.incomplete.final", self.lang)
+
+    _repr_pretty_ = display_text
+
+    def __repr__(self) -> str:
+        figures = ", ".join(wording.format_downtime(row.solution, "en") for row in self.rows)
+        return f"<ExpectedDowntime in {wording.format_period(self._duration, 'en')}: {figures}>"
+
+    def __str__(self) -> str:
+        rows = (f"  {wording.describe_row(row, self._duration, self.lang)}" for row in self.rows)
+        text = self._compose_text()
+        return "\n".join([text.title, *rows, *text.warnings, *text.assumptions])
+
+
+def simulate_history(session: ReplayT, duration: object, seed: object, rates: Mapping[str, Any]) -> ReplayT:
+    """Return a healthy copy of a session with a random history; see `Session.simulate_failures`."""
+    lang = session.lang
+    seconds = _convert_duration(duration, _MAX_HISTORY_SECONDS, lang)
+    if not isinstance(seed, Integral) or isinstance(seed, bool):
+        raise SessionError(translate("downtime.history.invalid_seed", lang, value=seed))
+    (model,) = _list_models({name: [_convert_rate(name, value, lang)] for name, value in rates.items()}, lang)
+
+    cycles = [(model.node_mttf, len(session.nodes)), (model.partition_mttf, len(session.nodes))]
+    cycles.append((model.resource_mttf, len(list_failing_primitives(StateSampler().sample(session.world).catalog))))
+    failures = round(sum(count * seconds / mean for mean, count in cycles if mean))
+    if failures > _MAX_HISTORY_FAILURES:
+        raise SessionError(translate("downtime.history.too_many", lang, failures=failures, limit=_MAX_HISTORY_FAILURES))
+
+    history = restart_history(prepare_cluster(session, {}))
+    progress = ProgressLine()
+    try:
+        for elapsed in RandomHistory(history, model, seconds, int(seed)).simulate():
+            progress.update(translate("downtime.history.progress", lang, share=f"{elapsed / seconds:.0%}"))
+    finally:
+        progress.clear()
+    return history
+
+
+# Arguments
+
+
+def _convert_seconds(name: str, value: object, lang: str) -> float:
+    numpy = sys.modules.get("numpy")
+    if numpy and isinstance(value, numpy.timedelta64):  # It would pass for a number, whatever its unit.
+        value = value.astype("timedelta64[ms]").item()
+    seconds = value.total_seconds() if isinstance(value, timedelta) else value
+    if isinstance(seconds, Real) and not isinstance(seconds, bool) and isfinite(seconds) and float(seconds) >= 1:
+        return round(float(seconds), 3)
+    raise SessionError(translate("downtime.invalid_duration", lang, name=name, value=value))
+
+
+def _convert_duration(value: object, max_seconds: int, lang: str) -> float:
+    seconds = _convert_seconds("duration", value, lang)
+    if seconds > max_seconds:
+        raise SessionError(translate("downtime.too_long", lang, years=max_seconds // YEAR_SECONDS))
+    return seconds
+
+
+def _convert_rate(name: str, value: object, lang: str) -> float | None:
+    check_name("setting", name, RATE_NAMES, lang)
+    if value is None:
+        return None
+    seconds = _convert_seconds(name, value, lang)
+    if name.endswith("_mttf") and seconds < _MIN_MTTF_SECONDS:
+        raise SessionError(translate("downtime.too_frequent", lang, name=name, value=value))
+    return seconds
+
+
+def _convert_rates(name: str, value: object, lang: str) -> list[float | None]:
+    return list(dict.fromkeys(_convert_rate(name, each, lang) for each in _list_values(name, value, lang)))
+
+
+def _list_values(name: str, value: object, lang: str) -> list[Any]:
+    """Return the values to compare. A value that is not a list stands for itself."""
+    if not isinstance(value, Iterable) or isinstance(value, str | bytes):
+        return [value]
+    if not (values := list(value)):
+        raise SessionError(translate("downtime.no_values", lang, name=name))
+    return values
+
+
+def _list_models(rates: Mapping[str, Sequence[float | None]], lang: str) -> list[FailureModel]:
+    """Return every combination of the rates. Raises SessionError if one is missing."""
+    models = [FailureModel(**dict(zip(rates, means, strict=True))) for means in product(*rates.values())]
+    for failure, repair in (("node_mttf", "node_mttr"), ("partition_mttf", "partition_mttr")):
+        failures, repairs = rates.get(failure, [None]), rates.get(repair, [None])
+        if (any(failures) and not all(repairs)) or (any(repairs) and not any(failures)):
+            raise SessionError(translate("downtime.needs_both", lang, failure=failure, repair=repair))
+    if not any(model.node_mttf or model.partition_mttf or model.resource_mttf for model in models):
+        raise SessionError(translate("downtime.no_failures", lang))
+    return models
+
+
+def _list_combinations(session: Replay, settings: Mapping[str, Any], lang: str) -> list[dict[str, Any]]:
+    """Return every distinct combination of validated values. A command of None stands for the unchanged cluster."""
+    combinations: list[dict[str, Any]] = []
+    for values in product(*(_list_values(name, value, lang) for name, value in settings.items())):
+        combination = dict(zip(settings, values, strict=True))
+        changes = [
+            SettingChange(name, value) for name, value in combination.items() if name != COMMAND or value is not None
+        ]
+        combination |= {change.name: change.value for change in AlternativeBuilder(session, changes).changes}
+        if combination not in combinations:
+            combinations.append(combination)
+    return combinations
+
+
+def _select_services(session: Replay, resource: str | None, lang: str) -> tuple[str, ...]:
+    """Return the resources to measure. Raises SessionError if there are none, or `resource` is disabled."""
+    sample = StateSampler().sample(session.world)
+    if resource is None:
+        if services := list_enabled_services(sample.catalog):
+            return services
+        raise SessionError(translate("downtime.no_service", lang))
+    check_name("resource", resource, sample.catalog.resources, lang)
+    leaves = read_resources(session.world)[resource].leaves()
+    if resource in sample.down and any(leaf.target_role is Role.STOPPED for leaf in leaves):
+        raise SessionError(translate("downtime.disabled", lang, resource=resource))
+    return (resource,)
+
+
+# Results
+
+
+def _select_row(rows: Sequence[RowT], index: object, table: str, lang: str) -> RowT:
+    if not isinstance(index, Integral) or not -len(rows) <= int(index) < len(rows):
+        raise IndexError(translate("downtime.no_row", lang, index=index, table=table, last=len(rows) - 1))
+    return rows[int(index)]
+
+
+def _insert_values(frame: pd.DataFrame, rows: Sequence[DowntimeRow]) -> pd.DataFrame:
+    for position, name in enumerate(rows[0].values if rows else ()):
+        frame.insert(position, name, [row.values[name] for row in rows])
+    return frame
+
+
+class _Protection(NamedTuple):
+    """The settings whose purpose is to prevent a split brain."""
+
+    has_fencing: bool
+    no_quorum_policy: str
+    has_quorum_device: bool
+
+
+def _read_protection(session: Replay) -> _Protection:
+    cib = session.cib()
+    assert cib is not None
+    has_device = any(stack.corosync and stack.corosync.conf.device for stack in session.world.stacks.values())
+    return _Protection(read_property(cib, "fencing"), read_property(cib, "no_quorum_policy"), has_device)
+
+
+def _list_caveats(session: Replay, chain: MarkovChain, resource: str | None, lang: str) -> Iterator[str]:
+    """Yield a sentence for each part of a design that makes its result easy to misread."""
+    sample, cib = StateSampler().sample(session.world), session.cib()
+    assert cib is not None
+    if resource is None and (disabled := sorted(sample.catalog.disabled)):
+        yield translate("downtime.caveat.disabled", lang, services=wording.format_services(disabled, lang))
+    if set(sample.node_states.values()) & {"standby", "maintenance"}:
+        yield translate("downtime.caveat.not_online", lang)
+    if not all(each.managed for each in read_resources(session.world).values()):
+        yield translate("downtime.caveat.unmanaged", lang)
+    if any(element.tag == "date_expression" for element in cib.configuration.walk()):
+        yield translate("downtime.caveat.date_rules", lang)
+    if any(state.is_restless for state in chain.states):
+        yield translate("downtime.caveat.restless", lang)
+    if chain.runner.worker_error:
+        yield translate("downtime.caveat.worker", lang, error=chain.runner.worker_error)

@@ -1,0 +1,227 @@
+"""The plot of the expected downtime and its causes, and the diagram of its Markov chain."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from math import ceil, floor, log10
+from typing import Any, Final
+
+import networkx as nx
+from matplotlib.axes import Axes
+from matplotlib.figure import Figure, SubFigure
+from matplotlib.lines import Line2D
+from matplotlib.patches import Patch
+
+from hasim.analysis.failure_model import EventKind
+from hasim.analysis.resting_states import OutageCause
+from hasim.i18n import join_sentences, translate
+from hasim.plotting import _axes
+from hasim.views.expected_downtime import (
+    DowntimeRow,
+    PlotText,
+    describe_row,
+    format_availability,
+    format_downtime,
+    format_rounded,
+    name_cause,
+)
+
+_WIDTH_INCHES: Final = 8.0
+_ROW_INCHES: Final = 0.42
+_MARGIN_INCHES: Final = 1.5
+_LINE_INCHES: Final = 0.17
+_BAR_HEIGHT: Final = 0.66
+_MIN_SHARE: Final = 0.02
+"""The share of a row's downtime below which a cause would be too thin to see."""
+_TICK_POINTS: Final = 52
+_HATCHES: Final = ("", "///", "...", "xxx", "\\\\\\", "|||")
+_COLORS: Final = {
+    "accent": (OutageCause.FAILOVER, OutageCause.PROCESS_RECOVERY, OutageCause.FAILBACK),
+    "warning": (OutageCause.WAIT_FOR_ALL, OutageCause.FAIL_COUNT, OutageCause.UNFENCED, OutageCause.RETRYING),
+    "error": (OutageCause.SPLIT_BRAIN, OutageCause.NEVER_RECOVERS),
+}
+"""Blue outages end by themselves, amber ones although enough nodes are up, and red ones do harm. The rest are gray."""
+_MAX_CHAIN_STATES: Final = 12
+
+
+def plot_expected_downtime(
+    rows: Sequence[DowntimeRow],
+    duration: float,
+    text: PlotText,
+    lang: str,
+    *,
+    figsize: tuple[float, float] | None = None,
+    figure: Figure | None = None,
+) -> Figure:
+    """Plot the downtime of each row on the left, and the shares of its causes on the right."""
+    size = _axes.get_font_size()
+    if figure is None:
+        line_count = sum(len(_wrap(each, 72 * _WIDTH_INCHES, size, lang)) for each in (text.warnings, text.assumptions))
+        height = _MARGIN_INCHES + _ROW_INCHES * max(len(rows), 2) + _LINE_INCHES * line_count
+        figure = _axes.create_figure(_axes.resolve_figsize(figsize) or (_WIDTH_INCHES, height))
+    width = 72 * figure.get_figwidth()
+    figure.set_layout_engine("constrained")
+    # The legend belongs to a subfigure, because it would cover a text at the bottom of its own figure.
+    panel = figure.add_subfigure(figure.add_gridspec(1, 1)[0], facecolor="none")
+    total_ax, share_ax = panel.subplots(1, 2, sharey=True, width_ratios=(3, 2))
+
+    labels = ["\n".join(_axes.wrap_text(row.label, width / 4, size)) for row in rows]
+    total_ax.set_yticks(range(len(rows)), labels)
+    total_ax.set_ylim(len(rows) - 0.5, -0.5)
+    _draw_totals(total_ax, rows, duration, 0.45 * width, lang)
+    _add_legend(panel, _draw_shares(share_ax, rows, lang), width)
+
+    palette, small = _axes.get_palette(total_ax), _axes.get_font_size("small")
+    if text.warnings:
+        lines = _wrap(text.warnings, width, size, lang)
+        _axes.select_fonts([figure.suptitle("\n".join(lines), fontsize=size, color=palette.warning)])
+    lines = _wrap(text.assumptions, width, small, lang)
+    _axes.select_fonts([figure.supxlabel("\n".join(lines), fontsize=small, color=palette.muted)])
+    descriptions = (describe_row(row, duration, lang) for row in rows)
+    alt_text = " ".join([f"{text.title}:", *descriptions, *text.warnings, *text.assumptions])
+    _axes.finish_axes(total_ax, "\n".join(_axes.wrap_text(text.title, 0.6 * width, size)), alt_text)
+    _axes.finish_axes(share_ax, translate("plot.downtime.causes", lang), "")
+    for ax in (total_ax, share_ax):
+        ax.title.set_fontsize(size)
+        ax.tick_params(axis="y", length=0)
+        ax.spines[["top", "right"]].set_visible(False)
+    return figure
+
+
+def _wrap(sentences: Sequence[str], width: float, size: float, lang: str) -> list[str]:
+    return _axes.wrap_text(join_sentences(sentences, lang), 0.92 * width, size) if sentences else []
+
+
+def _draw_totals(ax: Axes, rows: Sequence[DowntimeRow], duration: float, width: float, lang: str) -> None:
+    """Draw a dot, or a range for an incomplete result, on a scale of nines that is about `width` points wide."""
+    palette = _axes.get_palette(ax)
+    shortest = max(min(row.solution.low for row in rows), duration / 10**8)
+    longest = max(shortest, *(row.solution.high for row in rows))
+    most_nines = max(ceil(log10(duration / shortest) + 0.1), 1)
+    fewest_nines = max(min(floor(log10(duration / longest)), most_nines - 2), 0)
+    left, right = duration / 10**most_nines, duration / 10**fewest_nines
+    stride = ceil((most_nines - fewest_nines + 1) * _TICK_POINTS / width)
+    ticks = [duration / 10**nines for nines in range(most_nines, fewest_nines - 1, -stride)]
+    ax.set_xscale("log")
+    ax.minorticks_off()
+    ax.set_xticks(ticks, [_format_tick(seconds, duration, lang) for seconds in ticks], fontsize="small")
+    ax.set_xlim(left / 1.3, right * (right / left) ** 0.2)  # The figures need room on the right.
+    ax.grid(axis="x", color=palette.divider, linewidth=0.5)
+
+    for position, row in enumerate(rows):
+        solution = row.solution
+        style: dict[str, Any] = {"textcoords": "offset points", "fontweight": "bold"}
+        if solution.is_complete:
+            x = max(solution.downtime, left)
+            ax.plot(x, position, "o", color=palette.text)
+            style |= {"xytext": (7, 0), "va": "center"}
+        else:
+            x = max(solution.low, left)
+            ax.plot([x, solution.high], [position] * 2, "|-", color=palette.text)
+            style |= {"xytext": (4, 3), "va": "bottom"}
+        ax.annotate(format_downtime(solution, lang), (x, position), **style)
+
+
+def _format_tick(seconds: float, duration: float, lang: str) -> str:
+    return f"{format_rounded(seconds, lang)}\n{format_availability(1 - seconds / duration)}"
+
+
+def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, dict[str, Any]]:
+    """Draw the causes of each complete result as a bar, and return their styles by name."""
+    palette, order = _axes.get_palette(ax), list(OutageCause)
+    styles: dict[str, dict[str, Any]] = {}
+    uses: Counter[str] = Counter()
+    for position, row in enumerate(rows):
+        if not row.solution.is_complete:
+            text = translate("plot.downtime.incomplete", lang)
+            ax.text(0.5, position, text, ha="center", va="center", color=palette.muted)
+            continue
+        left = 0.0
+        for cause in sorted(row.solution.causes, key=lambda each: order.index(each.cause)):
+            share = cause.downtime / row.solution.downtime
+            if share < _MIN_SHARE:
+                continue
+            name = name_cause(cause, row.chain.services, lang)
+            if name not in styles:
+                color = next((key for key, causes in _COLORS.items() if cause.cause in causes), "border")
+                hatch = _HATCHES[uses[color] % len(_HATCHES)]
+                uses[color] += 1
+                background = _axes.get_background(ax)
+                styles[name] = {"facecolor": getattr(palette, color), "hatch": hatch, "edgecolor": background}
+            ax.barh(position, share, _BAR_HEIGHT, left=left, **styles[name])
+            left += share
+    ax.set_xlim(0, 1)
+    ax.set_xticks([0, 0.5, 1], ["0", "50%", "100%"], fontsize="small")
+    return styles
+
+
+def _add_legend(figure: SubFigure, styles: Mapping[str, Mapping[str, Any]], width: float) -> None:
+    if not styles:
+        return
+    size = _axes.get_font_size("small")
+    entry_width = max(_axes.measure_text(name, size) for name in styles) + 5 * size
+    columns = max(1, min(len(styles), int(width / entry_width)))
+    handles = [Patch(label=name, **style) for name, style in styles.items()]
+    legend = figure.legend(handles=handles, loc="outside lower center", ncols=columns, frameon=False, fontsize=size)
+    _axes.select_fonts(legend.get_texts())
+
+
+def plot_chain(graph: nx.MultiDiGraph[int], title: str, lang: str, ax: Axes | None) -> Axes:
+    """Draw the likeliest states of a chain, merging those with the same numbers of nodes and the same cause."""
+    ax = _axes.create_axes((_WIDTH_INCHES, 3.2)) if ax is None else _axes.check_axes(ax)
+    palette = _axes.get_palette(ax)
+    merged = _merge_states(graph)
+    positions = nx.multipartite_layout(merged, subset_key="faults")
+    boxes, descriptions = {}, []
+    for state, (x, y) in positions.items():
+        lines = _describe_state(merged.nodes[state], lang)
+        color = palette.error if merged.nodes[state]["cause"] else palette.ok
+        style = {"boxstyle": "round,pad=0.5", "facecolor": _axes.blend(ax, color, 0.12), "edgecolor": color}
+        boxes[state] = ax.text(x, -y, "\n".join(lines), ha="center", va="center", bbox=style)
+        descriptions.append(translate("list.separator", lang).join(lines))
+
+    line_styles: dict[bool, dict[str, Any]] = {
+        True: {"color": palette.error, "linestyle": "-"},
+        False: {"color": palette.muted, "linestyle": "--"},
+    }
+    for source, target, data in merged.edges(data=True):
+        ends = {"patchA": boxes[source].get_bbox_patch(), "patchB": boxes[target].get_bbox_patch()}
+        arrow = {"arrowstyle": "-|>", "connectionstyle": "arc3,rad=0.1", **ends, **line_styles[data["is_failure"]]}
+        ax.annotate("", boxes[target].get_position(), boxes[source].get_position(), arrowprops=arrow)
+    names = {True: translate("plot.downtime.failure", lang), False: translate("plot.downtime.repair", lang)}
+    handles = [Line2D([], [], label=names[key], **style) for key, style in line_styles.items()]
+    ax.legend(handles=handles, loc="lower left", frameon=False)
+
+    ax.update_datalim([(x, -y) for x, y in positions.values()])
+    ax.margins(x=0.18, y=0.25)
+    ax.autoscale_view()
+    ax.set_axis_off()
+    return _axes.finish_axes(ax, title, "; ".join([title, *descriptions]))
+
+
+def _merge_states(graph: nx.MultiDiGraph[int]) -> nx.DiGraph[Any]:
+    keys = {state: (data["nodes_up"], data["isolated"], data["cause"]) for state, data in graph.nodes(data=True)}
+    seconds: Counter[Any] = Counter()
+    for state, key in keys.items():
+        seconds[key] += graph.nodes[state]["seconds"]
+    merged: nx.DiGraph[Any] = nx.DiGraph()
+    for key, total in seconds.most_common(_MAX_CHAIN_STATES):
+        nodes_up, isolated, cause = key
+        faults = graph.nodes[0]["nodes_up"] - nodes_up + isolated
+        merged.add_node(key, nodes_up=nodes_up, isolated=isolated, cause=cause, seconds=total, faults=faults)
+    for source, target, data in graph.edges(data=True):
+        if keys[source] != keys[target] and keys[source] in merged and keys[target] in merged:
+            merged.add_edge(keys[source], keys[target], is_failure=EventKind(data["event"]).is_failure)
+    return merged
+
+
+def _describe_state(state: Mapping[str, Any], lang: str) -> list[str]:
+    nodes = translate("plot.downtime.nodes_up", lang, count=state["nodes_up"])
+    if state["isolated"]:
+        nodes = translate("plot.downtime.isolated", lang, nodes=nodes, number=state["isolated"])
+    if state["cause"]:
+        outcome = translate("plot.downtime.down", lang, cause=state["cause"])
+    else:
+        outcome = translate("plot.downtime.up", lang)
+    return [nodes, outcome, format_rounded(state["seconds"], lang)]

@@ -1,0 +1,197 @@
+"""The wording of the expected downtime, and the graphs of its Markov chain."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from math import floor, log10
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from hasim.analysis.failure_model import RATE_NAMES, FailureModel
+from hasim.analysis.markov_chain import CauseTotal, MarkovChain, Solution
+from hasim.analysis.resting_states import OutageCause
+from hasim.i18n import format_list, translate
+from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_duration, format_seconds
+from hasim.replay.editing.alternative import COMMAND, NODE_COUNT, SettingChange
+from hasim.views.comparison import format_change
+
+if TYPE_CHECKING:
+    import networkx as nx
+
+YEAR_SECONDS: Final = 365 * UNIT_SECONDS["days"]
+_MAX_NAMED_SERVICES: Final = 3
+
+
+class DowntimeRow(NamedTuple):
+    """The result for one combination of settings and rates. `values` has those that the tables show."""
+
+    label: str
+    values: Mapping[str, Any]
+    model: FailureModel
+    chain: MarkovChain
+    solution: Solution
+
+
+class PlotText(NamedTuple):
+    """The title of a result, what makes it easy to misread, and what it assumes."""
+
+    title: str
+    warnings: Sequence[str]
+    assumptions: Sequence[str]
+
+
+def format_period(seconds: float, lang: str) -> str:
+    """Format a duration that the user has chosen, in the largest unit of which it is a multiple."""
+    if seconds % YEAR_SECONDS == 0:
+        return translate("downtime.years", lang, count=int(seconds // YEAR_SECONDS))
+    for unit in ("days", "hours"):
+        if seconds % UNIT_SECONDS[unit] == 0:
+            return translate(f"duration.{unit}", lang, number=int(seconds // UNIT_SECONDS[unit]))
+    return format_duration(seconds, lang)
+
+
+def format_values(values: Mapping[str, Any], lang: str) -> str:
+    """Return the label of a combination of settings and rates."""
+    labels = []
+    for name, value in values.items():
+        if name == NODE_COUNT.name:
+            labels.append(translate("downtime.nodes", lang, count=value))
+        elif name in RATE_NAMES:
+            mean = format_period(value, lang) if value else translate("downtime.never", lang)
+            labels.append(translate(f"downtime.rate.{name}", lang, mean=mean))
+        elif name == COMMAND and value is None:
+            labels.append(translate("downtime.no_command", lang))
+        else:
+            labels.append(format_change(SettingChange(name, value), lang))
+    return translate("list.separator", lang).join(labels)
+
+
+def format_services(services: Sequence[str], lang: str) -> str:
+    """Name a few services, or count many."""
+    if len(services) > _MAX_NAMED_SERVICES:
+        return translate("downtime.services", lang, count=len(services))
+    return format_list(services, lang)
+
+
+def format_availability(fraction: float) -> str:
+    """Return a percentage with one digit after its leading nines, rounded down.
+
+    >>> [format_availability(fraction) for fraction in (0.5, 0.972, 0.999, 0.99977, 0.99999898, 1)]
+    ['50%', '97.2%', '99.9%', '99.97%', '99.9998%', '100%']
+    """
+    if fraction >= 1:
+        return "100%"
+    decimals = max(1, floor(-log10(1 - fraction)) - 1)
+    percent = floor(round(100 * fraction * 10**decimals, 4)) / 10**decimals
+    return f"{percent:.{decimals}f}".rstrip("0").rstrip(".") + "%"
+
+
+def format_downtime(solution: Solution, lang: str) -> str:
+    """Return the downtime or, if the result is incomplete, its bounds."""
+    if solution.is_complete:
+        return format_rounded(solution.downtime, lang)
+    low, high = format_rounded(solution.low, lang), format_rounded(solution.high, lang)
+    return translate("downtime.bounds", lang, low=low, high=high)
+
+
+def format_rounded(seconds: float, lang: str) -> str:
+    """Format a duration without a decimal that its tolerance does not support."""
+    unit = "hours" if 2 * UNIT_SECONDS["days"] <= seconds < 10 * UNIT_SECONDS["days"] else choose_time_unit(seconds)
+    number = seconds / UNIT_SECONDS[unit]
+    return translate(f"duration.{unit}", lang, number=format_seconds(round(number) if number >= 10 else number))
+
+
+def name_cause(cause: CauseTotal, measured: Sequence[str], lang: str) -> str:
+    """Return the name of a cause, and of its services unless they are all of the `measured` ones."""
+    name = translate(f"downtime.cause.{cause.cause}", lang)
+    if len(cause.services) == len(measured):
+        return name
+    return translate("downtime.cause_of", lang, cause=name, services=format_services(cause.services, lang))
+
+
+def describe_frequency(frequency: float, duration: float, lang: str) -> str:
+    """Say how often something happens that is expected `frequency` times in `duration` seconds."""
+    if frequency >= 0.95:
+        count = round(frequency) if frequency >= 10 else format_seconds(frequency)
+        return translate("downtime.frequency.often", lang, number=count, period=format_period(duration, lang))
+    interval = duration / frequency
+    if interval >= 2 * YEAR_SECONDS:
+        period = translate("downtime.years", lang, count=int(float(f"{interval / YEAR_SECONDS:.2g}")))
+    else:
+        period = format_rounded(interval, lang)
+    return translate("downtime.frequency.rare", lang, period=period)
+
+
+def describe_row(row: DowntimeRow, duration: float, lang: str) -> str:
+    """Return the downtime of a combination, with its largest cause."""
+    solution = row.solution
+    fields = {"label": row.label, "downtime": format_downtime(solution, lang)}
+    if not solution.is_complete:
+        return translate("downtime.row.incomplete", lang, **fields)
+    fields["availability"] = format_availability(1 - solution.downtime / duration)
+    if not solution.causes:
+        return translate("downtime.row.no_cause", lang, **fields)
+    largest = solution.causes[0]
+    fields["cause"] = name_cause(largest, row.chain.services, lang)
+    fields["share"] = f"{min(largest.downtime / solution.downtime, 1):.0%}"
+    return translate("downtime.row", lang, **fields)
+
+
+def describe_dead_ends(row: DowntimeRow, lang: str) -> list[str]:
+    """Return a sentence if a service can be down for good."""
+    causes = [cause for cause in row.solution.causes if cause.cause is OutageCause.NEVER_RECOVERS]
+    if not causes:
+        return []
+    services = format_services(causes[0].services, lang)
+    if not causes[0].route:
+        return [translate("downtime.never_starts", lang, services=services)]
+    return [translate("downtime.never_recovers", lang, services=services)]
+
+
+def describe_model(models: Sequence[FailureModel], lang: str) -> list[str]:
+    """Return a sentence for each kind of failure or repair whose mean times are the same in all models."""
+    sentences = []
+    kinds = {
+        "nodes": ("node_mttf", "node_mttr"),
+        "partitions": ("partition_mttf", "partition_mttr"),
+        "processes": ("resource_mttf",),
+        "administrator": ("response_time",),
+    }
+    for kind, names in kinds.items():
+        (means, *others) = {tuple(getattr(model, name) for name in names) for model in models}
+        if all(means) and not others:
+            fields = {name: format_period(mean, lang) for name, mean in zip(names, means, strict=True)}
+            sentences.append(translate(f"downtime.model.{kind}", lang, **fields))
+    return sentences
+
+
+def describe_omissions(models: Iterable[FailureModel], lang: str, *, is_unfenced: bool) -> str:
+    """Return the sentence that names the kinds of failure that no model includes."""
+    names = ("node_mttf", "partition_mttf", "resource_mttf")
+    included = {name for model in models for name in names if getattr(model, name)}
+    omitted = [translate(f"downtime.omitted.{name}", lang) for name in (*names, "devices") if name not in included]
+    if is_unfenced:  # Otherwise, quorum alone would seem to make a cluster safe.
+        omitted.append(translate("downtime.omitted.hangs", lang))
+    return translate("downtime.omitted", lang, kinds=translate("list.separator", lang).join(omitted))
+
+
+def build_chain_graph(row: DowntimeRow, lang: str) -> nx.MultiDiGraph[int]:
+    """Return the explored states and events; see `hasim.expected_downtime.ExpectedDowntime.graph`."""
+    import networkx as nx
+
+    chain, solution = row.chain, row.solution
+    graph: nx.MultiDiGraph[int] = nx.MultiDiGraph()
+    for number, (state, cause) in enumerate(zip(chain.states, solution.state_causes, strict=True)):
+        graph.add_node(
+            number,
+            nodes_up=state.nodes_up,
+            isolated=state.isolated,
+            down=state.down,
+            cause=translate(f"downtime.cause.{cause}", lang) if cause else "",
+            seconds=float(solution.occupancy[number]),
+        )
+    for edge in chain.edges:
+        rate = edge.compute_rate(row.model)
+        if rate and edge.target in graph:
+            downtime = sum(chain.get_recovery_seconds(edge).values())
+            graph.add_edge(edge.source, edge.target, event=str(edge.event.kind), rate=rate, downtime=downtime)
+    return graph
