@@ -98,7 +98,7 @@ class MarkovChain:
         self._numbers: dict[tuple[str, ...], int] = {}
         # Each simulated event takes longer in a large cluster.
         size = len(session.nodes) * len(StateSampler().sample(session.world).catalog.primitives)
-        self._work_per_event = 1 + size / 100
+        self._work_per_event = 1 + size / 2000
         self._add_state(self.runner.state_space.describe_start(services), ())
 
     # Exploration

@@ -100,10 +100,16 @@ class ReactionSimulator:
         self.sampler = StateSampler()
         self._service_sampler = StateSampler(services_only=True)
 
-    def simulate(self, world: World, inputs: Sequence[InputData], services: Sequence[str]) -> Reaction:
-        """Apply inputs, and wait until the cluster rests or is known to repeat itself forever."""
+    def simulate(self, world: World, pause: float, inputs: Sequence[InputData], services: Sequence[str]) -> Reaction:
+        """Apply inputs, and wait until the cluster rests or is known to repeat itself forever.
+
+        The `pause` before them, in seconds, is not measured, because it is a part of the time in the previous state.
+        """
+        before = Sandbox(world, lambda _: False)
+        if pause:
+            before.apply({"wait": round(pause, 3)})
         observer = _Observer(services, self._service_sampler)
-        sandbox = Sandbox(world, observer)
+        sandbox = Sandbox(before.world, observer)
         for data in inputs:
             sandbox.apply(data)
 
@@ -126,8 +132,8 @@ class ReactionSimulator:
         return Reaction(
             world=sandbox.world,
             sample=self.sampler.sample(sandbox.world),
-            inputs=tuple(each.to_json() for each in sandbox.inputs),
-            downtime=observer.measure(world.time, sandbox.world.time),
+            inputs=tuple(each.to_json() for each in (*before.inputs, *sandbox.inputs)),
+            downtime=observer.measure(before.world.time, sandbox.world.time),
             cycle=cycle,
             is_finished=all(step.settled for step in sandbox.steps) and (not seconds or cycle is not None),
         )

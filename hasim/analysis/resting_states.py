@@ -136,24 +136,14 @@ class RestingStateSpace(WorldCache[FailureEvent]):
 
     def _react(self, path: FailurePath, services: Sequence[str]) -> Reaction:
         world, event = self._get_known_world(path[:-1]), path[-1]
-        return self._simulator.simulate(world, self._build_inputs(world, event, _find_isolated(path[:-1])), services)
-
-    def _build_inputs(self, world: World, event: FailureEvent, isolated: set[str]) -> list[InputData]:
         sample = self._simulator.sampler.sample(world)
-        timers = list_failure_timers(world, sample)
         if event.kind is EventKind.EXPIRE:
-            return [{"wait": round(max(min(timer.remaining for timer in timers), 0), 3)}]
-        if event.kind is EventKind.VISIT:
-            return build_visit_inputs(world, sample)
-
-        is_spaced = timers and all(timer.remaining > 2 * _TIMER_SPACING_SECONDS for timer in timers)
-        pause: float = _TIMER_SPACING_SECONDS if is_spaced else 0
-        if event.kind is EventKind.KILL:
-            # On average, a process fails halfway between two monitors.
-            target = find_instances(world, event.resource)[event.node]
-            pause += measure_time_to_mid_interval(world, target, after=pause)
-        inputs = build_event_inputs(world, event, self.nodes, isolated)
-        return [{"wait": round(pause, 3)}, *inputs] if pause else inputs
+            inputs = []
+        elif event.kind is EventKind.VISIT:
+            inputs = build_visit_inputs(world, sample)
+        else:
+            inputs = build_event_inputs(world, event, self.nodes, _find_isolated(path[:-1]))
+        return self._simulator.simulate(world, _choose_pause(world, sample, event), inputs, services)
 
     def _describe(self, reaction: Reaction, path: FailurePath, services: Sequence[str]) -> RestingState:
         world, sample, cycle = reaction.world, reaction.sample, reaction.cycle
@@ -200,6 +190,17 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         for timer in list_failure_timers(world, sample):
             if timer.timeout > SHORT_TIMEOUT_SECONDS:
                 yield FailureEvent(EventKind.EXPIRE), 1 / timer.timeout
+
+
+def _choose_pause(world: World, sample: StateSample, event: FailureEvent) -> float:
+    """Return the seconds to wait before an event."""
+    remaining = min((timer.remaining for timer in list_failure_timers(world, sample)), default=0)
+    if event.kind is EventKind.EXPIRE:
+        return max(remaining, 0)
+    pause: float = _TIMER_SPACING_SECONDS if remaining > 2 * _TIMER_SPACING_SECONDS else 0
+    if event.kind is EventKind.KILL:  # On average, a process fails halfway between two monitors.
+        pause += measure_time_to_mid_interval(world, find_instances(world, event.resource)[event.node], after=pause)
+    return pause
 
 
 def _find_isolated(path: FailurePath) -> set[str]:
