@@ -609,6 +609,8 @@ def _list_caveats(session: Replay, chain: MarkovChain, resource: str | None, lan
         yield translate("downtime.caveat.unmanaged", lang)
     if any(element.tag == "date_expression" for element in cib.configuration.walk()):
         yield translate("downtime.caveat.date_rules", lang)
+    if any(session.world.stacks[node].remoted for node in session.nodes):
+        yield translate("downtime.caveat.remote", lang)
     if any(state.is_restless for state in chain.states):
         yield translate("downtime.caveat.restless", lang)
     if chain.runner.worker_error:

@@ -1522,7 +1522,7 @@ class Session(Replay):
         Notes
         -----
         The cluster's reaction to an event counts as downtime, but no other failure strikes during it. A
-        ``failure-timeout`` of more than ten minutes is treated as a random time with that mean.
+        ``failure-timeout`` of more than ten minutes is approximated by a random time.
         :doc:`/explanation/expected-downtime` gives the size of these errors.
 
         Examples

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from math import expm1
 from typing import Final, NamedTuple
 
 import numpy as np
@@ -34,6 +35,7 @@ _BATCH_FLOW_RATIO: Final = 10
 """Events are simulated together if they are no more than this many times rarer than the likeliest one."""
 _MIN_CAUSE_SHARE: Final = 0.0001
 """The share of the downtime below which a cause is not listed."""
+_MAX_EXPONENT: Final = 50
 _UNKNOWN: Final = -1
 
 
@@ -46,13 +48,6 @@ class Edge:
     factor: float
     target: int = _UNKNOWN
     result: EventResult | None = None
-
-    def compute_rate(self, model: FailureModel) -> float:
-        """Return the number of these events per second in the source state."""
-        if self.event.kind is EventKind.EXPIRE:
-            return self.factor
-        mean = model.get_mean_seconds(self.event.kind)
-        return self.factor / mean if mean else 0
 
 
 class CauseTotal(NamedTuple):
@@ -169,7 +164,19 @@ class MarkovChain:
         return Solution(downtime, low, high, occupancy, state_causes, causes, can_improve)
 
     def _compute_rates(self, model: FailureModel) -> Vector:
-        return np.array([edge.compute_rate(model) for edge in self.edges])
+        return np.array([self.compute_rate(edge, model) for edge in self.edges])
+
+    def compute_rate(self, edge: Edge, model: FailureModel) -> float:
+        """Return how often per second an event happens while the cluster is in its source state."""
+        if edge.event.kind is not EventKind.EXPIRE:
+            mean = model.get_mean_seconds(edge.event.kind)
+            return edge.factor / mean if mean else 0
+        racing = self.states[edge.source].racing_resources
+        if not (racing and model.resource_mttf):
+            return edge.factor
+        # A timeout is a fixed time. This rate gives it the true probability of ending before the next failure.
+        failure_rate = racing / model.resource_mttf
+        return failure_rate / expm1(min(failure_rate / edge.factor, _MAX_EXPONENT))
 
     def _compute_occupancy(self, rates: Vector, duration: float, unknown: int) -> Vector:
         """Return the expected seconds in each state, and in one more. Unknown events lead to the state `unknown`."""

@@ -2,6 +2,8 @@
 
 Two resting clusters count as the same state if they have the same signatures, in any order. The key of the outage
 search is too fine for this purpose, because it keeps operation histories, and too coarse, because it ignores files.
+
+The order of the nodes is ignored. It decides only between nodes with equal scores on which a resource is not running.
 """
 
 from __future__ import annotations
@@ -13,7 +15,6 @@ from hasim.analysis.reaction import select_decisive_counts
 from hasim.analysis.state_key import compute_digest, mask_node_names, normalize_configuration, swap_nodes
 from hasim.core.cib import Element
 from hasim.replay.history.state_sampling import StateSample
-from hasim.replay.log.admin_node import read_resources
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import get_current_cib
@@ -34,22 +35,16 @@ class SignatureReader:
         self._first_paths = start.machines[nodes[0]].files.entries.keys()
         self._replicated = sorted({name for node in nodes for name in drbd.list_resources(start.machines[node])})
         self._configurations: dict[tuple[str, int], tuple[Element, str]] = {}
-        leaves = [leaf for resource in read_resources(start).values() for leaf in resource.leaves()]
-        self._unsticky = {leaf.configured_id for leaf in leaves if leaf.stickiness <= 0 and leaf.in_clone is None}
 
     def read(self, world: World, sample: StateSample, isolated: Collection[str]) -> dict[str, str]:
         """Return the signature of each node. It is the same in every process."""
         counts = select_decisive_counts(sample)
         signatures = {}
-        # The scheduler breaks ties by the order of the nodes, so a resource without stickiness moves back to a node
-        # that comes before its own.
-        earlier_hosts = 0
         for node in self._nodes:
             roles = {name: role for (name, host), role in sample.roles.items() if host == node}
             machine = world.machines[node]
             parts = (
                 self._groups[node],
-                earlier_hosts,
                 (machine.power, machine.broken, machine.storage_fenced, node in isolated),
                 sample.node_states.get(node),
                 frozenset(item for item in roles.items() if item[0] not in sample.catalog.fence_devices),
@@ -60,7 +55,6 @@ class SignatureReader:
                 tuple(_read_replica(world, node, name, self._nodes) for name in self._replicated),
             )
             signatures[node] = compute_digest(parts)
-            earlier_hosts += not self._unsticky.isdisjoint(roles)
         return signatures
 
     def _read_configuration(self, world: World, node: str) -> str:

@@ -62,7 +62,9 @@ class RestingState(NamedTuple):
         The sorted signatures of the nodes, which are equal for equivalent states.
     events : dict of FailureEvent to float
         What can happen next, with a factor for its rate. One event stands for those of all equivalent nodes. For the
-        expiry of a failure, the factor is the rate itself.
+        expiry of a failure, the factor is the sum of the reciprocals of the timeouts.
+    racing_resources : int
+        The number of running resources whose next failure adds to a fail count, unless that expires first.
     down : tuple of str
         The services that are unavailable.
     down_fraction : float
@@ -77,6 +79,7 @@ class RestingState(NamedTuple):
 
     key: tuple[str, ...]
     events: dict[FailureEvent, float]
+    racing_resources: int
     down: tuple[str, ...]
     down_fraction: float
     cause: OutageCause | None
@@ -167,6 +170,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         return RestingState(
             key=(*sorted(signatures.values()), f"{cause} {down}"),
             events=events,
+            racing_resources=_count_racing_resources(world, sample),
             down=down,
             down_fraction=fraction,
             cause=cause,
@@ -190,6 +194,12 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         for timer in list_failure_timers(world, sample):
             if timer.timeout > SHORT_TIMEOUT_SECONDS:
                 yield FailureEvent(EventKind.EXPIRE), 1 / timer.timeout
+
+
+def _count_racing_resources(world: World, sample: StateSample) -> int:
+    timed = {timer.resource for timer in list_failure_timers(world, sample)}
+    running = {name for name, _ in sample.roles}
+    return sum(sample.catalog.thresholds.get(name, 1) > 1 for name in timed & running)
 
 
 def _choose_pause(world: World, sample: StateSample, event: FailureEvent) -> float:

@@ -190,7 +190,7 @@ def build_chain_graph(row: DowntimeRow, lang: str) -> nx.MultiDiGraph[int]:
             seconds=float(solution.occupancy[number]),
         )
     for edge in chain.edges:
-        rate = edge.compute_rate(row.model)
+        rate = chain.compute_rate(edge, row.model)
         if rate and edge.target in graph:
             downtime = sum(chain.get_recovery_seconds(edge).values())
             graph.add_edge(edge.source, edge.target, event=str(edge.event.kind), rate=rate, downtime=downtime)

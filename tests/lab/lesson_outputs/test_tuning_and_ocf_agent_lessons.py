@@ -5,12 +5,7 @@ import re
 import pytest
 from nbformat import NotebookNode
 
-from hasim import Session
-from hasim.analysis.random_failures import FailureModel
 from tests.support.lesson_runner import LessonRunner, get_cell_output
-
-HOUR_SECONDS, DAY_SECONDS = 3600, 24 * 3600
-YEAR_SECONDS = 365 * DAY_SECONDS
 
 pytestmark = [pytest.mark.slow, pytest.mark.exhaustive(sample=1), pytest.mark.parametrize("edition", ["en", "en-pcs"])]
 
@@ -36,31 +31,28 @@ def test_outage_is_mostly_detection_time(lessons: LessonRunner, edition: str) ->
     assert "not running on any node" in get_cell_output(notebook, "no-room")
 
 
-def test_fail_counts_add_up_without_timeout_or_administrator(lessons: LessonRunner, edition: str) -> None:
-    never, hourly = read_table(lessons.run(edition, "20-tuning.ipynb"), "crashes")
-    assert never[-1] * HOUR_SECONDS > YEAR_SECONDS / 2
-    assert 120 <= hourly[-1] * HOUR_SECONDS < 600
-    attended = Session("tutorial").simulate_failures(YEAR_SECONDS, resource_mttf=30 * DAY_SECONDS, runs=2)
-    assert HOUR_SECONDS < attended.runs.downtime.mean() < 10 * HOUR_SECONDS
+def read_alt_text(notebook: NotebookNode, cell_id: str) -> str:
+    (text,) = (cell.outputs[-1].metadata["image/png"]["alt"] for cell in notebook.cells if cell.id == cell_id)
+    return str(text)
 
 
 def test_wait_for_all_makes_two_nodes_no_better_than_three(lessons: LessonRunner, edition: str) -> None:
     notebook = lessons.run(edition, "20-tuning.ipynb")
-    (plot,) = (cell.outputs[-1].metadata["image/png"]["alt"] for cell in notebook.cells if cell.id == "study")
-    (two, two_textbook), (three, three_textbook) = re.findall(r"(\d+) h a year \(textbook: (\d+) h\)", plot)
-    assert (two_textbook, three_textbook) == ("88", "245")
-    assert [int(two), int(three)] == pytest.approx([245, 245], rel=0.1)
-    assert "two_node implies wait_for_all" in read_result(notebook, "worst")
+    assert "not running on any node" in get_cell_output(notebook, "both-fail")
+    one, two, three = map(int, re.findall(r"nodes?: (\d+) d", read_alt_text(notebook, "node-counts")))
+    assert one > 3 * two
+    assert two == three
+    chain = read_alt_text(notebook, "chain")
+    assert "all nodes down, 87 h" in chain
+    assert "(wait_for_all), 155 h" in chain
 
-    # The tie is not due to the seed: it also holds for the rule of wait_for_all over a thousand years.
-    model = FailureModel(1000 * YEAR_SECONDS, 27 * DAY_SECONDS, 3 * DAY_SECONDS, None, None, seed=0)
-    up_count, has_quorum, since, downtime = 2, True, 0.0, 0.0
-    for event in model.draw_events(0, ["node1", "node2"], ()):
-        if not has_quorum:
-            downtime += event.time - since
-        up_count += 1 if event.kind == "repair" else -1
-        has_quorum, since = up_count == 2 or (has_quorum and up_count == 1), event.time
-    assert downtime / 1000 == pytest.approx(245 * HOUR_SECONDS, rel=0.1)
+
+def test_fencing_or_a_third_node_prevents_the_split_brain(lessons: LessonRunner, edition: str) -> None:
+    notebook = lessons.run(edition, "20-tuning.ipynb")
+    assert "node1 and node2" in get_cell_output(notebook, "cut")
+    unprotected, *others = re.findall(r"(?:on|off): (\d+) (\w+)", read_alt_text(notebook, "fencing"))
+    assert unprotected == ("2", "h")
+    assert [unit == "s" and int(number) < 60 for number, unit in others] == [True] * 3
 
 
 def test_agent_is_idempotent_and_failed_stop_blocks_resource(lessons: LessonRunner, edition: str) -> None:

@@ -1,0 +1,357 @@
+"""Tests of `expected_downtime` and `simulate_failures`, against formulas and against each other."""
+
+from collections.abc import Iterator
+from concurrent.futures import ProcessPoolExecutor
+from datetime import timedelta
+from math import comb, e
+from multiprocessing import get_context
+from typing import Any
+
+import networkx as nx
+import numpy as np
+import pandas as pd
+import pytest
+
+from hasim import Cluster, Session, expected_downtime
+from hasim.analysis import reaction
+from hasim.analysis.resting_states import RestingStateSpace
+from hasim.expected_downtime import ExpectedDowntime
+from hasim.plotting._axes import get_alt_text
+from hasim.replay.log.inputs import FaultAction
+from scripts.check_expected_downtime import DESIGNS, build_cluster, compare, solve_task
+
+HOUR, DAY, YEAR = 3600, 86_400, 365 * 86_400
+RARE: dict[str, Any] = {"node_mttf": YEAR, "node_mttr": 4 * HOUR}
+FREQUENT: dict[str, Any] = {"node_mttf": 27 * DAY, "node_mttr": 3 * DAY}
+PARTITIONS: dict[str, Any] = {**RARE, "partition_mttf": YEAR, "partition_mttr": HOUR}
+
+
+def compute(session: Session, **arguments: Any) -> float:
+    (downtime,) = session.expected_downtime(**arguments).summary()["downtime"]
+    return float(downtime)
+
+
+def read_causes(result: ExpectedDowntime[Any], column: str = "downtime") -> dict[str, float]:
+    return {cause.cause: getattr(cause, column) for _, cause in result.list_causes()}
+
+
+def list_faults(session: Session) -> list[tuple[float, str, str]]:
+    """Return the (seconds into the history, kind, node) of each injected fault."""
+    start = session.replay.timeline().start
+    return [
+        (round(step.world.time / 1000 - start, 3), action.kind, action.where.get("node", ""))
+        for step in session.history
+        if isinstance(action := step.input.action, FaultAction) and not step.input.is_initial
+    ]
+
+
+# Formulas
+
+
+@pytest.mark.parametrize(("node_count", "needed"), [(1, 1), (3, 2), pytest.param(5, 3, marks=pytest.mark.slow)])
+def test_long_run_follows_k_out_of_n(node_count: int, needed: int) -> None:
+    too_few = sum(comb(node_count, up) * 0.9**up * 0.1 ** (node_count - up) for up in range(needed))
+    downtime = compute(build_cluster(node_count, stickiness=100), **FREQUENT, duration=100 * YEAR)
+    assert downtime == pytest.approx(too_few * 100 * YEAR, rel=0.005)
+
+
+def test_wait_for_all_makes_two_nodes_equal_to_three() -> None:
+    result = build_cluster(2).expected_downtime(**FREQUENT, duration=100 * YEAR)
+    fractions = {cause: seconds / (100 * YEAR) for cause, seconds in read_causes(result).items()}
+    assert fractions == pytest.approx({"all_nodes_down": 0.01, "wait_for_all": 0.018}, rel=0.005)
+
+
+def test_period_starts_healthy_whatever_the_session_has_been_through() -> None:
+    cluster = build_cluster(2, migration_threshold=1)
+    cluster.kill("web")
+    cluster.partition(["node1"], ["node2"])
+    cluster.power("node2", on=False)
+    history = cluster.history
+    downtime = compute(cluster, node_mttf=30 * DAY, node_mttr=2 * DAY, duration=30 * DAY)
+    assert downtime * 365 / 30 == pytest.approx(85 * HOUR, rel=0.01)  # From a chain that was made by hand.
+    assert cluster.history == history
+
+
+@pytest.mark.slow
+def test_fencing_prevents_split_brain_only_if_the_network_can_split() -> None:
+    cluster = build_cluster(2)
+    result = cluster.expected_downtime(**PARTITIONS, fencing=[False, True])
+    unfenced, fenced = result.summary()["downtime"]
+    assert unfenced == pytest.approx(2 * HOUR, rel=0.01)
+    assert fenced < 60
+    assert "cannot show the benefit" not in str(result)
+    result.set_rates(partition_mttf=None, partition_mttr=None)
+    result.refine()
+    assert "cannot show the benefit" in str(result)
+    assert "Left out: network partitions" in str(result)
+
+
+def test_each_sixth_kill_waits_for_the_administrator() -> None:
+    result = build_cluster(2, migration_threshold=3).expected_downtime(resource_mttf=30 * DAY, duration=100 * YEAR)
+    kills = 100 * YEAR / (30 * DAY)
+    assert read_causes(result)["fail_count"] == pytest.approx(kills / 6 * HOUR, rel=0.01)
+    assert read_causes(result)["process_recovery"] == pytest.approx(kills * 5 / 6 * 5.1, rel=0.02)
+
+
+@pytest.mark.parametrize("timeout", [HOUR, DAY])
+def test_failure_timeout_follows_the_erlang_loss_formula(timeout: int) -> None:
+    """Each kill bans a node for the timeout. The formula holds for any distribution of that time."""
+    load = timeout / (2 * DAY)
+    both_banned = load**2 / 2 / (1 + load + load**2 / 2)
+    cluster = build_cluster(2, migration_threshold=1, failure_timeout=timeout)
+    result = cluster.expected_downtime(resource_mttf=2 * DAY, response_time=None, duration=10 * YEAR)
+    assert read_causes(result)["fail_count"] == pytest.approx(both_banned * 10 * YEAR, rel=0.01)
+
+
+def test_fixed_timeout_races_with_the_next_failure() -> None:
+    """A second kill within the timeout bans the only node for that long, which makes a renewal process."""
+    mttf, timeout = 2 * DAY, 2 * DAY
+    banned = (1 - e ** (-timeout / mttf)) * timeout
+    cycle = mttf + (1 - e ** (-timeout / mttf)) * mttf + banned
+    cluster = build_cluster(1, migration_threshold=2, failure_timeout=timeout)
+    downtime = compute(cluster, resource_mttf=mttf, response_time=None, duration=10 * YEAR)
+    assert downtime == pytest.approx(banned / cycle * 10 * YEAR, rel=0.01)
+
+
+def test_short_failure_timeout_is_a_part_of_the_recovery() -> None:
+    cluster = build_cluster(1, migration_threshold=1, failure_timeout=60)
+    assert compute(cluster, resource_mttf=YEAR) == pytest.approx(5 + 60, abs=3)
+
+
+@pytest.mark.parametrize(("settings", "failbacks"), [({}, 0), ({"preferred_node": "node2"}, 1)])
+def test_preferred_node_is_not_taken_for_another(settings: dict[str, Any], failbacks: int) -> None:
+    frequencies = read_causes(build_cluster(3).expected_downtime(**RARE, **settings), "frequency")
+    assert frequencies["failover"] == pytest.approx(1, abs=0.01)
+    assert frequencies.get("failback", 0) == pytest.approx(failbacks, abs=0.01)
+
+
+def test_node_with_another_file_is_not_taken_for_its_twin() -> None:
+    session = Session("tutorial")
+    session.configure(stickiness=100)
+    session.run("node2", "echo Nonsense >> /etc/httpd/conf/httpd.conf")
+    assert compute(session, **RARE) == pytest.approx(4 * HOUR, rel=0.02)
+
+
+# Lessons
+
+
+@pytest.mark.slow
+def test_lock_file_makes_the_second_failover_final() -> None:
+    result = solve_task("clones/follow").expected_downtime("vip", **RARE)
+    assert result.summary()["downtime"][0] == pytest.approx((3 / e - 1) * YEAR, rel=0.02)
+    assert "never recovers vip" in str(result)
+    assert "PGSQL.lock" in str(result.session(0).why("vip"))
+
+
+@pytest.mark.slow
+def test_largest_cause_names_its_service() -> None:
+    result = solve_task("own/weak-point").expected_downtime(**RARE)
+    assert result.causes()["service"][0] == "backup"
+    assert "for backup" in str(result)
+
+
+@pytest.mark.slow
+def test_endless_retries_are_measured_and_reported() -> None:
+    result = solve_task("remote/retry").expected_downtime(**RARE)
+    assert result.summary()["downtime"][0] == pytest.approx(4 * HOUR, rel=0.02)
+    assert "keeps retrying" in str(result)
+
+
+def test_disabled_service_is_refused_or_reported() -> None:
+    cluster = build_cluster(2)
+    cluster.add_resource("other")
+    with pytest.raises(ValueError, match="web is disabled"):
+        cluster.expected_downtime("web", command="pcs resource disable web", **RARE)
+    result = cluster.expected_downtime(command=[None, "pcs resource disable web"], **RARE)
+    assert "not counted: web" in str(result)
+
+
+def test_service_that_cannot_start_is_always_down() -> None:
+    cluster = build_cluster(1)
+    cluster.add_location("web", "node1", "-INFINITY")
+    assert compute(cluster, **RARE) == pytest.approx(YEAR)
+
+
+# Results
+
+
+@pytest.mark.slow
+def test_each_cause_opens_as_a_session_that_shows_it() -> None:
+    result = Session("tutorial").expected_downtime(**PARTITIONS, no_quorum_policy="stop")
+    causes = result.causes()
+    assert causes["downtime"].sum() == pytest.approx(result.summary()["downtime"][0], rel=0.001)
+    assert causes["downtime"].is_monotonic_decreasing
+    expected_copies = {"split_brain": 2, "wait_for_all": 0, "all_nodes_down": 0, "failover": 1}
+    assert read_causes(result).keys() >= expected_copies.keys()
+    for index, cause in enumerate(read_causes(result)):
+        session = result.session(index)
+        assert len(session.running()["httpd"]) == expected_copies.get(cause, 1)
+        assert session.availability() < 1
+        assert Session.loads(session.dumps()).replay.mismatch is None
+    with pytest.raises(IndexError):
+        result.session(len(causes))
+
+
+def test_graph_has_the_rates_and_the_times() -> None:
+    graph = build_cluster(2, stickiness=100).expected_downtime(**FREQUENT).graph()
+    assert nx.is_strongly_connected(graph)
+    assert graph.out_degree(0, weight="rate") == pytest.approx(2 / FREQUENT["node_mttf"])
+    assert sum(seconds for _, seconds in graph.nodes(data="seconds")) == pytest.approx(YEAR)
+
+
+def test_list_of_rates_gives_the_same_as_separate_calls() -> None:
+    cluster = build_cluster(2)
+    summary = cluster.expected_downtime(node_mttf=YEAR, node_mttr=[HOUR, timedelta(days=1)]).summary()
+    assert summary["node_mttr"].tolist() == [HOUR, DAY]
+    separate = [compute(cluster, node_mttf=YEAR, node_mttr=seconds) for seconds in (HOUR, DAY)]
+    assert summary["downtime"].tolist() == pytest.approx(separate, rel=0.001)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_plots_show_the_tables(lang: str) -> None:
+    cluster = Cluster(["node1", "node2"], lang=lang)
+    cluster.add_resource("web")
+    result = cluster.expected_downtime(**FREQUENT, node_count=[1, 2])
+    totals, shares = result.plot().axes
+    assert [line.get_xdata()[0] for line in totals.lines] == pytest.approx(list(result.summary()["downtime"]))
+    assert [bar.get_width() for bar in shares.patches] == pytest.approx([1, 10 / 28, 18 / 28], abs=0.01)
+    assert len([text for text in result.plot_chain(1).texts if text.get_text()]) == 4
+
+
+def test_bounds_contain_the_result_at_every_step() -> None:
+    cluster = build_cluster(3, stickiness=100)
+    truth = compute(cluster, **RARE)
+    result = ExpectedDowntime(cluster, RARE)
+    for _ in result.explore():
+        solution = result.rows[0].solution
+        assert solution.low <= solution.downtime <= solution.high
+        assert solution.low <= truth * 1.001
+        assert truth <= solution.high * 1.001
+        assert ("between" in str(result)) is not solution.is_complete
+
+
+@pytest.mark.slow
+def test_interrupt_gives_bounds_that_refine_narrows(monkeypatch: pytest.MonkeyPatch) -> None:
+    simulate = RestingStateSpace.simulate
+
+    def interrupt(space: RestingStateSpace, task: Any) -> Any:
+        if len(task[0]) > 1:
+            raise KeyboardInterrupt
+        return simulate(space, task)
+
+    with monkeypatch.context() as patch, pytest.warns(UserWarning, match="only bounds"):
+        patch.setattr(RestingStateSpace, "simulate", interrupt)
+        result = build_cluster(2).expected_downtime(**RARE)
+    assert "between" in get_alt_text(result.plot())
+    result.refine()
+    assert result.is_complete
+
+
+def test_limit_gives_bounds(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(expected_downtime, "MAX_WORK", 1)
+    with pytest.warns(UserWarning, match=r"refine\(\)"):
+        assert "between" in repr(build_cluster(2).expected_downtime(**RARE))
+
+
+def test_reaction_without_an_end_stays_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(reaction, "_MAX_WAITS", 1)
+    cluster = build_cluster(1, monitor_interval=600)
+    with pytest.warns(UserWarning, match="never comes to rest"):
+        summary = cluster.expected_downtime(resource_mttf=DAY).summary()
+    assert summary["downtime_high"][0] > 0.99 * YEAR
+
+
+@pytest.fixture(params=["processes", pytest.param("dask", marks=pytest.mark.exhaustive)])
+def executor(request: pytest.FixtureRequest) -> Iterator[Any]:
+    if request.param == "dask":
+        distributed = pytest.importorskip("distributed", reason="requires the 'dask' extra")
+        with distributed.Client(n_workers=1, threads_per_worker=2, dashboard_address=None) as client:
+            yield client.get_executor()
+    else:
+        with ProcessPoolExecutor(2, get_context("spawn")) as pool:
+            yield pool
+
+
+@pytest.mark.slow
+def test_results_do_not_depend_on_executor(executor: Any) -> None:
+    cluster = build_cluster(2, stickiness=100)
+    arguments = {**PARTITIONS, "node_count": [2, 3]}
+    expected, result = cluster.expected_downtime(**arguments), cluster.expected_downtime(**arguments, executor=executor)
+    pd.testing.assert_frame_equal(result.causes(), expected.causes(), check_exact=True)
+    assert str(result) == str(expected)  # It would mention a worker that failed.
+
+
+# Arguments
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        ({}, "Nothing would fail"),
+        ({"node_mttf": YEAR}, "both node_mttf and node_mttr"),
+        ({**RARE, "partition_mttr": HOUR}, "both partition_mttf and partition_mttr"),
+        ({"node_mttf": 30, "node_mttr": 2}, "Plain numbers are seconds"),
+        ({**RARE, "response_time": -1}, "response_time must be"),
+        ({**RARE, "node_mttr": "4h"}, "node_mttr must be"),
+        ({**RARE, "node_mttr": [HOUR, float("nan")]}, "node_mttr must be"),
+        ({**RARE, "duration": 0}, "duration must be"),
+        ({**RARE, "node_count": []}, "is empty"),
+        ({**RARE, "node_count": [2, 99]}, "99"),
+        ({**RARE, "stikiness": 1}, "stickiness"),
+        ({**RARE, "resource": "wbe"}, "wbe"),
+        ({**RARE, "executor": 4}, "executor must be"),
+    ],
+)
+def test_invalid_argument_raises_before_any_work(
+    arguments: dict[str, Any], message: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(expected_downtime, "prepare_cluster", pytest.fail)
+    with pytest.raises(ValueError, match=message):
+        Session("tutorial").expected_downtime(**arguments)
+
+
+def test_cluster_without_service_is_rejected() -> None:
+    with pytest.raises(ValueError, match="no service"):
+        Cluster(["node1"]).expected_downtime(**RARE)
+
+
+@pytest.mark.parametrize("duration", [np.timedelta64(2, "h"), np.timedelta64(7200 * 10**9, "ns"), pd.Timedelta("2h")])
+def test_numpy_and_pandas_durations_keep_their_unit(duration: Any) -> None:
+    timeline = build_cluster(1).simulate_failures(duration, **RARE).replay.timeline()
+    assert timeline.end - timeline.start == pytest.approx(2 * HOUR)
+
+
+# Random histories
+
+
+@pytest.mark.slow
+def test_history_is_down_exactly_while_its_only_node_is() -> None:
+    history = build_cluster(1).simulate_failures(60 * DAY, node_mttf=10 * DAY, node_mttr=DAY)
+    times = [time for time, _, _ in list_faults(history)]
+    periods = list(zip(times[::2], [*times[1::2], 60 * DAY], strict=False))
+    broken = sum(end - start for start, end in periods)
+    assert 0 < (1 - history.availability()) * 60 * DAY - broken < 60 * len(periods)
+
+
+@pytest.mark.slow
+def test_clusters_meet_the_same_failures_for_the_same_seed() -> None:
+    rates = {"node_mttf": 10 * DAY, "node_mttr": DAY}
+    plain, sticky = build_cluster(2), build_cluster(2, stickiness=100)
+    history = plain.simulate_failures(20 * DAY, seed=1, **rates)
+    assert isinstance(history, Cluster)
+    assert list_faults(history) == list_faults(sticky.simulate_failures(20 * DAY, seed=1, **rates))
+    assert list_faults(history) != list_faults(plain.simulate_failures(20 * DAY, seed=2, **rates))
+    assert Cluster.loads(history.dumps()).availability() == history.availability() < 1
+
+
+def test_history_with_too_many_failures_is_refused() -> None:
+    with pytest.raises(ValueError, match="limit is"):
+        build_cluster(1).simulate_failures(10 * YEAR, resource_mttf=HOUR)
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("name", ["fencing", "threshold", "qdevice", "drbd"])
+def test_random_histories_agree(name: str) -> None:
+    assert abs(compare(DESIGNS[name], history_count=25).deviation) < 3
