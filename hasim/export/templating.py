@@ -32,14 +32,13 @@ def render_table(
     headers: Iterable[str],
     rows: Iterable[Iterable[str]],
     *,
-    caption: str = "",
     cell_style: str | None = None,
     row_attributes: Sequence[Mapping[str, str]] = (),
     **attributes: str,
 ) -> str:
     """Render a table of plain text or `SafeHtml`. `attributes` are set on the ``table`` element."""
     styling = {"cell_style": cell_style, "row_attributes": row_attributes, "attributes": attributes}
-    return render_template("table.html", headers=list(headers), rows=rows, caption=caption, **styling)
+    return render_template("table.html", headers=list(headers), rows=rows, **styling)
 
 
 @cache

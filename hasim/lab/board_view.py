@@ -19,7 +19,7 @@ from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.notebook import get_cell_id, wait_for_delivery
 from hasim.lab.panels.area import MENU_PANELS, BoardPanel, PanelArea
 from hasim.lab.panels.plots import PlotsPanel
-from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, SEARCH_KEY, handle_key
+from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, handle_key
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
@@ -213,9 +213,6 @@ class BoardView:
         nodes = dict(zip(DIGITS, self.controller.session.nodes, strict=False))
         if key in nodes:
             self.open_menu(f"node:{nodes[key]}")
-        elif key == SEARCH_KEY:
-            if search := self.panels.open("outages"):
-                search.toggle()
         elif key in PANEL_KEYS:
             self._open_panel(PANEL_KEYS[key])
         else:

@@ -126,9 +126,9 @@ def test_predictions_are_escaped() -> None:
 
 
 def test_table_cells_and_attributes_are_escaped() -> None:
-    table = render_table([HOSTILE], [[HOSTILE]], caption=HOSTILE, row_attributes=[{"title": HOSTILE}], title=HOSTILE)
-    assert PageOutline(table).tags == ["table", "caption", "thead", "tr", "th", "tbody", "tr", "td"]
-    assert table.count("&lt;script&gt;alert(1)&lt;/script&gt; &amp; &#34;quoted&#34;") == 5
+    table = render_table([HOSTILE], [[HOSTILE]], row_attributes=[{"title": HOSTILE}], title=HOSTILE)
+    assert PageOutline(table).tags == ["table", "thead", "tr", "th", "tbody", "tr", "td"]
+    assert table.count("&lt;script&gt;alert(1)&lt;/script&gt; &amp; &#34;quoted&#34;") == 4
 
 
 def test_long_output_is_truncated() -> None:

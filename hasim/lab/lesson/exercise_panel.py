@@ -119,7 +119,6 @@ class ExercisePanel:
         self._has_own_board = board is None
         self.board = board or self._create_board()
         self.board.controller.investigating = investigating or self._is_incident
-        self.board.controller.can_search = False
         self.board.controller.graded = True
         resumed = self._has_own_board and self._resume()
         self._choices = self._list_choices()

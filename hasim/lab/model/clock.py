@@ -1,11 +1,11 @@
 """Advance the simulated time of a Board in real time."""
 
+import asyncio
 from time import monotonic
 from typing import Final
 
 from hasim.i18n import translate
 from hasim.lab.model.state import ObservableBoardState
-from hasim.lab.model.timer_loop import TimerLoop
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.notebook import CELL
 from hasim.plotting.rendering import RENDER_LOCK
@@ -25,18 +25,26 @@ class RealTimeClock:
 
     def __init__(self, state: ObservableBoardState) -> None:
         self._state = state
-        self.timer = TimerLoop(TICK_INTERVAL_SECONDS)
+        self._task: asyncio.Task[None] | None = None
         self._ticked_at = self._refreshed_at = self._used_at = 0.0
         state.observe(self._on_toggle, "clock_running")
         state.observe(self._on_refresh, "revision")
         state.observe(self._pause, ["session", "hidden"])
 
     def _on_toggle(self, change: dict[str, bool]) -> None:
-        if not change["new"]:
-            self.timer.stop()
-            return
-        self._ticked_at = self._refreshed_at = self._used_at = monotonic()
-        self.timer.play(self.tick)
+        if self._task is not None:
+            self._task.cancel()
+            self._task = None
+        if change["new"]:
+            self._ticked_at = self._refreshed_at = self._used_at = monotonic()
+            self._start_task()
+
+    def _start_task(self) -> None:
+        self._task = asyncio.get_running_loop().create_task(self._tick_repeatedly())
+
+    async def _tick_repeatedly(self) -> None:
+        while self.tick():
+            await asyncio.sleep(TICK_INTERVAL_SECONDS)
 
     def _pause(self, _: object = None) -> None:
         self._state.clock_running = False

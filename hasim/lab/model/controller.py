@@ -45,8 +45,6 @@ class BoardController(ObservableBoardState):
         """The simulated time that `pause` lets pass."""
         self.has_quick_clicks = True
         """Whether a click waits only for the cluster's reaction. In a lesson, it takes as long as a typed command."""
-        self.can_search = True
-        """Whether the outage search is available. It would solve some exercises."""
         self.trial_note = ""
         """The text above the diagram of a test copy, in place of the warning that changes are discarded."""
         self.clock = RealTimeClock(self)

@@ -13,7 +13,7 @@ from hasim.lab.model.errors import report_error
 from hasim.lab.widgets.base import create_button, dispose
 from hasim.lab.widgets.html_fragments import render_alert
 
-MENU_PANELS: Final = ("inputs", "events", "logs", "configuration", "plots", "outages", "save", "keys")
+MENU_PANELS: Final = ("inputs", "events", "logs", "configuration", "plots", "save", "keys")
 """The panels that the toolbar's menu lists."""
 
 

@@ -15,7 +15,6 @@ from hasim.lab.panels.shortcuts import ShortcutsPanel
 from hasim.lab.panels.terminal import TerminalPanel
 from hasim.lab.panels.what_if import WhatIfPanel
 from hasim.lab.widgets.equivalent_commands import EquivalentCommandsPanel
-from hasim.lab.widgets.outage_search import OutageSearchPanel
 
 PANEL_CLASSES: Mapping[str, Callable[[BoardController, str], BoardPanel]] = {
     "terminal": TerminalPanel,
@@ -26,7 +25,6 @@ PANEL_CLASSES: Mapping[str, Callable[[BoardController, str], BoardPanel]] = {
     "events": EventsPanel,
     "logs": LogsPanel,
     "commands": EquivalentCommandsPanel,
-    "outages": lambda controller, _: OutageSearchPanel(controller),
     "plots": MorePlotsPanel,
     "save": SaveOpenPanel,
     "keys": ShortcutsPanel,

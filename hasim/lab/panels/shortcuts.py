@@ -19,7 +19,7 @@ class KeyboardShortcut:
 
     keys: tuple[str, ...]
     message: str
-    action: Callable[[BoardController], None] | None = None
+    action: Callable[[BoardController], None]
 
 
 PANEL_KEYS: Final[Mapping[str, str]] = {
@@ -32,9 +32,8 @@ PANEL_KEYS: Final[Mapping[str, str]] = {
     "?": "keys",
 }
 """The shortcut keys that open panels."""
-SEARCH_KEY: Final = "x"
 DIGITS: Final = "123456789"
-"""The keys that open the context menus of the nodes. BoardView handles these, `PANEL_KEYS` and `SEARCH_KEY`."""
+"""The keys that open the context menus of the nodes. BoardView handles these and `PANEL_KEYS`."""
 
 
 def _toggle(name: str) -> Callable[[BoardController], None]:
@@ -48,7 +47,6 @@ SHORTCUTS: Final[tuple[KeyboardShortcut, ...]] = (
     KeyboardShortcut(("r",), "shortcut.redo", lambda controller: controller.redo()),
     KeyboardShortcut(("l",), "shortcut.clock", lambda controller: controller.toggle_clock()),
     KeyboardShortcut(("i",), "shortcut.what_if", lambda controller: controller.toggle_what_if()),
-    KeyboardShortcut((SEARCH_KEY,), "shortcut.outage_search"),
     KeyboardShortcut(("PageDown",), "shortcut.script_next", lambda controller: controller.lecture.advance()),
     KeyboardShortcut(("PageUp",), "shortcut.script_back", lambda controller: controller.lecture.previous_scene()),
     KeyboardShortcut(("h", "."), "shortcut.hidden", _toggle("hidden")),
@@ -65,7 +63,7 @@ HANDLED_KEYS: Final = (*(key for each in SHORTCUTS for key in each.keys), *PANEL
 def handle_key(controller: BoardController, key: str) -> None:
     """Run the shortcut for a key. Other keys are ignored."""
     for shortcut in SHORTCUTS:
-        if key in shortcut.keys and shortcut.action:
+        if key in shortcut.keys:
             shortcut.action(controller)
 
 

@@ -8,7 +8,6 @@ import pytest
 
 from hasim.lab import Board
 from hasim.lab.model import clock
-from hasim.lab.model.timer_loop import TimerLoop
 from hasim.lab.notebook import CELL
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.session import Session
@@ -23,7 +22,7 @@ def wait(monkeypatch: pytest.MonkeyPatch) -> Wait:
     """A function that advances the mocked wall clock in ticks of half a second."""
     now = [0.0]
     monkeypatch.setattr(clock, "monotonic", lambda: now[0])
-    monkeypatch.setattr(TimerLoop, "play", lambda *_: None)
+    monkeypatch.setattr(clock.RealTimeClock, "_start_task", lambda *_: None)
 
     def wait(board: Board, seconds: float) -> None:
         for _ in range(round(seconds * 2)):

@@ -171,19 +171,6 @@
 /* The lecture note for the current scene. */
 .hasim-note { border-left: 5px solid var(--hasim-accent); background: var(--hasim-accent-surface); color: var(--hasim-text); margin: 4px 0; padding: 6px 12px; font-size: 17px; }
 .hasim-note p { margin: 0; }
-
-/* The outage search. */
-.hasim-outages-find { align-self: flex-start; }
-.hasim-outages .widget-html-content { line-height: 1.4; }
-.hasim-outages p { margin: 2px 0; }
-.hasim-outages-back { align-self: flex-start; }
-.hasim-outages-finding.widget-hbox { flex: none; flex-wrap: nowrap; align-items: flex-start; padding: 4px 0; border-top: 1px solid var(--jp-border-color2, var(--hasim-divider)); }
-.hasim-outages-finding > .widget-html { flex: 1 1 0; min-width: 0; }
-.hasim-outages-summary { font-weight: 600; }
-.hasim-outages-effects table { border-collapse: collapse; }
-.hasim-outages-effects caption { text-align: left; font-weight: 600; }
-.hasim-outages-effects :is(td, th) { text-align: left; vertical-align: top; padding: 2px 10px 2px 0; border-bottom: 1px solid var(--jp-border-color2, var(--hasim-divider)); }
-.hasim-outages-lost td { font-weight: 600; }
 `,""]),i.d(a,{},{A:l})},100(e,a,i){var t=i(84),r=i.n(t),s=i(85),o=(i.n(s))()(r());o.push([e.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
 .hasim-builder {
   margin: 0;
