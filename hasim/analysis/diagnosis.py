@@ -300,19 +300,14 @@ class TraceDiagnoser:
     @property
     def prevention(self) -> str:
         """A change that avoids the outage when made before the last event, or ""."""
-        return next(filter(None, self.try_mitigations()), "")
-
-    def try_mitigations(self) -> Iterator[str]:
-        """Search for a `prevention`, yielding "" for each attempt and finally the description of a working change."""
         before, event = self._worlds[-2], self._trace.events[-1]
         lost = {outcome.service for outcome in self._trace.outcomes}
         for description, prepare in self._iter_mitigations():
             world = prepare(before)
-            yield ""
             result = inject_disturbance(world, event, self._services) if world is not None else None
             if result is not None and not lost & {outcome.service for outcome in result.outages}:
-                yield description
-                return
+                return description
+        return ""
 
     def _iter_mitigations(self) -> Iterator[tuple[str, Callable[[World], World | None]]]:
         """Yield candidate changes as (description, function that applies the change to a world)."""

@@ -44,11 +44,6 @@ class FailoverRowGroup:
 
     rows: tuple[FailoverRow, ...]
 
-    @property
-    def has_outage(self) -> bool:
-        """Whether any service stays unavailable until an administrator intervenes."""
-        return any(outcome.verdict.is_outage for outcome in self.rows[0].outcomes)
-
     def list_outcomes(self, service: str) -> list[ServiceOutcome]:
         """Return the outcome of each row for one service."""
         return [outcome for row in self.rows for outcome in row.outcomes if outcome.service == service]

@@ -322,10 +322,6 @@ class OutageSearch:
         """
         return self._runner.map(find_advisories, (*self.nodes, ""))
 
-    def list_worlds(self, finding: OutageFinding) -> tuple[World, ...]:
-        """Return the world before each event of `finding`, and the final one."""
-        return self._runner.state_space.list_worlds(finding.trace.events)
-
     def dump_trace(self, trace: FaultTrace) -> str:
         """Serialize a trace as a session file.
 
@@ -362,18 +358,6 @@ HARMLESS_CONFLICTS: Final = (ServicePartKind.PROGRAM,)
 """The kinds of resources that can be multiple-active without affecting clients."""
 
 
-def rank_findings(findings: Iterable[OutageFinding]) -> list[OutageFinding]:
-    """Sort findings by severity, merging single faults of the same kind and outcome."""
-    groups: dict[object, OutageFinding] = {}
-    for finding in findings:
-        key = _similarity_key(finding)
-        first = groups.get(key)
-        groups[key] = (
-            finding if first is None else replace(first, similar=(*first.similar, finding.trace, *finding.similar))
-        )
-    return sorted(groups.values(), key=compute_severity_key)
-
-
 def compute_severity_key(finding: OutageFinding) -> tuple[bool, bool, int]:
     """Return a sort key that puts data corruption first, then outages that clients notice, then shorter traces."""
     outcomes = finding.trace.outcomes
@@ -383,9 +367,3 @@ def compute_severity_key(finding: OutageFinding) -> tuple[bool, bool, int]:
         for outcome in outcomes
     )
     return not corrupts, harmless, len(finding.trace.events)
-
-
-def _similarity_key(finding: OutageFinding) -> object:
-    """Return a grouping key that is equal for similar single faults and unique for each sequence."""
-    outcomes = tuple((outcome.service, outcome.verdict, outcome.conflict) for outcome in finding.trace.outcomes)
-    return (finding.trace.events[0].kind, outcomes) if finding.is_single_fault else finding.trace.events
