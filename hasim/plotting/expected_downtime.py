@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from math import ceil, floor, log10
-from typing import Any, Final
+from typing import Any, Final, Literal
 
 import networkx as nx
 from matplotlib.axes import Axes
@@ -42,6 +42,8 @@ _COLORS: Final = {
     "error": (OutageCause.SPLIT_BRAIN, OutageCause.NEVER_RECOVERS),
 }
 """Blue outages end by themselves, amber ones although enough nodes are up, and red ones do harm. The rest are gray."""
+_COMPACT_NINES: Final = (1, 7)
+"""The usual scale of `plot_compact`, which in a year is from 37 days to 3 seconds."""
 _MAX_CHAIN_STATES: Final = 12
 
 
@@ -66,11 +68,9 @@ def plot_expected_downtime(
     panel = figure.add_subfigure(figure.add_gridspec(1, 1)[0], facecolor="none")
     total_ax, share_ax = panel.subplots(1, 2, sharey=True, width_ratios=(3, 2))
 
-    labels = ["\n".join(_axes.wrap_text(row.label, width / 4, size)) for row in rows]
-    total_ax.set_yticks(range(len(rows)), labels)
-    total_ax.set_ylim(len(rows) - 0.5, -0.5)
-    _draw_totals(total_ax, rows, duration, 0.45 * width, lang)
-    _add_legend(panel, _draw_shares(share_ax, rows, lang), width)
+    _label_rows(total_ax, rows, width / 4)
+    _draw_totals(total_ax, rows, duration, _choose_nines(rows, duration), 0.45 * width, lang)
+    _add_legend(panel, _draw_shares(share_ax, rows, lang), width, "outside lower center")
 
     palette, small = _axes.get_palette(total_ax), _axes.get_font_size("small")
     if text.warnings:
@@ -78,31 +78,82 @@ def plot_expected_downtime(
         _axes.select_fonts([figure.suptitle("\n".join(lines), fontsize=size, color=palette.warning)])
     lines = _wrap(text.assumptions, width, small, lang)
     _axes.select_fonts([figure.supxlabel("\n".join(lines), fontsize=small, color=palette.muted)])
-    descriptions = (describe_row(row, duration, lang) for row in rows)
-    alt_text = " ".join([f"{text.title}:", *descriptions, *text.warnings, *text.assumptions])
-    _axes.finish_axes(total_ax, "\n".join(_axes.wrap_text(text.title, 0.6 * width, size)), alt_text)
+    title = "\n".join(_axes.wrap_text(text.title, 0.6 * width, size))
+    alt_text = " ".join([_describe_rows(rows, duration, text.title, lang), *text.warnings, *text.assumptions])
+    _finish(total_ax, share_ax, title, alt_text, lang)
+    return figure
+
+
+def plot_compact(rows: Sequence[DowntimeRow], duration: float, title: str, lang: str, *, figure: Figure) -> None:
+    """Plot one or two rows without notes, for a panel that draws them again whenever a slider moves.
+
+    The layout is computed directly, which is twice as fast as a layout engine. The scale changes only if a result does
+    not fit, so that it is the dot that moves.
+    """
+    size = _axes.get_font_size()
+    width, height = 72 * figure.get_size_inches()
+    total_ax, share_ax = figure.add_axes((0, 0, 1, 1)), figure.add_axes((0, 0, 1, 1))
+    label_width = _label_rows(total_ax, rows, width / 5)
+    share_ax.set(yticks=[], ylim=total_ax.get_ylim())
+    legend_lines = _add_legend(figure, _draw_shares(share_ax, rows, lang), width, "lower center")
+
+    left, middle = label_width + size, 0.74 * width
+    bottom, top = (3.6 + 1.4 * max(legend_lines, 1)) * size, height - 1.8 * size
+    for ax, start, end in ((total_ax, left, middle), (share_ax, middle + size, width - 2 * size)):
+        ax.set_position((start / width, bottom / height, (end - start) / width, (top - bottom) / height))
+    fewest_nines, most_nines = _COMPACT_NINES
+    needed = _choose_nines(rows, duration)
+    fewest_nines = min(fewest_nines, needed[0])
+    if all(row.solution.is_complete for row in rows):  # A lower bound can be zero.
+        most_nines = max(most_nines, needed[1])
+    _draw_totals(total_ax, rows, duration, (fewest_nines, most_nines), 0.8 * (middle - left), lang)
+    alt_text = _describe_rows(rows, duration, title, lang)
+    _finish(total_ax, share_ax, _axes.shorten_text(title, middle - left, size), alt_text, lang)
+
+
+def _label_rows(ax: Axes, rows: Sequence[DowntimeRow], max_width: float) -> float:
+    """Label the vertical axis, and return the width of the labels in points."""
+    size = _axes.get_font_size()
+    labels = [_axes.wrap_text(row.label, max_width, size) for row in rows]
+    ax.set_yticks(range(len(rows)), ["\n".join(lines) for lines in labels])
+    ax.set_ylim(len(rows) - 0.5, -0.5)
+    return max(_axes.measure_text(line, size) for lines in labels for line in lines)
+
+
+def _describe_rows(rows: Sequence[DowntimeRow], duration: float, title: str, lang: str) -> str:
+    return " ".join([f"{title}:", *(describe_row(row, duration, lang) for row in rows)])
+
+
+def _finish(total_ax: Axes, share_ax: Axes, title: str, alt_text: str, lang: str) -> None:
+    _axes.finish_axes(total_ax, title, alt_text)
     _axes.finish_axes(share_ax, translate("plot.downtime.causes", lang), "")
     for ax in (total_ax, share_ax):
-        ax.title.set_fontsize(size)
+        ax.title.set_fontsize(_axes.get_font_size())
         ax.tick_params(axis="y", length=0)
         ax.spines[["top", "right"]].set_visible(False)
-    return figure
 
 
 def _wrap(sentences: Sequence[str], width: float, size: float, lang: str) -> list[str]:
     return _axes.wrap_text(join_sentences(sentences, lang), 0.92 * width, size) if sentences else []
 
 
-def _draw_totals(ax: Axes, rows: Sequence[DowntimeRow], duration: float, width: float, lang: str) -> None:
-    """Draw a dot, or a range for an incomplete result, on a scale of nines that is about `width` points wide."""
-    palette = _axes.get_palette(ax)
+def _choose_nines(rows: Sequence[DowntimeRow], duration: float) -> tuple[int, int]:
+    """Return the fewest and the most nines of availability that a scale needs to show all rows."""
     shortest = max(min(row.solution.low for row in rows), duration / 10**8)
     longest = max(shortest, *(row.solution.high for row in rows))
     most_nines = max(ceil(log10(duration / shortest) + 0.1), 1)
-    fewest_nines = max(min(floor(log10(duration / longest)), most_nines - 2), 0)
+    return max(min(floor(log10(duration / longest)), most_nines - 2), 0), most_nines
+
+
+def _draw_totals(
+    ax: Axes, rows: Sequence[DowntimeRow], duration: float, nines: tuple[int, int], width: float, lang: str
+) -> None:
+    """Draw a dot, or a range for an incomplete result, on a scale of `nines` that is about `width` points wide."""
+    palette = _axes.get_palette(ax)
+    fewest_nines, most_nines = nines
     left, right = duration / 10**most_nines, duration / 10**fewest_nines
     stride = ceil((most_nines - fewest_nines + 1) * _TICK_POINTS / width)
-    ticks = [duration / 10**nines for nines in range(most_nines, fewest_nines - 1, -stride)]
+    ticks = [duration / 10**count for count in range(most_nines, fewest_nines - 1, -stride)]
     ax.set_xscale("log")
     ax.minorticks_off()
     ax.set_xticks(ticks, [_format_tick(seconds, duration, lang) for seconds in ticks], fontsize="small")
@@ -156,15 +207,22 @@ def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, 
     return styles
 
 
-def _add_legend(figure: SubFigure, styles: Mapping[str, Mapping[str, Any]], width: float) -> None:
+def _add_legend(
+    figure: Figure | SubFigure,
+    styles: Mapping[str, Mapping[str, Any]],
+    width: float,
+    loc: Literal["lower center", "outside lower center"],
+) -> int:
+    """Add a legend of at most `width` points, and return its number of lines."""
     if not styles:
-        return
+        return 0
     size = _axes.get_font_size("small")
     entry_width = max(_axes.measure_text(name, size) for name in styles) + 5 * size
     columns = max(1, min(len(styles), int(width / entry_width)))
     handles = [Patch(label=name, **style) for name, style in styles.items()]
-    legend = figure.legend(handles=handles, loc="outside lower center", ncols=columns, frameon=False, fontsize=size)
+    legend = figure.legend(handles=handles, loc=loc, ncols=columns, frameon=False, fontsize=size)
     _axes.select_fonts(legend.get_texts())
+    return ceil(len(styles) / columns)
 
 
 def plot_chain(graph: nx.MultiDiGraph[int], title: str, lang: str, ax: Axes | None) -> Axes:

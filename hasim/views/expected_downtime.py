@@ -110,7 +110,9 @@ def name_cause(cause: CauseTotal, measured: Sequence[str], lang: str) -> str:
 
 def describe_frequency(frequency: float, duration: float, lang: str) -> str:
     """Say how often something happens that is expected `frequency` times in `duration` seconds."""
-    if frequency >= 0.95:
+    if round(frequency, 1) == 1:
+        return translate("downtime.frequency.rare", lang, period=format_period(duration, lang))
+    if frequency > 1:
         count = round(frequency) if frequency >= 10 else format_seconds(frequency)
         return translate("downtime.frequency.often", lang, number=count, period=format_period(duration, lang))
     interval = duration / frequency

@@ -1,4 +1,4 @@
-// Shows HTML in which clicks on elements with data-value are reported to the kernel.
+// Shows HTML in which clicks on elements with data-value are reported to the kernel. Such an element keeps the focus when the HTML changes.
 // An element with data-scroll keeps its scroll position when the HTML changes; with data-scroll="end" it stays scrolled to the end.
 
 import type { ClickableHtmlState } from "../generated/messages";
@@ -7,7 +7,11 @@ import type { ViewContext } from "./view";
 export function render({ model, el, signal }: ViewContext<ClickableHtmlState>): void {
   const draw = () => {
     const scrollPositions = [...el.querySelectorAll("[data-scroll]")].map((element) => element.scrollTop);
+    const focusedValue = el.querySelector<HTMLElement>(":focus")?.dataset.value;
     el.innerHTML = model.get("html");
+    if (focusedValue) {
+      el.querySelector<HTMLElement>(`[data-value="${CSS.escape(focusedValue)}"]`)?.focus({ preventScroll: true });
+    }
     el.querySelectorAll<HTMLElement>("[data-scroll]").forEach((element, index) => {
       element.scrollTop = element.dataset.scroll === "end" ? element.scrollHeight : (scrollPositions[index] ?? 0);
     });

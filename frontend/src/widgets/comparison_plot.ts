@@ -1,5 +1,5 @@
-// The two timelines of the What if panel. The kernel works only when asked, and this view has at most one open request,
-// so dragging the slider cannot build up a queue.
+// The plot of the What if panel or of the expected downtime. The kernel works only when asked, and this view asks only
+// while its panel is in view. It has at most one open request, so dragging a slider cannot build up a queue.
 
 import { createElement } from "../dom";
 import type { ComparisonReply, ComparisonRequest, ComparisonWidgetState } from "../generated/messages";
@@ -21,6 +21,7 @@ export function render({ model, el, signal }: ViewContext<ComparisonWidgetState>
   let shownKey = "";
   let pendingKey = "";
   let timer = 0;
+  let isInView = false;
 
   function createRequest(): ComparisonRequest {
     const zoom = Math.max(1, Math.min(computeZoom(el), el.clientHeight / MIN_ZOOMED_HEIGHT_PX));
@@ -34,7 +35,7 @@ export function render({ model, el, signal }: ViewContext<ComparisonWidgetState>
 
   function send() {
     const request = createRequest();
-    if (pendingKey || !el.offsetParent || getKey(request) === shownKey) return;
+    if (pendingKey || !isInView || !el.offsetParent || getKey(request) === shownKey) return;
     pendingKey = getKey(request);
     model.send(request);
   }
@@ -56,12 +57,17 @@ export function render({ model, el, signal }: ViewContext<ComparisonWidgetState>
 
   const sizeObserver = new ResizeObserver(update);
   const themeObserver = new MutationObserver(update);
+  const viewObserver = new IntersectionObserver((entries) => {
+    isInView = entries[entries.length - 1].isIntersecting;
+    update();
+  });
+  viewObserver.observe(el.parentElement ?? el);
   sizeObserver.observe(el);
   themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-light"] });
   model.on("change:version", update);
   model.on("msg:custom", receive);
   signal.addEventListener("abort", () => {
     clearTimeout(timer);
-    for (const observer of [sizeObserver, themeObserver]) observer.disconnect();
+    for (const observer of [sizeObserver, themeObserver, viewObserver]) observer.disconnect();
   });
 }

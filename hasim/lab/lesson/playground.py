@@ -1,7 +1,7 @@
 """`open_playground`: a cluster to build and break with widgets, or bare servers for following a tutorial."""
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from html import escape
 from typing import Any, Final
 
@@ -11,8 +11,8 @@ from hasim.analysis.diagnosis import QUORUM_DEVICE
 from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.lab.board import Board
+from hasim.lab.lesson.downtime_panel import DowntimePanel
 from hasim.lab.lesson.settings_form import SettingsForm
-from hasim.lab.lesson.study_form import StudyForm
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
@@ -71,8 +71,8 @@ def format_playground_call(environment: Mapping[str, Any]) -> str:
 class ServerForm:
     """A form for the names, addresses, and operating system of bare servers."""
 
-    def __init__(self, board: Board, environment: Mapping[str, Any]) -> None:
-        self._board = board
+    def __init__(self, board: Board, environment: Mapping[str, Any], before_edit: Callable[[], None]) -> None:
+        self._board, self._before_edit = board, before_edit
         self._lang = lang = board.lang
         self._shown: dict[str, Any] | None = None
         self._others = {name: value for name, value in environment.items() if name not in ("os", *PLACEHOLDERS)}
@@ -103,6 +103,7 @@ class ServerForm:
         except ValueError as error:
             self.message.value = f'<div role="alert" style="{ALERT_STYLE}">{escape(str(error))}</div>'
         else:
+            self._before_edit()
             self._shown = None
             _start_over(self._board, session)
 
@@ -142,10 +143,12 @@ class Playground:
         self.node_count = widgets.ToggleButtons(options=NODE_COUNTS, description=translate("playground.nodes", lang))
         self.start.add_class("hasim-unlabeled").add_class("hasim-playground-start")
         self.node_count.add_class("hasim-unlabeled").add_class("hasim-playground-nodes")
-        self.servers = ServerForm(self.board, environment)
-        self.builder = ClusterBuilder(self.board.controller)
+        self.downtime = DowntimePanel(self.board.controller)
+        # The form changes the user's own cluster, because changes to the example of an outage are discarded.
+        self._close_example = self.downtime.model.close_example
+        self.servers = ServerForm(self.board, environment, before_edit=self._close_example)
+        self.builder = ClusterBuilder(self.board.controller, before_edit=self._close_example)
         self.settings = SettingsForm(self.board.controller, self.builder.edit)
-        self.study = StudyForm(self.board.controller)
         self._start_row = create_row(self.start.description, self.start)
         self._nodes_row = create_row(self.node_count.description, self.node_count)
         self.widget = widgets.VBox().add_class("hasim-builder")
@@ -173,20 +176,27 @@ class Playground:
         self.node_count.value = len(session.nodes) if len(session.nodes) in NODE_COUNTS else None
         self._is_refreshing = False
         machines = self.servers.widget if session.replay.scenario == "bare" else self._nodes_row
-        self.widget.children = (self._start_row, machines, self.settings.widget, self.builder.widget, self.study.widget)
+        forms = self.settings.widget, self.builder.widget, self.downtime.widget
+        self.widget.children = (self._start_row, machines, *forms)
         self.servers.refresh()
         self.settings.refresh()
         self.builder.refresh()
-        self.study.refresh()
+        self.downtime.refresh()
 
     def _change_start(self) -> None:
         if not self._is_refreshing:
-            _start_over(self.board, self._create_session(self.start.value))
+            session = self._create_session(self.start.value)
+            self._close_example()
+            _start_over(self.board, session)
 
     def _change_node_count(self) -> None:
         if self._is_refreshing:
             return
-        controller, count, before = self.board.controller, self.node_count.value, self.board.session.nodes
+        controller, count = self.board.controller, self.node_count.value
+        self._close_example()
+        before = controller.session.nodes
+        if count == len(before):  # Only the example had another number of nodes.
+            return
         try:
             comparison = controller.session.what_if(node_count=count)
         except ValueError as error:

@@ -31,6 +31,8 @@ from hasim.session import ReplayError, Session, SessionError
 
 ProgressCallback = Callable[[int, int], None]
 
+EXAMPLE_KEY = "example"
+"""The header entry that identifies the example of an outage, which must not replace the user's cluster in the file."""
 
 _autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
 """The autosave that writes to each file. Rerunning a cell transfers the file to its new Board."""
@@ -241,9 +243,10 @@ def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
 
 
 def _is_replay(session: Session, branches: BranchSet) -> bool:
-    """Return whether a branch replays the setup or a solution. It is not saved, as a file has only one header."""
+    """Return whether a branch is a setup, a solution, or an example. It is not saved, as a file has one header."""
     first = branches.sessions[branches.names[0]]
-    return any(session.replay.header.get(key) != first.replay.header.get(key) for key in (SETUP_KEY, "exercise"))
+    keys = SETUP_KEY, "exercise", EXAMPLE_KEY
+    return any(session.replay.header.get(key) != first.replay.header.get(key) for key in keys)
 
 
 def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosave_journal.SavedState:

@@ -38,7 +38,7 @@ MAX_NOTES: Final = 2
 
 
 class ComparisonRequest(TypedDict):
-    """The page's request for the two timelines. The size is in CSS pixels."""
+    """The page's request for a plot. The size is in CSS pixels."""
 
     width: float
     height: float
@@ -55,7 +55,7 @@ class ComparisonReply(TypedDict):
 
 
 class ComparisonWidget(FrontendWidget):
-    """A widget that, while visible, requests the image for `version`. It sends one request at a time."""
+    """A widget that requests the image for `version` while its container is in view, one request at a time."""
 
     view = "comparison_plot"
     version = traitlets.Int().tag(sync=True)

@@ -49,10 +49,13 @@ class RemovableList:
 
 
 class ClusterBuilder:
-    """A form for the resources and constraints of a Board's cluster. Its owner calls `refresh` after each step."""
+    """A form for the resources and constraints of a Board's cluster. Its owner calls `refresh` after each step.
 
-    def __init__(self, controller: BoardController) -> None:
-        self._controller = controller
+    `before_edit` is called before each change.
+    """
+
+    def __init__(self, controller: BoardController, before_edit: Callable[[], None] = lambda: None) -> None:
+        self._controller, self._before_edit = controller, before_edit
         self._lang = lang = controller.lang
         self._suggestion = ""
         self._targets: list[str] = []
@@ -176,6 +179,7 @@ class ClusterBuilder:
 
     def edit(self, change: Callable[[Session], None]) -> bool:
         """Apply a change, and return whether it succeeded."""
+        self._before_edit()
         self._controller.edit_configuration(change)
         self.show_outcome()
         return not self._controller.outcome.error
