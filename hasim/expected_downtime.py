@@ -390,7 +390,7 @@ class ExpectedDowntime(Generic[ReplayT]):
         """
         from hasim.plotting.expected_downtime import plot_expected_downtime
 
-        text = self._compose_text()
+        text = self.compose_text()
         return plot_expected_downtime(self.rows, self._duration, text, self.lang, figsize=figsize, figure=figure)
 
     def plot_chain(self, index: int = 0, *, ax: Axes | None = None) -> Axes:
@@ -423,10 +423,18 @@ class ExpectedDowntime(Generic[ReplayT]):
     @property
     def notes(self) -> tuple[str, ...]:
         """The warnings about the results, followed by their assumptions and the failures that they leave out."""
-        text = self._compose_text()
+        text = self.compose_text()
         return (*text.warnings, *text.assumptions)
 
-    def _compose_text(self) -> PlotText:
+    def compose_text(self) -> PlotText:
+        """Return the title, and the warnings and the assumptions of `notes` separately.
+
+        Examples
+        --------
+        >>> result = Session("tutorial").expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600)
+        >>> result.compose_text().title
+        'Expected downtime of web in a year'
+        """
         lang = self.lang
         cautions = [] if self.is_complete else [self._describe_incompleteness()]
         for row in self.rows:
@@ -456,7 +464,7 @@ class ExpectedDowntime(Generic[ReplayT]):
 
     def __str__(self) -> str:
         rows = (f"  {wording.describe_row(row, self._duration, self.lang)}" for row in self.rows)
-        text = self._compose_text()
+        text = self.compose_text()
         return "\n".join([text.title, *rows, *text.warnings, *text.assumptions])
 
 

@@ -6,11 +6,14 @@ on the way. The rates are applied afterward, so other rates need no new simulati
 
 from __future__ import annotations
 
+import sys
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass
+from functools import cache
 from math import expm1
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -25,6 +28,7 @@ Vector = NDArray[np.float64]
 
 TOLERANCE: Final = 0.01
 """The distance between the bounds, relative to the lower one, at which a result is complete."""
+_CAUSE_TOLERANCE: Final = 0.1
 MAX_WORK: Final = 90_000
 """The work after which exploration stops, in simulated events on a small cluster. It takes about a minute."""
 _MAX_STATES: Final = 1000
@@ -78,6 +82,11 @@ class Solution(NamedTuple):
     def is_complete(self) -> bool:
         """Whether the states that were not explored can hardly change the result."""
         return _are_close(self.low, self.high)
+
+    @property
+    def has_reliable_causes(self) -> bool:
+        """Whether the causes that were found account for nearly all of the downtime."""
+        return _are_close(self.low, self.high, _CAUSE_TOLERANCE)
 
 
 class MarkovChain:
@@ -190,11 +199,12 @@ class MarkovChain:
 
         # An implicit Euler step is stable however much the rates differ, and keeps tiny probabilities accurate.
         step = duration / 2**_DOUBLINGS
-        transition = np.linalg.inv(np.eye(size) - step * generator)
-        occupancy: Vector = step * transition[0]
-        for _ in range(_DOUBLINGS):
-            occupancy = occupancy + occupancy @ transition
-            transition = transition @ transition
+        with _use_one_thread():
+            transition = np.linalg.inv(np.eye(size) - step * generator)
+            occupancy: Vector = step * transition[0]
+            for _ in range(_DOUBLINGS):
+                occupancy = occupancy + occupancy @ transition
+                transition = transition @ transition
         return np.maximum(occupancy, 0)
 
     def _compute_bounds(self, rates: Vector, occupancy: Vector, duration: float) -> tuple[float, float]:
@@ -260,8 +270,23 @@ class MarkovChain:
         return sorted(totals, key=lambda total: -total.downtime)
 
 
-def _are_close(low: float, high: float) -> bool:
-    return high - low <= TOLERANCE * max(low, 1)
+def _use_one_thread() -> AbstractContextManager[object]:
+    """Limit BLAS to one thread. For such small matrices, more threads are slower and keep the other cores busy."""
+    if sys.platform == "emscripten":
+        return nullcontext()
+    limiter: AbstractContextManager[object] = _load_thread_controller().limit(limits=1, user_api="blas")
+    return limiter
+
+
+@cache
+def _load_thread_controller() -> Any:
+    from threadpoolctl import ThreadpoolController
+
+    return ThreadpoolController()
+
+
+def _are_close(low: float, high: float, tolerance: float = TOLERANCE) -> bool:
+    return high - low <= tolerance * max(low, 1)
 
 
 def _name_recovery(kind: EventKind) -> OutageCause:

@@ -179,12 +179,12 @@ def _format_tick(seconds: float, duration: float, lang: str) -> str:
 
 
 def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, dict[str, Any]]:
-    """Draw the causes of each complete result as a bar, and return their styles by name."""
+    """Draw the causes of each result as a bar, if they are known, and return their styles by name."""
     palette, order = _axes.get_palette(ax), list(OutageCause)
     styles: dict[str, dict[str, Any]] = {}
     uses: Counter[str] = Counter()
     for position, row in enumerate(rows):
-        if not row.solution.is_complete:
+        if not row.solution.has_reliable_causes:
             text = translate("plot.downtime.incomplete", lang)
             ax.text(0.5, position, text, ha="center", va="center", color=palette.muted)
             continue

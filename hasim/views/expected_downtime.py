@@ -95,7 +95,9 @@ def format_downtime(solution: Solution, lang: str) -> str:
 
 def format_rounded(seconds: float, lang: str) -> str:
     """Format a duration without a decimal that its tolerance does not support."""
-    unit = "hours" if 2 * UNIT_SECONDS["days"] <= seconds < 10 * UNIT_SECONDS["days"] else choose_time_unit(seconds)
+    unit = choose_time_unit(1.01 * seconds)  # What would be rounded to 120 minutes is 2 hours.
+    if unit == "days" and seconds < 10 * UNIT_SECONDS["days"]:
+        unit = "hours"
     number = seconds / UNIT_SECONDS[unit]
     return translate(f"duration.{unit}", lang, number=format_seconds(round(number) if number >= 10 else number))
 

@@ -240,9 +240,10 @@ def test_interrupt_gives_bounds_that_refine_narrows(monkeypatch: pytest.MonkeyPa
             raise KeyboardInterrupt
         return simulate(space, task)
 
-    with monkeypatch.context() as patch, pytest.warns(UserWarning, match="only bounds"):
-        patch.setattr(RestingStateSpace, "simulate", interrupt)
+    monkeypatch.setattr(RestingStateSpace, "simulate", interrupt)
+    with pytest.warns(UserWarning, match="only bounds"):
         result = build_cluster(2).expected_downtime(**RARE)
+    monkeypatch.undo()
     assert "between" in get_alt_text(result.plot())
     result.refine()
     assert result.is_complete

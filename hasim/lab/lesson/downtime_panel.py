@@ -180,7 +180,7 @@ class DowntimePanel:
         from hasim.lab.widgets.downtime_text import list_warnings
         from hasim.plotting.expected_downtime import plot_compact
 
-        lang, text = self._lang, result._compose_text()
+        lang, text = self._lang, result.compose_text()
         # During the exploration, a warning can still turn out to be wrong.
         warnings = [] if self.model.is_pending else list_warnings(result.rows, text.warnings, lang)
         self.warnings.value = render_alert(join_sentences(warnings, lang)) if warnings else ""
