@@ -263,7 +263,7 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
 
 
 def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown]]:
-    """Yield each node that has lost a peer, with the token or consensus timeout that it is waiting for."""
+    """Yield each node that has lost a peer, with the timeout or the quorum device that it is waiting for."""
     # The events are read in reverse, so that the first one of each node overwrites the others.
     token_loss_times = {event.node: event.time for event in reversed(sim.list_pending(events.TokenLost))}
     new_ring_times: dict[str, int] = {}
@@ -282,6 +282,10 @@ def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown
             yield node, Countdown("token", left=token_loss_time - sim.time, total=corosync.conf.token)
         else:
             yield node, Countdown("consensus", left=new_ring_time - sim.time, total=corosync.conf.consensus)
+
+    for sync in sim.list_pending(events.SyncCompletionDue):
+        for node in sync.data.group:
+            yield node, Countdown("device", left=sync.time - sim.time, total=sync.data.wait_ms)
 
 
 def _collect_beliefs(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:

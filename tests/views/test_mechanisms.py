@@ -117,6 +117,16 @@ def test_token_timeout_precedes_new_membership() -> None:
     assert not list_facts(session, "node3")
 
 
+def test_wait_for_quorum_device_follows_consensus_timeout() -> None:
+    session = start("property stonith-enabled=false")
+    session.run("node1", "pcs quorum device add model net host=192.168.0.252 algorithm=ffsplit")
+    session.settle()
+    session.fault("power-off", node="node2")
+    session.wait(3)
+    countdown = read(session).membership["node1"]
+    assert (countdown.kind, countdown.left) == ("device", 5000)
+
+
 def test_votes_are_shown_per_partition() -> None:
     session = start("property stonith-enabled=false", nodes=THREE)
     session.fault("unplug", node="node3")

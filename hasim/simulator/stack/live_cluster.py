@@ -98,7 +98,7 @@ class LiveCluster(FencerClient):
             for resource, notice in find_agent_notices(self.sim, self.node, cib).items():
                 if notice != shown.get(resource):
                     self.warn(notice.describe())
-        if wait := get_delivery_delay(self.sim, self.node):
+        while wait := get_delivery_delay(self.sim, self.node):
             before = get_cib(self.sim, self.node)
             self.sim.wait(wait)
             self._require_cib()

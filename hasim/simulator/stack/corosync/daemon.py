@@ -14,6 +14,7 @@ from hasim.simulator.linux.events import (
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.process import finish
 from hasim.simulator.stack.corosync.conf import LOOPBACK, ConfError, CorosyncConf, is_loopback
+from hasim.simulator.stack.corosync.qdevice import start_client_timeout
 from hasim.simulator.stack.corosync.startup import StartupError, get_exit_status, list_exit_messages, read_files
 from hasim.simulator.stack.corosync.totem import count_links, form_ring, is_link_up, update_membership
 from hasim.simulator.stack.corosync.votequorum import can_lower_expected_votes, lower_expected_votes
@@ -138,6 +139,7 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
 @on(MachineOff)
 def on_power_loss(sim: Simulation, event: ScheduledEvent[MachineOff]) -> None:
     """Discard the in-memory state of all daemons when a machine loses power."""
+    start_client_timeout(sim, event.node)
     stack = sim.stacks[event.node]
     sim.stacks[event.node] = NodeDaemonStates(disk=stack.disk, ring_sequence=stack.ring_sequence)
     update_membership(sim)

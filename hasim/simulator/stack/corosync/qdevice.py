@@ -1,15 +1,19 @@
 """The quorum device: corosync-qdevice on each node asks an arbiter (qnetd) whether its partition gets the votes.
 
 The arbiter is either corosync-qnetd on one of the machines, or an external host that is always set up. A node gets
-its votes only while corosync-qdevice runs there. The arbiter answers immediately when the membership changes. Nodes
-detect its loss through missed heartbeats, and its recovery at the next connection attempt.
+its votes only while corosync-qdevice runs there.
+
+Each side detects the silent loss of the other through missed heartbeats, and a new ring has no effect until then.
+Single heartbeats are not simulated: a connection always fails halfway between two of them, which gives the average of
+the delays that were measured with corosync-qdevice 3.0.3.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from math import ceil
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import is_number
@@ -17,6 +21,8 @@ from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect, passes_firewalls, resolve
 from hasim.simulator.linux.process import find_pids
 from hasim.simulator.stack.corosync.conf import DeviceConf
+from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.daemons.backlog import is_frozen
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 
 if TYPE_CHECKING:
@@ -29,9 +35,19 @@ QDEVICE_PROGRAM = f"/usr/sbin/{QDEVICE}"
 QNETD_DATABASE = "/etc/corosync/qnetd/nssdb/cert9.db"
 
 
+def get_heartbeat_interval(device: DeviceConf) -> int:
+    """Return the time in ms between two heartbeats from a node to the arbiter."""
+    return device.timeout * 8 // 10
+
+
 def get_loss_delay(device: DeviceConf) -> int:
-    """Return the time in ms from the loss of the arbiter until its votes expire (two heartbeat intervals)."""
-    return 2 * device.timeout * 8 // 10
+    """Return the time in ms from the loss of the arbiter until a node finds that its next heartbeat got no reply."""
+    return get_heartbeat_interval(device) * 3 // 2
+
+
+def get_expiry_delay(device: DeviceConf) -> int:
+    """Return the time in ms from the loss of a node until the arbiter drops it, 1.5 intervals after its heartbeat."""
+    return get_heartbeat_interval(device)
 
 
 def get_reconnect_delay(device: DeviceConf) -> int:
@@ -79,6 +95,51 @@ def find_qnetd(sim: Simulation, node: str) -> str:
 def can_reach_qnetd(sim: Simulation, node: str) -> bool:
     """Return whether this node's corosync-qdevice can reach its arbiter."""
     return bool(find_qnetd(sim, node))
+
+
+def start_client_timeout(sim: Simulation, node: str) -> None:
+    """Schedule the time at which the arbiter drops a node that has just gone silent, if that node was connected."""
+    corosync = sim.stacks[node].corosync
+    if corosync is None or (device := corosync.conf.device) is None or not corosync.device_connected:
+        return
+    delay_ms = get_expiry_delay(device)
+    if sim.machines[node].on and is_frozen(sim, node, "corosync"):
+        delay_ms += device.timeout // 4  # corosync-qdevice hangs only when it next casts its vote, twice per timeout.
+    sim.schedule(delay_ms, events.QnetdClientExpired(), node)
+
+
+def get_expiry_wait(sim: Simulation, nodes: Collection[str]) -> int:
+    """Return the time in ms until the arbiter has dropped those of the nodes that are silent, or 0 if it has."""
+    wait_ms = 0
+    for expiry in sim.list_pending(events.QnetdClientExpired):
+        is_silent = is_frozen(sim, expiry.node, "corosync") or not can_reach_qnetd(sim, expiry.node)
+        if expiry.node in nodes and is_silent:
+            wait_ms = expiry.time - sim.time
+    return wait_ms
+
+
+def get_sync_wait(sim: Simulation, group: Partition, left: Collection[str]) -> int:
+    """Return the time in ms for which a new ring waits for its quorum device, at most ``sync_timeout``.
+
+    The arbiter answers once each node that has `left` has either reported its own ring or been dropped. A member that
+    has just lost the arbiter waits until it has detected that.
+    """
+    corosync = sim.stacks[group[0]].corosync
+    if corosync is None or (device := corosync.conf.device) is None:
+        return 0
+    wait_ms = 0
+    if any(can_reach_qnetd(sim, name) for name in group):
+        wait_ms = get_expiry_wait(sim, left)
+        has_rival = any(can_reach_qnetd(sim, name) for name in left)
+        if device.algorithm == "lms" and (wait_ms or has_rival):
+            # If lms cannot decide at once, it tries again four times per heartbeat interval.
+            retry_ms = max(get_heartbeat_interval(device) // 4, 1)
+            wait_ms = max(ceil(wait_ms / retry_ms), 1) * retry_ms
+    for status in sim.list_pending(events.QnetdStatusDue):
+        is_unaware = status.node in group and not status.data.is_up and is_registered(sim, status.node)
+        if is_unaware and not can_reach_qnetd(sim, status.node):
+            wait_ms = max(wait_ms, status.time - sim.time)
+    return min(wait_ms, device.sync_timeout)
 
 
 def gives_vote(sim: Simulation, node: str, group: Partition, groups: Sequence[Partition]) -> bool:

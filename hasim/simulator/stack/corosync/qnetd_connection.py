@@ -18,14 +18,16 @@ from hasim.simulator.stack.corosync.qdevice import (
     QDEVICE,
     QNETD,
     can_reach_qnetd,
+    get_expiry_wait,
     get_loss_delay,
     get_reconnect_delay,
     gives_vote,
+    start_client_timeout,
 )
 from hasim.simulator.stack.corosync.totem import find_partitions
 from hasim.simulator.stack.corosync.votequorum import recalculate_quorum
 from hasim.simulator.stack.daemons import events
-from hasim.simulator.stack.daemons.daemon_state import update_stack
+from hasim.simulator.stack.daemons.daemon_state import CorosyncState, update_stack
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
 
@@ -68,19 +70,30 @@ on(MachineOff)(check_heartbeats)
 
 def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
     """Schedule the time at which each node detects that the arbiter has become reachable or unreachable."""
+    heirs = []
     for node in sim.nodes:
         corosync = sim.stacks[node].corosync
         if corosync is None or corosync.conf.device is None:
             continue
         is_up = can_reach_qnetd(sim, node)
         if is_up != corosync.device_connected:
+            if not is_immediate:
+                start_client_timeout(sim, node)
             update_stack(sim, node, corosync=replace(corosync, device_connected=is_up))
             delay = get_reconnect_delay(corosync.conf.device) if is_up else get_loss_delay(corosync.conf.device)
             sim.schedule(0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, is_up=is_up), node)
-        elif is_up and not corosync.has_device_vote and gives_vote(sim, node, corosync.members, find_partitions(sim)):
-            # The partition that held the votes no longer exists.
-            delay = 0 if is_immediate else get_loss_delay(corosync.conf.device)
-            sim.schedule(delay, events.QnetdStatusDue(pid=corosync.pid, is_up=True), node)
+        elif _inherits_vote(sim, node, corosync):
+            heirs.append((node, corosync.pid))
+    for node, pid in heirs:
+        sim.schedule(get_expiry_wait(sim, sim.nodes), events.QnetdStatusDue(pid=pid, is_up=True), node)
+
+
+def _inherits_vote(sim: Simulation, node: str, corosync: CorosyncState) -> bool:
+    """Return whether a node gets the votes of a partition that is gone. lms does not reconsider a refusal."""
+    device = corosync.conf.device
+    if device is None or device.algorithm == "lms" or corosync.has_device_vote:
+        return False
+    return gives_vote(sim, node, corosync.members, find_partitions(sim))
 
 
 @on(events.MembershipChanged)

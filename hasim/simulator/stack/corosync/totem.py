@@ -2,7 +2,8 @@
 
 Code that changes connectivity (a process, a cable, a firewall) must call :func:`update_membership`. The loss of a
 node is detected after the token and consensus timeouts; an orderly leave or a new node is detected immediately.
-All nodes of a partition install the new ring at the same time.
+All nodes of a partition install the new ring at the same time. While they wait for a quorum device to vote on it, the
+old membership and quorum stay in effect, and no messages are delivered.
 """
 
 from __future__ import annotations
@@ -13,12 +14,12 @@ from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.machine import COROSYNC_PORT
 from hasim.simulator.linux.network.reachability import lookup_hosts_file, passes_firewalls
 from hasim.simulator.stack.corosync.conf import LOOPBACK, NodeEntry, is_loopback
-from hasim.simulator.stack.corosync.qdevice import gives_vote
+from hasim.simulator.stack.corosync.qdevice import get_expiry_wait, get_sync_wait, gives_vote, is_registered
 from hasim.simulator.stack.corosync.votequorum import adopt_expected_votes, can_lower_expected_votes, recalculate_quorum
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import is_frozen
 from hasim.simulator.stack.daemons.daemon_log import log_corosync
-from hasim.simulator.stack.daemons.daemon_state import CorosyncState, KnownPeer, update_stack
+from hasim.simulator.stack.daemons.daemon_state import CorosyncState, KnownPeer, get_corosync, update_stack
 from hasim.simulator.stack.status.records import MembershipRecord
 from hasim.simulator.stack.world import Simulation
 from hasim.util.execution_budget import charge_work
@@ -138,9 +139,10 @@ def _get_node_id(sim: Simulation, node: str) -> int:
 
 def update_membership(sim: Simulation, orderly: str = "") -> None:
     """Compare the connectivity with the current rings, and schedule new rings where they differ."""
+    end_interrupted_syncs(sim)
     for group in find_partitions(sim):
         rings = {name: set(_get_members(sim, name)) for name in group}
-        if all(members == set(group) for members in rings.values()):
+        if all(members == set(group) for members in rings.values()) or _is_syncing(sim, group):
             continue
         lost = set().union(*rings.values()) - set(group)
         delay = _get_ring_delay(sim, group, lost - {orderly})
@@ -150,11 +152,39 @@ def update_membership(sim: Simulation, orderly: str = "") -> None:
         sim.schedule(delay, events.RingFormationDue(group=group, announced=orderly), group[0])
 
 
+def _is_syncing(sim: Simulation, group: tuple[str, ...]) -> bool:
+    """Return whether a group has formed a ring that is waiting for its quorum device."""
+    return any(sync.data.group == group for sync in sim.list_pending(events.SyncCompletionDue))
+
+
+def end_interrupted_syncs(sim: Simulation) -> None:
+    """End the wait of each ring whose partition has changed. A node that comes back has still left in the meantime."""
+    merging = []
+    for sync in sim.list_pending(events.SyncCompletionDue):
+        partitions = find_partitions(sim)
+        if sync.data.group in partitions:
+            continue
+        sim.cancel(sync.number)
+        if any(set(sync.data.group) < set(partition) for partition in partitions):
+            merging.append(sync.data.group)
+    if not merging:
+        return
+    # A ring that has already received the votes keeps them.
+    holders = []
+    for name in sim.nodes:
+        corosync = sim.stacks[name].corosync
+        if corosync is not None and corosync.has_device_vote and not any(name in group for group in merging):
+            holders.append(corosync.members)
+    for group in merging:
+        _install_ring(sim, group, holders or merging)
+
+
 def get_delivery_delay(sim: Simulation, node: str) -> int:
     """Return the time in ms until a node's messages are delivered again after its ring has lost the token."""
     members = set(_get_members(sim, node))
-    rings = [event for event in sim.list_pending(events.RingFormationDue) if node in event.data.group]
-    ends = [event.time for event in rings if members - set(event.data.group)]
+    rings = [(event.time, event.data.group) for event in sim.list_pending(events.RingFormationDue)]
+    rings += [(event.time, event.data.group) for event in sim.list_pending(events.SyncCompletionDue)]
+    ends = [time for time, group in rings if node in group and members - set(group)]
     return max(ends) - sim.time + 1 if ends else 0
 
 
@@ -221,16 +251,51 @@ def _is_token_still_lost(sim: Simulation, event: ScheduledEvent[events.TokenWarn
 def on_ring_due(sim: Simulation, event: ScheduledEvent[events.RingFormationDue]) -> None:
     """Form the new ring that was scheduled, unless the partition has changed again."""
     group = event.data.group
-    if group in find_partitions(sim) and any(set(_get_members(sim, name)) != set(group) for name in group):
+    if group not in find_partitions(sim) or _is_syncing(sim, group):
+        return
+    if all(set(_get_members(sim, name)) == set(group) for name in group):
+        return
+    if wait_ms := get_sync_wait(sim, group, _find_departed(sim, group)):
+        _log_new_ring(sim, group, event.data.announced)
+        sim.schedule(wait_ms, events.SyncCompletionDue(group, event.data.announced, wait_ms), group[0])
+    else:
         form_ring(sim, group, event.data.announced)
 
 
+@on(events.SyncCompletionDue)
+def on_sync_completion(sim: Simulation, event: ScheduledEvent[events.SyncCompletionDue]) -> None:
+    """Install a ring that has waited for its quorum device. If ``sync_timeout`` ended the wait, the votes follow."""
+    group = event.data.group
+    late_ms = get_expiry_wait(sim, _find_departed(sim, group))
+    _install_ring(sim, group, [] if late_ms else find_partitions(sim), event.data.announced)
+    if late_ms:
+        for name in group:
+            sim.schedule(late_ms, events.QnetdStatusDue(pid=get_corosync(sim, name).pid, is_up=True), name)
+
+
+def _find_departed(sim: Simulation, group: tuple[str, ...]) -> set[str]:
+    """Return the nodes that are in the current ring of any node of a group, but not in the group."""
+    return {member for name in group for member in _get_members(sim, name)} - set(group)
+
+
+def _get_next_sequence(sim: Simulation, group: tuple[str, ...]) -> int:
+    return max(sim.stacks[name].ring_sequence for name in group) + 4
+
+
 def form_ring(sim: Simulation, group: tuple[str, ...], announced: str = "") -> None:
+    """Form a ring that takes effect at once. ``announced`` names the node that left in an orderly way, if any."""
+    _log_new_ring(sim, group, announced)
+    _install_ring(sim, group, find_partitions(sim), announced)
+
+
+def _install_ring(
+    sim: Simulation, group: tuple[str, ...], candidates: Sequence[tuple[str, ...]], announced: str = ""
+) -> None:
     """Give all nodes of a partition the same new ring, then notify the daemons on each of them.
 
-    ``announced`` names the node that left in an orderly way, if any.
+    A quorum device votes for one of the `candidates`.
     """
-    sequence = max(sim.stacks[name].ring_sequence for name in group) + 4
+    sequence = _get_next_sequence(sim, group)
     ids = [_get_node_id(sim, name) for name in group]
     changes = []
     leader = next((c for n in group if (c := sim.stacks[n].corosync) is not None and c.quorate), None)
@@ -241,12 +306,12 @@ def form_ring(sim: Simulation, group: tuple[str, ...], announced: str = "") -> N
             old = adopt_expected_votes(old, leader)
         left = [m for m in old.members if m not in group]
         joined = [m for m in group if m not in old.members]
-        old = replace(old, has_device_vote=gives_vote(sim, name, group, find_partitions(sim)))
+        old = replace(old, has_device_vote=gives_vote(sim, name, group, candidates))
         orderly = bool(left) and left == [announced]
         votes = recalculate_quorum(old, group, ids, orderly=orderly)
         new = replace(votes, ring=(min(ids), sequence), seen=_update_known_peers(old, group, ids, sim.time))
         update_stack(sim, name, corosync=new, ring_sequence=sequence)
-        _log_ring(sim, name, old, joined, left, announced)
+        _log_quorum(sim, name, old, new)
         _schedule_last_man_standing(sim, name, new)
         changes.append((name, tuple(joined), tuple(left), old.quorate != new.quorate))
     for name, joined_now, left_now, turned in changes:
@@ -282,23 +347,31 @@ def _record_membership(
     sim.record(MembershipRecord(sim.time, node, text, members=list(group), joined=list(joined), left=list(left)))
 
 
-def _log_ring(
-    sim: Simulation, node: str, old: CorosyncState, joined: list[str], left: list[str], announced: str
-) -> None:
-    new = sim.stacks[node].corosync
-    assert new is not None
-    ids = {name: str(seen.node_id) for name, seen in new.seen.items()}
-    gone, come = " ".join(ids[m] for m in left), " ".join(ids[m] for m in joined)
-    changes = (f" Members joined: {come}" if come else "") + (f" Members left: {gone}" if gone else "")
-    ring_id = f"{new.ring[0]:x}.{new.ring[1]:x}"
-    members = " ".join(ids[m] for m in new.members)
-    if not sim.dialect.has_corosync_2:
-        for word, listed in (("members", members), ("joined", come), ("left", gone)):
-            if listed:
-                log_corosync(sim, node, "QUORUM", f"Sync {word}[{len(listed.split())}]: {listed}")
-    log_corosync(sim, node, "TOTEM", f"A new membership ({ring_id}) was formed.{changes}")
-    if gone and left != [announced]:
-        log_corosync(sim, node, "TOTEM", f"Failed to receive the leave message. failed: {gone}")
+def _log_new_ring(sim: Simulation, group: tuple[str, ...], announced: str) -> None:
+    """Log a ring that has yet to be installed on each of its nodes."""
+    ids = {name: _get_node_id(sim, name) for name in group}
+    ring_id = f"{min(ids.values()):x}.{_get_next_sequence(sim, group):x}"
+    members = " ".join(str(number) for number in ids.values())
+    for node in group:
+        old = get_corosync(sim, node)
+        left = [name for name in old.members if name not in group]
+        gone = " ".join(str(old.seen[name].node_id) for name in left)
+        come = " ".join(str(ids[name]) for name in group if name not in old.members)
+        if not sim.dialect.has_corosync_2:
+            for word, listed in (("members", members), ("joined", come), ("left", gone)):
+                if listed:
+                    log_corosync(sim, node, "QUORUM", f"Sync {word}[{len(listed.split())}]: {listed}")
+        if old.conf.device is not None and is_registered(sim, node):
+            text = f"waiting for quorum device Qdevice poll (but maximum for {old.conf.device.sync_timeout} ms)"
+            log_corosync(sim, node, "VOTEQ", text)
+        changes = (f" Members joined: {come}" if come else "") + (f" Members left: {gone}" if gone else "")
+        log_corosync(sim, node, "TOTEM", f"A new membership ({ring_id}) was formed.{changes}")
+        if gone and left != [announced]:
+            log_corosync(sim, node, "TOTEM", f"Failed to receive the leave message. failed: {gone}")
+
+
+def _log_quorum(sim: Simulation, node: str, old: CorosyncState, new: CorosyncState) -> None:
+    members = " ".join(str(new.seen[name].node_id) for name in new.members)
     if new.waiting:
         text = f"Waiting for all cluster members. Current votes: {new.total} expected_votes: {new.expected}"
         log_corosync(sim, node, "VOTEQ", text)

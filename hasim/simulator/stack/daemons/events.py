@@ -74,6 +74,14 @@ class RingFormationDue(NamedTuple):
     announced: str
 
 
+class SyncCompletionDue(NamedTuple):
+    """The new ring of ``group`` stops waiting for its quorum device. ``announced`` is as in `RingFormationDue`."""
+
+    group: tuple[str, ...]
+    announced: str
+    wait_ms: int
+
+
 class MembershipChanged(NamedTuple):
     """The membership or the votes have changed on a node."""
 
@@ -91,6 +99,10 @@ class QnetdStatusDue(NamedTuple):
 
     pid: int
     is_up: bool
+
+
+class QnetdClientExpired(NamedTuple):
+    """qnetd drops a node that has stopped sending heartbeats. It has no handler, but new rings wait for it."""
 
 
 class WatchdogExpired(ResetTimer):

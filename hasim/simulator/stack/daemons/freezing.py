@@ -10,7 +10,8 @@ from typing import Any
 from hasim.core.cib import Unsupported
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import FreezeRequested, MachineOff, ProcessContinued, ProcessEnded, ProcessStopped
-from hasim.simulator.stack.corosync.totem import form_ring, update_membership
+from hasim.simulator.stack.corosync.qdevice import start_client_timeout
+from hasim.simulator.stack.corosync.totem import end_interrupted_syncs, form_ring, update_membership
 from hasim.simulator.stack.daemons import attributes, events
 from hasim.simulator.stack.daemons.blocked_requests import end_wait
 from hasim.simulator.stack.daemons.daemon_log import log_corosync
@@ -70,6 +71,7 @@ def on_freeze(sim: Simulation, event: ScheduledEvent[ProcessStopped]) -> None:
         return
     update_stack(sim, node, frozen=sim.stacks[node].frozen | {role})
     if role == "corosync":
+        start_client_timeout(sim, node)
         update_membership(sim)
     elif role in ROLES:
         start_liveness_checks(sim, node)
@@ -125,6 +127,7 @@ def _resume_corosync(sim: Simulation, node: str, paused: int) -> None:
         text = f"Corosync main process was not scheduled (@{int(sim.now * 1000)}) for {paused:.4f} ms"
         advice = f"(threshold is {threshold:.4f} ms). Consider token timeout increase."
         log_corosync(sim, node, "MAIN", f"{text} {advice}", "warning")
+    end_interrupted_syncs(sim)
     others = (sim.stacks[name].corosync for name in list_peers(sim, node))
     if any(other is not None and node not in other.members for other in others):
         _store_missed_failures(sim, node)
