@@ -31,6 +31,7 @@ from hasim.simulator.stack.fencing.devices import (
 from hasim.simulator.stack.fencing.state import list_fencers
 from hasim.simulator.stack.observation import Observation
 from hasim.simulator.stack.sbd.watchdog_checks import get_watchdog_timeout
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.cluster_status import find_running, read_cib_status
 from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
@@ -190,7 +191,7 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
     corosync = world.stacks[node].corosync
     if corosync is None:
         return None
-    missing = tuple(name for name in world.nodes if name not in corosync.members)
+    missing = tuple(name for name in list_cluster_nodes(world) if name not in corosync.members)
     is_tie = has_tie_breaker(corosync.conf) and 2 * corosync.total == corosync.expected
     return QuorumVotes(corosync.total, corosync.expected, corosync.waiting, corosync.conf.two_node, missing, is_tie)
 

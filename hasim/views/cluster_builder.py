@@ -17,6 +17,7 @@ from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.sbd.state import list_sbd_storage
 from hasim.simulator.stack.status import cluster_status
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
 from hasim.simulator.stack.status.service_availability import find_website
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
@@ -252,7 +253,8 @@ def _collect_remote_nodes(
 
 def _number_partitions(world: World) -> dict[str, int]:
     """Map nodes to their Corosync partition, if there are several."""
-    rings = {name: stack.corosync.members for name, stack in world.stacks.items() if stack.corosync is not None}
+    daemons = {name: world.stacks[name].corosync for name in list_cluster_nodes(world)}
+    rings = {name: corosync.members for name, corosync in daemons.items() if corosync is not None}
     groups = list(dict.fromkeys(rings[name] for name in world.nodes if rings.get(name)))
     if len(groups) < 2:
         return {}

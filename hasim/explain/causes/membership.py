@@ -25,6 +25,7 @@ from hasim.simulator.stack.daemons import cibstore
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 from hasim.simulator.stack.sbd.disk import find_initialized_disk, find_readable_disk
 from hasim.simulator.stack.sbd.state import NO_WATCHDOG, read_settings, read_sysconfig
+from hasim.simulator.stack.status.cluster_nodes import has_packaged_conf, list_cluster_nodes
 from hasim.simulator.stack.status.viewpoint import Viewpoint
 from hasim.simulator.stack.world import Simulation, World
 from hasim.simulator.tools.pcs.cluster import pcsd_client
@@ -54,7 +55,7 @@ def diagnose_packaged(world: World) -> Iterator[Cause]:
     """Yield the machines whose one-node cluster from Debian's packages keeps pcs from setting up a cluster."""
     if len(world.nodes) < 2:
         return
-    for node in world.nodes:
+    for node in list_cluster_nodes(world):
         if _has_packaged_cluster(world, node):
             yield _blame("packaged", node, "pcs cluster destroy")
 
@@ -62,10 +63,7 @@ def diagnose_packaged(world: World) -> Iterator[Cause]:
 def _has_packaged_cluster(world: World, node: str) -> bool:
     """Return whether a machine with pcs has the packaged corosync.conf and no resource that could be lost."""
     machine = world.machines[node]
-    if not machine.on or "pcs" not in machine.packages or (file := machine.find_file(PATH)) is None:
-        return False
-    text = str(file.content)
-    if "cluster_name: debian" not in text or re.findall(r"ring0_addr: *(\S+)", text) != ["127.0.0.1"]:
+    if not machine.on or "pcs" not in machine.packages or not has_packaged_conf(machine):
         return False
     # Look for resources in the live CIB or, if Pacemaker is not running, in the saved one.
     if live_cib := world.stacks[node].cib:

@@ -34,6 +34,7 @@ from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.records import TransitionRecord
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import World
@@ -205,14 +206,15 @@ def explain_problems(context: Context) -> list[Explanation]:
         return [explain_in_context(context, context.viewpoint.node)]
     names = find_unsettled_resources(context.decision)
     names += [name for name, state in states.items() if state != "online"]
-    names += [name for name in world.nodes if name not in states and world.stacks[name].corosync is not None]
+    unknown = [name for name in list_cluster_nodes(world) if name not in states]
+    names += [name for name in unknown if world.stacks[name].corosync is not None]
     # A remote node and its connection share a name.
     return [explain_in_context(context, name) for name in dict.fromkeys(names)]
 
 
 def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequence[EventRecord] = ()) -> Explanation:
     """Explain why no node runs the cluster. If `name` is a node, its own problem comes first."""
-    nodes = sorted(world.nodes, key=lambda node: node != name)
+    nodes = sorted(list_cluster_nodes(world), key=lambda node: node != name)
     causes = [*diagnose_pcsd(world), *diagnose_packaged(world)]
     for node in nodes:
         causes += diagnose_node(world, node)
@@ -245,7 +247,7 @@ def _find_obstacles(context: Context, name: str) -> list[Cause]:
     world, viewpoint = context.world, context.viewpoint
     causes = [cause for cause in diagnose_pcsd(world) if cause.key == "join.pcsd"]
     causes += diagnose_packaged(world)
-    examined = list(world.nodes)
+    examined = list(list_cluster_nodes(world))
     if name in world.nodes and name not in viewpoint.members:  # The question is about this node alone.
         examined = [name]
     for node in examined:

@@ -24,6 +24,7 @@ from hasim.simulator.linux.services.unitfile import LOCAL, list_boot_units, norm
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.linux.storage.mounting import read_fstab
 from hasim.simulator.stack.corosync.conf import CorosyncConf
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.world import World
 
 OUTSIDE_ADDRESS: Final = "203.0.113.1"
@@ -71,8 +72,8 @@ def find_machine_hazards(world: World, cluster: WorkingSet | None) -> Iterator[M
         yield from _find_apache_hazards(machine)
         yield from _find_drbd_hazards(machine)
     yield from _find_sbd_hazards(world)
-    stacks = (world.stacks.get(machine.name) for machine in machines)
-    yield from find_corosync_hazards([stack.corosync.conf for stack in stacks if stack and stack.corosync])
+    stacks = (world.stacks[name] for name in list_cluster_nodes(world))
+    yield from find_corosync_hazards([stack.corosync.conf for stack in stacks if stack.corosync])
 
 
 def _list_passwords(leaves: Sequence[Primitive]) -> set[str]:

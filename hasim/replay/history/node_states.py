@@ -13,6 +13,7 @@ from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.cluster_status import get_node_cib, read_node_state
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
@@ -43,7 +44,7 @@ class NodeStateReader:
         The state is the first of these that applies: "off", "offline" (on, but not a cluster member), "inquorate",
         "split" (another partition also has quorum), "standby", "maintenance", or "online".
         """
-        copies = {name: get_node_cib(world, name) for name in world.nodes}
+        copies = {name: get_node_cib(world, name) for name in list_cluster_nodes(world)}
         viewpoint = find_viewpoint(world)
         fallback = viewpoint.cib if viewpoint else None
         reports = self._read_reports([*copies.values(), fallback], world)
@@ -103,7 +104,8 @@ def _unpack(root: Element, now: int, timezone: str) -> _Report:
 def _find_quorate_partitions(world: World | Simulation) -> dict[str, set[str]]:
     """Return the members of each running node's partition, for the nodes that have quorum."""
     partitions = {}
-    for name, stack in world.stacks.items():
+    for name in list_cluster_nodes(world):
+        stack = world.stacks[name]
         if world.machines[name].on and stack.corosync is not None and stack.corosync.quorate:
             partitions[name] = set(stack.corosync.members)
     return partitions

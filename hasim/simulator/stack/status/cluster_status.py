@@ -22,6 +22,7 @@ from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents import find_agent, is_running
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
 from hasim.simulator.stack.primitive_lookup import list_instance_parameters, list_primitives
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.support.settings import SettingSupport, SettingUse, find_unsimulated_settings
 from hasim.simulator.stack.world import Simulation, World
@@ -112,7 +113,7 @@ def read_cib_status(copy: Cib, now: int, timezone: str = "UTC") -> ClusterStatus
 
 def read_statuses(world: World) -> dict[str, ClusterStatus]:
     """Return the cluster status according to each node that has a CIB, by node name."""
-    statuses = {name: read_status(world, name) for name in sorted(world.nodes)}
+    statuses = {name: read_status(world, name) for name in sorted(list_cluster_nodes(world))}
     return {name: status for name, status in statuses.items() if status is not None}
 
 

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from hasim.core.cib import Cib
 from hasim.i18n import translate
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.world import Simulation, World
 
 
@@ -31,7 +32,10 @@ def find_viewpoint(world: World | Simulation, seen_from: str | None = None) -> V
 
     The default is the first node of the quorate partition, or else of the largest one.
     """
-    copies = {node: cib for node in world.nodes if (cib := world.stacks[node].cib) and world.machines[node].on}
+    nodes = list_cluster_nodes(world)
+    if seen_from in world.nodes and seen_from not in nodes:
+        nodes = (seen_from,)
+    copies = {node: cib for node in nodes if (cib := world.stacks[node].cib) and world.machines[node].on}
     rings = {node: corosync for node in copies if (corosync := world.stacks[node].corosync) is not None}
     links = world.network.links
     is_damaged = any(link.unplugged or link.cuts or link.unreachable for link in links)
