@@ -30,6 +30,8 @@ FENCE_MONITOR_TIMEOUT_SECONDS = 20
 """The time that the monitor operation of an unreachable fence device takes to fail, in seconds."""
 PING_DELAY_SECONDS = 32
 """The time to wait after a fault that makes a ping time out or recover, in seconds."""
+VOTE_DELAY_SECONDS = 22
+"""The time to wait for qnetd to drop a node, and for Pacemaker to act on the quorum that it has gained, in seconds."""
 PROMOTION_DELAY_SECONDS = 90
 """The time to wait for the pgsql agent, which chooses a primary only after several monitor operations, in seconds."""
 REMOTE_DELAY_SECONDS = 60
@@ -233,7 +235,10 @@ class SessionRecorder:
     def _get_monitor_delay(self, line: Line) -> float:
         """Return the seconds until every monitor operation has seen the effect of an input."""
         affects_ping = line.get("fault") in ("host-down", "host-up", "unreachable", "reachable", "unplug", "plug")
-        return PING_DELAY_SECONDS if affects_ping else MONITOR_DELAY_SECONDS
+        if affects_ping:
+            return PING_DELAY_SECONDS
+        affects_vote = "fault" in line and ARBITER in self.hosts.addresses
+        return VOTE_DELAY_SECONDS if affects_vote else MONITOR_DELAY_SECONDS
 
     def _check_daemons(self) -> None:
         """Detect a daemon that pacemakerd has failed to restart.

@@ -38,8 +38,8 @@ def format_corosync_conf(
 ) -> str:
     """Return a corosync.conf. With Corosync 2, it uses multicast and includes names only if `for_pcs` is true.
 
-    An empty `cluster_name` is omitted. `second` holds the addresses for a second ring or link. pcs does not maintain
-    `expected_votes`, so `for_pcs` omits it.
+    An empty `cluster_name` is omitted. `second` holds the addresses for a second ring or link. Only a file without
+    a nodelist has `expected_votes`, because pcs does not update that value when it adds a node or a quorum device.
     """
     templates = load_table("texts", "corosync.conf")
     is_knet = bool(second) and not dialect.has_corosync_2  # knet rejects the large IDs that addresses yield.
@@ -50,7 +50,7 @@ def format_corosync_conf(
         nodes += _format_node(name, node_id, address, second_address)
     nodelist = f"nodelist {{\n{nodes}}}\n"
     name_line = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
-    quorum = _format_quorum(len(addresses), has_expected_votes=not for_pcs)
+    quorum = _format_quorum(len(addresses), has_expected_votes=dialect.has_corosync_2 and not for_pcs)
     if dialect.has_corosync_2:
         totem = templates["totem_multicast"] % _get_network_address(addresses, prefix)
         if second:
@@ -72,7 +72,7 @@ def format_default_conf(
 ) -> str:
     """Return a corosync.conf with the release's default timeouts, for a cluster imported without one."""
     first, second = links
-    text = format_corosync_conf(dialect, first, cluster_name, second, prefix, for_pcs=not dialect.has_corosync_2)
+    text = format_corosync_conf(dialect, first, cluster_name, second, prefix)
     text = text.replace("        token: 1000\n", "")
     if sbd is not None and sbd.needs_tie_breaker(len(first)):
         text = text.replace("        two_node: 1\n", "")

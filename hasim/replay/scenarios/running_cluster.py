@@ -70,8 +70,8 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
             for_pcs=bool(machine.os.name),
         )
         settings = read_conf(conf, options.dialect)
+        machine = install(machine, (QDEVICE,), options.start)
         if settings.device is not None:
-            machine = install(machine, (QDEVICE,), options.start)
             units.append(QDEVICE)
         if settings.encrypted:
             machine = machine.with_file(AUTHKEY, AUTH_KEY, now=options.start, mode=0o400)
@@ -130,7 +130,8 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
     dialect, start_time, conf = options.dialect, options.start, options.corosync_conf
     machines = {name: _provision(machine, options) for name, machine in build_machines(options).items()}
     world = replace(build_world(options, machines, -WARM_UP_MS), has_implicit_pcsd=True)
-    if conf and (device := read_conf(conf, dialect).device) is not None:
+    device = read_conf(conf, dialect).device if conf else None
+    if device is not None:
         # The quorum device needs a reachable host.
         world = replace(world, network=replace(world.network, hosts=world.network.hosts | {device.host}))
     if sbd is not None:
@@ -141,7 +142,7 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
         start(sim, name, "pacemaker_remote.service")
         finish_jobs(sim, name, ("pacemaker_remote.service",))
     for name in sorted(options.members, key=lambda node: node != dc):  # The DC comes first.
-        if QDEVICE in machines[name].packages:
+        if device is not None:
             start(sim, name, f"{QDEVICE}.service")
         start(sim, name, "pacemaker.service")
         finish_jobs(sim, name, ("pacemaker.service", "corosync.service"))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
+from hasim.replay.history.node_states import NodeStateReader
 
 pytestmark = pytest.mark.slow
 
@@ -109,8 +110,7 @@ def test_edited_quorum_settings_only_need_a_restart() -> None:
 
 
 def test_stopped_quorum_device_is_reported_before_and_after_quorum_is_lost() -> None:
-    prepare = "dnf install -y corosync-qdevice; sed -i '/expected_votes/d' /etc/corosync/corosync.conf"
-    session = run(build(UNFENCED), "node1 node2", prepare)
+    session = build(UNFENCED)
     run(session, "node1", "pcs quorum device add model net host=192.168.0.252 algorithm=ffsplit")
     assert list_causes(session) == []
     run(session, "node1", "systemctl stop corosync-qdevice")
@@ -237,7 +237,7 @@ def test_unplugged_node_with_the_address_explains_the_outage() -> None:
 
 
 def test_excessive_expected_votes_are_named() -> None:
-    edit = "sed -i '/expected_votes/d; s/two_node: 1/expected_votes: 5/' /etc/corosync/corosync.conf"
+    edit = "sed -i 's/two_node: 1/expected_votes: 5/' /etc/corosync/corosync.conf"
     session = run(build(UNFENCED), "node1 node2", edit, *RESTART)
     session.wait(60)
     first = session.diagnose()[0]
@@ -248,12 +248,34 @@ def test_excessive_expected_votes_are_named() -> None:
 
 
 def test_firewall_keeps_a_node_from_an_external_quorum_device() -> None:
-    prepare = "dnf install -y corosync-qdevice; sed -i '/expected_votes/d' /etc/corosync/corosync.conf"
-    session = run(build(UNFENCED), "node1 node2", prepare)
+    session = build(UNFENCED)
     add = "pcs quorum device add model net host=192.168.0.252 algorithm=ffsplit"
     run(session, "node1", add, "iptables -A OUTPUT -p tcp --dport 5403 -j DROP")
     run(session, "node2", RESTART[0]).wait(60)
     assert list_causes(session)[0].startswith("app is not running: corosync-qdevice on node1 cannot reach")
+
+
+def test_packaged_cluster_of_a_quorum_server_is_not_a_partition() -> None:
+    session = Session("bare", os="ubuntu", nodes=["arbiter", "node1", "node2"])
+    run(session, "node1 node2", "apt install -y pacemaker pcs corosync-qdevice && pcs cluster destroy")
+    run(session, "arbiter", "apt install -y corosync-qnetd pcs")
+    run(session, "arbiter node1 node2", "echo hacluster:acorn | chpasswd && systemctl start pcsd")
+    run(
+        session,
+        "node1",
+        "pcs host auth arbiter node1 node2 -u hacluster -p acorn && pcs cluster setup pair node1 node2 --start",
+        "pcs quorum device add model net host=arbiter algorithm=ffsplit",
+        "pcs property set stonith-enabled=false && pcs resource create app ocf:pacemaker:Dummy",
+    )
+    assert session.world.stacks["arbiter"].cib is not None
+    assert list_causes(session) == []
+    assert NodeStateReader().read(session.world)["node1"] == "online"
+
+    session.power("node1", on=False)
+    text = str(session.why("app"))
+    assert "node1 lost power" in text
+    assert "arbiter" not in text
+    assert "partitioned" not in text
 
 
 def test_watchdog_reset_of_the_survivor_is_named() -> None:

@@ -17,7 +17,8 @@ NODES = {"node1": "192.168.0.201", "node2": "192.168.0.202"}
 def test_generated_config_matches_recording() -> None:
     recorded = require_shared("real-cluster", "config", "node1-corosync.conf").read_text(encoding="utf-8")
     # The recorded nodes had no system log. The scenarios enable it so that journalctl shows Corosync's messages.
-    assert format_corosync_conf(Dialect.V2_1, NODES) == recorded.replace("to_syslog: no", "to_syslog: yes")
+    recorded = recorded.replace("to_syslog: no", "to_syslog: yes")
+    assert format_corosync_conf(Dialect.V2_1, NODES) == recorded.replace("        expected_votes: 2\n", "")
 
 
 def test_defaults_depend_on_dialect() -> None:
@@ -44,8 +45,8 @@ def test_two_node_implies_wait_for_all_unless_disabled() -> None:
 
 def test_expected_votes_overrides_nodelist() -> None:
     text = format_corosync_conf(Dialect.V2_1, NODES)
-    assert read_conf(text.replace("expected_votes: 2", "expected_votes: 5"), Dialect.V2_1).votes == 5
-    assert read_conf(text.replace("expected_votes: 2", ""), Dialect.V2_1).votes == 2
+    assert read_conf(text.replace("two_node: 1", "expected_votes: 5"), Dialect.V2_1).votes == 5
+    assert read_conf(text, Dialect.V2_1).votes == 2
 
 
 @pytest.mark.parametrize(

@@ -2,16 +2,26 @@
 
 from __future__ import annotations
 
+from functools import cache
+
 import pytest
 
+from hasim import Cluster
 from hasim.replay.scenarios.site_network import QNETD_ADDRESS
 from hasim.simulator.linux import power
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.corosync.conf import DeviceConf
 from hasim.simulator.stack.corosync.qdevice import PartitionInfo, choose_partition
+from hasim.simulator.stack.status.records import MembershipRecord
 from hasim.simulator.tools.runtime.shell_runner import run_line
 from tests.support.clusters import CONF, Intervention, after, fault, servers, write
+
+PAIR = ["node1", "node2"]
+ADD_DEVICE = f"pcs quorum device add model net host={QNETD_ADDRESS} algorithm=ffsplit"
+POWER_OFF = fault("power-off", node="node1")
+CUT = fault("cut", between=PAIR)
+UNPLUG = fault("unplug", node="node1")
 
 
 def format_device(votes: str, algorithm: str) -> str:
@@ -87,7 +97,7 @@ def test_lms_keeps_last_node_quorate() -> None:
     world = with_device(servers(nodes=["n1", "n2", "n3", "n4"]), format_device("", "lms"))
     assert get_vote_counts(world, "n1") == (7, 7, 4, True)
     for node, total in (("n4", 6), ("n3", 5), ("n2", 4)):
-        world = after(world, lambda sim, node=node: power.power_off(sim, node), wait(8), settled=False)
+        world = after(world, lambda sim, node=node: power.power_off(sim, node), wait(12), settled=False)
         assert get_vote_counts(world, "n1") == (7, total, 4, True)
 
 
@@ -107,3 +117,103 @@ def test_at_most_one_partition_gets_device_votes(algorithm: str, split: list[tup
     chosen = choose_partition(DeviceConf(1, QNETD_ADDRESS, algorithm), sides, 4)
     assert chosen is None or chosen in sides
     assert (chosen is None) == (algorithm == "ffsplit" and all(len(ids) < 2 for ids in split))
+
+
+@cache
+def build_pair(token: int = 1000, options: str = "", algorithm: str = "ffsplit") -> World:
+    cluster = Cluster(PAIR)
+    add_device = ADD_DEVICE.replace("model", f"{options} model").replace("ffsplit", algorithm)
+    assert cluster.run("node1", f"pcs cluster config update totem token={token} && {add_device}").exit == 0
+    cluster.settle()
+    return cluster.world
+
+
+def run(node: str, line: str) -> Intervention:
+    return lambda sim: run_line(sim, node, line)
+
+
+def measure_membership_change(world: World, failure: Intervention, node: str = "node2") -> float:
+    """Return the seconds from a failure until a node's new membership takes effect."""
+    sim = Simulation(world)
+    failure(sim)
+    sim.wait(40_000)
+    times = [record.time for record in sim.records if isinstance(record, MembershipRecord) and record.node == node]
+    return (next(time for time in times if time >= world.time) - world.time) / 1000
+
+
+@pytest.mark.parametrize(
+    ("token", "options", "algorithm", "failure", "real_median_seconds"),
+    [
+        (1000, "", "ffsplit", POWER_OFF, 8.1),
+        (3000, "", "ffsplit", POWER_OFF, 8.2),
+        (1000, "timeout=20000", "ffsplit", POWER_OFF, 16.1),
+        (1000, "timeout=20000 sync_timeout=5000", "ffsplit", POWER_OFF, 7.2),
+        (1000, "", "ffsplit", CUT, 2.3),
+        (3000, "", "ffsplit", CUT, 7.0),
+        (1000, "", "lms", CUT, 4.4),
+        (1000, "", "ffsplit", run("node1", "systemctl stop pacemaker corosync"), 0.4),
+    ],
+)
+def test_new_membership_takes_as_long_as_on_real_nodes(
+    token: int, options: str, algorithm: str, failure: Intervention, real_median_seconds: float
+) -> None:
+    seconds = measure_membership_change(build_pair(token, options, algorithm), failure)
+    assert seconds == pytest.approx(real_median_seconds, abs=0.5)
+
+
+def test_device_adds_no_delay_to_long_token_timeout() -> None:
+    assert measure_membership_change(build_pair(10_000), POWER_OFF) == pytest.approx(22, abs=0.5)
+
+
+def test_frozen_node_is_dropped_later_than_dead_node() -> None:
+    assert measure_membership_change(build_pair(), run("node1", "pkill -STOP -x corosync")) == 10.5
+
+
+def test_old_membership_stays_in_effect_until_device_votes() -> None:
+    sim = Simulation(after(build_pair(), POWER_OFF, wait(4), settled=False))
+    assert "Online: [ node1 node2 ]" in run_line(sim, "node2", "crm_mon -1").stdout
+    log = run_line(sim, "node2", "journalctl -u corosync -n 3").stdout
+    assert "waiting for quorum device" in log
+    assert "Members left" in log
+
+    # A change to the configuration blocks until then.
+    assert run_line(sim, "node2", "crm_attribute -n batch-limit -v 5").exit == 0
+    assert sim.time - build_pair().time >= 8000
+    assert get_vote_counts(sim.freeze(), "node2") == (3, 2, 2, True)
+
+
+def test_unplugged_node_loses_quorum_after_its_peer_has_taken_over() -> None:
+    assert [measure_membership_change(build_pair(), UNPLUG, node) for node in PAIR] == [12, 8]
+
+
+def test_quorum_is_lost_from_sync_timeout_until_device_votes() -> None:
+    world = after(build_pair(1000, "timeout=20000 sync_timeout=5000"), POWER_OFF, wait(15), settled=False)
+    assert get_vote_counts(world, "node2") == (3, 1, 2, False)
+    assert get_vote_counts(after(world, wait(2), settled=False), "node2") == (3, 2, 2, True)
+
+
+@pytest.mark.parametrize(("seconds", "quorate"), [(4, [True, False]), (10, [False, True])])
+def test_node_that_returns_during_wait_has_still_left(seconds: int, quorate: list[bool]) -> None:
+    world = after(build_pair(), UNPLUG, wait(seconds), fault("plug", node="node1"), settled=False)
+    assert [get_vote_counts(world, node)[3] for node in PAIR] == quorate
+    world = after(world, wait(10), settled=False)
+    assert [get_vote_counts(world, node) for node in PAIR] == [(3, 3, 2, True)] * 2
+
+
+@pytest.mark.parametrize(("algorithm", "is_quorate"), [("ffsplit", True), ("lms", False)])
+def test_only_ffsplit_passes_vote_to_partition_that_lost(algorithm: str, is_quorate: bool) -> None:
+    world = after(build_pair(1000, "", algorithm), CUT, wait(10), POWER_OFF, wait(7), settled=False)
+    assert get_vote_counts(world, "node2") == (3, 1, 2, False)
+    assert get_vote_counts(after(world, wait(2), settled=False), "node2")[3] is is_quorate
+
+
+@pytest.mark.parametrize("command", [ADD_DEVICE, f"crm cluster init qdevice -y --qnetd-hostname {QNETD_ADDRESS}"])
+def test_one_command_adds_device_that_survives_power_cycle(command: str) -> None:
+    cluster = Cluster(PAIR)
+    cluster.add_resource("web")
+    cluster.power("node1", on=False)
+    cluster.power("node1", on=True)
+    with_device = cluster.what_if(command=command).alternative
+    assert [get_vote_counts(with_device.world, node) for node in PAIR] == [(3, 3, 2, True)] * 2
+    added_seconds = with_device.downtime("web").seconds[0] - cluster.downtime("web").seconds[0]
+    assert added_seconds == pytest.approx(8 - 2.14)

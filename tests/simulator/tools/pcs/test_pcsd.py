@@ -202,9 +202,9 @@ def test_device_add_requires_prepared_host(pcs_cluster: Session) -> None:
 
 def test_external_qnetd_host_needs_no_preparation() -> None:
     session = Session("two-servers", os="el9")
+    run_command(session, "yum remove -y corosync-qdevice", "node2")
     assert "No such file" in run_command(session, ADD_DEVICE.replace("oak", "192.168.0.252"), "node1", status=1)
-    for node in session.nodes:
-        run_command(session, "yum install -y corosync-qdevice", node)
+    run_command(session, "yum install -y corosync-qdevice", "node2")
     run_command(session, ADD_DEVICE.replace("oak", "192.168.0.252"), "node1")
     assert count_votes(session, "node2") == 3
 
@@ -212,7 +212,7 @@ def test_external_qnetd_host_needs_no_preparation() -> None:
 def test_quorum_device_is_refused_if_expected_votes_excludes_it() -> None:
     session = Session("two-servers")
     for node in session.nodes:
-        run_command(session, "yum install -y corosync-qdevice", node)
+        run_command(session, "sed -i 's/two_node: 1/&\\nexpected_votes: 2/' /etc/corosync/corosync.conf", node)
     run_command(session, ADD_DEVICE.replace("oak", "192.168.0.252"), "node1", status=1)
     assert "expected_votes is too low" in run_command(session, "journalctl -u corosync", "node1")
     assert count_votes(session, "node2") == 2
