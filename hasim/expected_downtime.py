@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from datetime import timedelta
 from itertools import product
-from math import isfinite
+from math import isfinite, nan
 from numbers import Integral, Real
 from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, TypeVar
 
@@ -71,7 +71,7 @@ class ExpectedDowntime(Generic[ReplayT]):
     >>> cluster.add_resource("web")
     >>> result = cluster.expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600)
     >>> result.causes()["cause"].tolist()
-    ['waiting for all nodes (wait_for_all)', 'all nodes down', 'failover', 'move after a repair']
+    ['waiting for all nodes (wait_for_all)', 'all nodes down', 'failover', 'interruption after a repair']
     >>> result.session(0)
     <Cluster: web stopped; node2 off>
     """
@@ -243,8 +243,8 @@ class ExpectedDowntime(Generic[ReplayT]):
             - ``downtime``: the expected seconds of downtime in the period, including split brain.
             - ``availability``: the remaining fraction of the period.
             - ``downtime_low``, ``downtime_high``: bounds for ``downtime``. They assume that the service is always up,
-              or always down, from the first event that was not explored. If they are far apart, ``downtime`` is only
-              a guess, which assumes that such an event leaves the cluster healthy.
+              or always down, from the first event that was not explored. If they are more than 10% apart,
+              ``downtime`` is only what has been found so far, and ``availability`` is NaN.
 
         Examples
         --------
@@ -252,8 +252,10 @@ class ExpectedDowntime(Generic[ReplayT]):
         >>> result.summary().columns.tolist()
         ['downtime', 'availability', 'downtime_low', 'downtime_high']
         """
-        solutions = (row.solution for row in self.rows)
-        values = [(each.downtime, 1 - each.downtime / self._duration, each.low, each.high) for each in solutions]
+        values = []
+        for solution in (row.solution for row in self.rows):
+            availability = 1 - solution.downtime / self._duration if solution.has_reliable_causes else nan
+            values.append((solution.downtime, availability, solution.low, solution.high))
         frame = build_frame(values, dict.fromkeys(("downtime", "availability", "downtime_low", "downtime_high"), float))
         return _insert_values(frame, self.rows)
 
@@ -396,7 +398,7 @@ class ExpectedDowntime(Generic[ReplayT]):
     def plot_chain(self, index: int = 0, *, ax: Axes | None = None) -> Axes:
         """Draw the states of a small Markov chain, with the expected time in each.
 
-        States with the same numbers of nodes and the same cause are merged, and the 12 likeliest are shown.
+        States with the same numbers of nodes and the same cause are merged, and the 8 likeliest are shown.
 
         Parameters
         ----------
@@ -438,7 +440,7 @@ class ExpectedDowntime(Generic[ReplayT]):
         lang = self.lang
         cautions = [] if self.is_complete else [self._describe_incompleteness()]
         for row in self.rows:
-            cautions += wording.describe_dead_ends(row, lang)
+            cautions += wording.describe_dead_ends(row, lang, is_labeled=len(self.rows) > 1)
         protections = {_read_protection(design.session) for design in self._designs}
         if len(protections) > 1 and not any(model.partition_mttf for model in self._models):
             cautions.append(translate("downtime.needs_partitions", lang))
@@ -549,6 +551,9 @@ def _list_models(rates: Mapping[str, Sequence[float | None]], lang: str) -> list
 
 def _list_combinations(session: Replay, settings: Mapping[str, Any], lang: str) -> list[dict[str, Any]]:
     """Return every distinct combination of validated values. A command of None stands for the unchanged cluster."""
+    for name in settings:
+        if name.endswith(("_mttf", "_mttr", "_mtbf")):
+            check_name("setting", name, RATE_NAMES, lang)
     combinations: list[dict[str, Any]] = []
     for values in product(*(_list_values(name, value, lang) for name, value in settings.items())):
         combination = dict(zip(settings, values, strict=True))

@@ -16,7 +16,6 @@ from statistics import fmean, stdev
 from typing import Any, NamedTuple
 
 from hasim import Cluster, Session
-from hasim.analysis.diagnosis import QUORUM_DEVICE
 from hasim.course import load_task
 
 HOUR, DAY = 3600, 86400
@@ -24,6 +23,7 @@ DURATION_SECONDS = 30 * DAY
 NODES = {"node_mttf": 6 * DAY, "node_mttr": DAY, "response_time": 6 * HOUR}
 PARTITIONS = {**NODES, "partition_mttf": 10 * DAY, "partition_mttr": 12 * HOUR}
 PROCESSES = {"resource_mttf": 2 * DAY, "response_time": 12 * HOUR}
+ADD_QUORUM_DEVICE = "pcs quorum device add model net host=192.168.0.252 algorithm=ffsplit"
 
 
 class Design(NamedTuple):
@@ -56,10 +56,9 @@ def build_cluster(node_count: int, **settings: Any) -> Cluster:
 
 def build_with_quorum_device() -> Session:
     """Return two nodes with fencing and a quorum device."""
-    config = "primitive web ocf:pacemaker:Dummy op monitor interval=10s\nproperty stonith-enabled=false"
-    session = Session.from_config(config, corosync_conf="totem {\nversion: 2\n}\n" + QUORUM_DEVICE)
-    session.configure(fencing=True)
-    return session
+    cluster = build_cluster(2, fencing=True)
+    cluster.run("node1", ADD_QUORUM_DEVICE)
+    return cluster
 
 
 def solve_task(name: str) -> Session:
@@ -115,7 +114,7 @@ def compare(design: Design, history_count: int) -> Agreement:
 def main() -> int:
     """Print one row for each design."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--histories", type=int, default=200)
+    parser.add_argument("--histories", type=int, default=150)
     parser.add_argument("designs", nargs="*", metavar="DESIGN", help=", ".join(DESIGNS | KNOWN_DIFFERENCES))
     arguments = parser.parse_args()
     print("| Design | Failures | Computed | Histories | Difference in standard errors |\n|---|---|--:|--:|--:|")

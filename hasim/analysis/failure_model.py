@@ -148,7 +148,7 @@ def _list_boot_inputs(world: World) -> Iterator[InputData]:
 # What can fail
 
 
-def list_cluster_nodes(world: World) -> tuple[str, ...]:
+def list_failing_nodes(world: World) -> tuple[str, ...]:
     """Return the cluster nodes and remote nodes of a healthy cluster. Other machines, such as qnetd's, never fail."""
     viewpoint = find_viewpoint(world)
     members = viewpoint.members if viewpoint else ()

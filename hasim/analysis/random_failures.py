@@ -17,7 +17,7 @@ from hasim.analysis.failure_model import (
     build_event_inputs,
     build_visit_inputs,
     find_instances,
-    list_cluster_nodes,
+    list_failing_nodes,
     list_failing_primitives,
 )
 from hasim.analysis.reaction import measure_time_to_rest
@@ -46,7 +46,7 @@ class RandomHistory:
         self._session, self._model, self._seed = session, model, seed
         self._start, self._end = session.time, session.time + duration
         self._sampler = StateSampler()
-        self._nodes = list_cluster_nodes(session.world)
+        self._nodes = list_failing_nodes(session.world)
         self._isolated: set[str] = set()
         self._visit_random = Random(f"{seed}/administrator")
 

@@ -153,11 +153,13 @@ def measure_time_to_rest(world: World, changed_at: int, sampler: StateSampler) -
 
 
 def _list_awaited_monitors(world: World, changed_at: int) -> list[int]:
-    """Return the due times of the monitors that may find something. A fence device is not affected by our faults."""
-    monitors = (each for stack in world.stacks.values() if stack.executor for each in stack.executor.recurring.values())
-    awaited = {
-        each.event for each in monitors if each.last_run_at < changed_at and each.request.agent_class != "stonith"
-    }
+    """Return when the monitors that may find something start or end. Our faults do not affect a fence device."""
+    awaited = set()
+    for executor in (stack.executor for stack in world.stacks.values() if stack.executor):
+        running = {flight.request.name: flight.event for flight in executor.in_flight.values()}
+        for name, monitor in executor.recurring.items():
+            if monitor.last_run_at < changed_at and monitor.request.agent_class != "stonith":
+                awaited.add(running.get(name, monitor.event))
     return [event.time for event in world.agenda if event.number in awaited]
 
 

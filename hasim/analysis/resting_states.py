@@ -13,7 +13,7 @@ from hasim.analysis.failure_model import (
     build_event_inputs,
     build_visit_inputs,
     find_instances,
-    list_cluster_nodes,
+    list_failing_nodes,
     list_failing_primitives,
 )
 from hasim.analysis.node_signatures import SignatureReader
@@ -105,7 +105,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
 
     def __init__(self, start: World) -> None:
         super().__init__(start)
-        self.nodes = list_cluster_nodes(start)
+        self.nodes = list_failing_nodes(start)
         self._signatures = SignatureReader(start, self.nodes)
         self._simulator = ReactionSimulator()
         self._visited: set[tuple[str, ...]] = set()

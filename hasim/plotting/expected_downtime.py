@@ -44,7 +44,9 @@ _COLORS: Final = {
 """Blue outages end by themselves, amber ones although enough nodes are up, and red ones do harm. The rest are gray."""
 _COMPACT_NINES: Final = (1, 7)
 """The usual scale of `plot_compact`, which in a year is from 37 days to 3 seconds."""
-_MAX_CHAIN_STATES: Final = 12
+_MAX_CHAIN_STATES: Final = 8
+_STATE_INCHES: Final = 1.2
+"""The height of a state of the chain, with the space around it."""
 
 
 def plot_expected_downtime(
@@ -227,16 +229,20 @@ def _add_legend(
 
 def plot_chain(graph: nx.MultiDiGraph[int], title: str, lang: str, ax: Axes | None) -> Axes:
     """Draw the likeliest states of a chain, merging those with the same numbers of nodes and the same cause."""
-    ax = _axes.create_axes((_WIDTH_INCHES, 3.2)) if ax is None else _axes.check_axes(ax)
-    palette = _axes.get_palette(ax)
     merged = _merge_states(graph)
+    columns = Counter(data["faults"] for _, data in merged.nodes(data=True))
+    height = 0.8 + _STATE_INCHES * max(*columns.values(), 2)
+    ax = _axes.create_axes((_WIDTH_INCHES, height)) if ax is None else _axes.check_axes(ax)
+    palette = _axes.get_palette(ax)
+    text_width = min(160, 0.85 * _axes.get_size(ax)[0] / len(columns))
     positions = nx.multipartite_layout(merged, subset_key="faults")
     boxes, descriptions = {}, []
     for state, (x, y) in positions.items():
         lines = _describe_state(merged.nodes[state], lang)
         color = palette.error if merged.nodes[state]["cause"] else palette.ok
         style = {"boxstyle": "round,pad=0.5", "facecolor": _axes.blend(ax, color, 0.12), "edgecolor": color}
-        boxes[state] = ax.text(x, -y, "\n".join(lines), ha="center", va="center", bbox=style)
+        wrapped = (part for line in lines for part in _axes.wrap_text(line, text_width, _axes.get_font_size()))
+        boxes[state] = ax.text(x, -y, "\n".join(wrapped), ha="center", va="center", bbox=style)
         descriptions.append(translate("list.separator", lang).join(lines))
 
     line_styles: dict[bool, dict[str, Any]] = {
@@ -252,7 +258,7 @@ def plot_chain(graph: nx.MultiDiGraph[int], title: str, lang: str, ax: Axes | No
     ax.legend(handles=handles, loc="lower left", frameon=False)
 
     ax.update_datalim([(x, -y) for x, y in positions.values()])
-    ax.margins(x=0.18, y=0.25)
+    ax.margins(x=0.5 / max(len(columns) - 1, 1), y=0.5 / max(*(count - 1 for count in columns.values()), 1))
     ax.autoscale_view()
     ax.set_axis_off()
     return _axes.finish_axes(ax, title, "; ".join([title, *descriptions]))

@@ -140,15 +140,16 @@ def describe_row(row: DowntimeRow, duration: float, lang: str) -> str:
     return translate("downtime.row", lang, **fields)
 
 
-def describe_dead_ends(row: DowntimeRow, lang: str) -> list[str]:
+def describe_dead_ends(row: DowntimeRow, lang: str, *, is_labeled: bool) -> list[str]:
     """Return a sentence if a service can be down for good."""
     causes = [cause for cause in row.solution.causes if cause.cause is OutageCause.NEVER_RECOVERS]
     if not causes:
         return []
     services = format_services(causes[0].services, lang)
-    if not causes[0].route:
-        return [translate("downtime.never_starts", lang, services=services)]
-    return [translate("downtime.never_recovers", lang, services=services)]
+    sentence = translate(
+        "downtime.never_recovers" if causes[0].route else "downtime.never_starts", lang, services=services
+    )
+    return [translate("downtime.about_row", lang, label=row.label, text=sentence) if is_labeled else sentence]
 
 
 def describe_model(models: Sequence[FailureModel], lang: str) -> list[str]:

@@ -18,7 +18,7 @@ from hasim.analysis.resting_states import RestingStateSpace
 from hasim.expected_downtime import ExpectedDowntime
 from hasim.plotting._axes import get_alt_text
 from hasim.replay.log.inputs import FaultAction
-from scripts.check_expected_downtime import DESIGNS, build_cluster, compare, solve_task
+from scripts.check_expected_downtime import ADD_QUORUM_DEVICE, DESIGNS, build_cluster, compare, solve_task
 
 HOUR, DAY, YEAR = 3600, 86_400, 365 * 86_400
 RARE: dict[str, Any] = {"node_mttf": YEAR, "node_mttr": 4 * HOUR}
@@ -86,6 +86,15 @@ def test_fencing_prevents_split_brain_only_if_the_network_can_split() -> None:
     assert "Left out: network partitions" in str(result)
 
 
+@pytest.mark.slow
+def test_quorum_device_ends_the_wait_for_all_but_slows_each_failover() -> None:
+    result = build_cluster(2).expected_downtime(**RARE, command=[None, ADD_QUORUM_DEVICE])
+    plain, device = ({cause.cause: cause.downtime for cause in row.solution.causes} for row in result.rows)
+    assert plain["wait_for_all"] > 10
+    assert "wait_for_all" not in device
+    assert device["failover"] > 2 * plain["failover"]
+
+
 def test_each_sixth_kill_waits_for_the_administrator() -> None:
     result = build_cluster(2, migration_threshold=3).expected_downtime(resource_mttf=30 * DAY, duration=100 * YEAR)
     kills = 100 * YEAR / (30 * DAY)
@@ -111,6 +120,12 @@ def test_fixed_timeout_races_with_the_next_failure() -> None:
     cluster = build_cluster(1, migration_threshold=2, failure_timeout=timeout)
     downtime = compute(cluster, resource_mttf=mttf, response_time=None, duration=10 * YEAR)
     assert downtime == pytest.approx(banned / cycle * 10 * YEAR, rel=0.01)
+
+
+@pytest.mark.parametrize("interval", [10, 60, 120, 900, 7200])
+def test_process_failure_costs_half_a_monitor_interval(interval: int) -> None:
+    cluster = build_cluster(1, monitor_interval=interval)
+    assert compute(cluster, resource_mttf=YEAR) == pytest.approx(interval / 2, abs=1)
 
 
 def test_short_failure_timeout_is_a_part_of_the_recovery() -> None:
@@ -245,6 +260,7 @@ def test_interrupt_gives_bounds_that_refine_narrows(monkeypatch: pytest.MonkeyPa
         result = build_cluster(2).expected_downtime(**RARE)
     monkeypatch.undo()
     assert "between" in get_alt_text(result.plot())
+    assert result.summary()["availability"].isna().all()
     result.refine()
     assert result.is_complete
 
