@@ -39,6 +39,7 @@ def measure(name: str, session: Session, rates: dict[str, Any]) -> None:
     """Print the cost of a result, and of solving it again for another rate."""
     start = time.process_time()
     result = session.expected_downtime(**rates)
+    figure = repr(result)
     explored = time.process_time()
     result.set_rates(response_time=2 * HOUR)
     repr(result)
@@ -46,7 +47,7 @@ def measure(name: str, session: Session, rates: dict[str, Any]) -> None:
     megabytes = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
     print(
         f"{name}: {len(result.rows[0].chain.states)} states in {explored - start:.1f} s, another rate in "
-        f"{1000 * (solved - explored):.0f} ms, peak memory {megabytes:.0f} MB, {result!r}"
+        f"{1000 * (solved - explored):.0f} ms, peak memory {megabytes:.0f} MB, {figure}"
     )
 
 

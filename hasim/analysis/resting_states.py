@@ -238,13 +238,17 @@ def _find_cause(world: World, sample: StateSample, nodes: Sequence[str], down: S
     cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     if cluster.options.fencing_enabled and any(node.unclean for node in cluster.nodes):
         return OutageCause.UNFENCED
+    return _find_placement_cause(viewpoint.cib, world, sample, down)
 
+
+def _find_placement_cause(cib: Cib, world: World, sample: StateSample, down: Sequence[str]) -> OutageCause:
+    """Return why services are unavailable in a partition that may run them, by asking the scheduler."""
     members = {member for name in down for member in sample.catalog.members[name]}
-    if _can_place(viewpoint.cib, world, members):
+    if _can_place(cib, world, members):
         return OutageCause.OTHER
     if sample.fail_counts:
         failed = {name for name, _ in sample.fail_counts}
-        if _can_place(clear_failures(viewpoint.cib, failed, list(world.machines)), world, members):
+        if _can_place(clear_failures(cib, failed, list(world.machines)), world, members):
             return OutageCause.FAIL_COUNT
     return OutageCause.NO_ELIGIBLE_NODE
 

@@ -252,7 +252,7 @@ def plot_chain(graph: nx.MultiDiGraph[int], title: str, lang: str, ax: Axes | No
     for source, target, data in merged.edges(data=True):
         ends = {"patchA": boxes[source].get_bbox_patch(), "patchB": boxes[target].get_bbox_patch()}
         arrow = {"arrowstyle": "-|>", "connectionstyle": "arc3,rad=0.1", **ends, **line_styles[data["is_failure"]]}
-        ax.annotate("", boxes[target].get_position(), boxes[source].get_position(), arrowprops=arrow)
+        ax.annotate("", boxes[target].get_position(), boxes[source].get_position(), arrowprops=arrow, zorder=1)
     names = {True: translate("plot.downtime.failure", lang), False: translate("plot.downtime.repair", lang)}
     handles = [Line2D([], [], label=names[key], **style) for key, style in line_styles.items()]
     ax.legend(handles=handles, loc="lower left", frameon=False)
@@ -277,7 +277,7 @@ def _merge_states(graph: nx.MultiDiGraph[int]) -> nx.DiGraph[Any]:
     for source, target, data in graph.edges(data=True):
         if keys[source] != keys[target] and keys[source] in merged and keys[target] in merged:
             merged.add_edge(keys[source], keys[target], is_failure=EventKind(data["event"]).is_failure)
-    return merged
+    return nx.convert_node_labels_to_integers(merged)  # The layout would otherwise depend on the hash seed.
 
 
 def _describe_state(state: Mapping[str, Any], lang: str) -> list[str]:
