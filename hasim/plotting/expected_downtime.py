@@ -277,7 +277,8 @@ def _merge_states(graph: nx.MultiDiGraph[int]) -> nx.DiGraph[Any]:
     for source, target, data in graph.edges(data=True):
         if keys[source] != keys[target] and keys[source] in merged and keys[target] in merged:
             merged.add_edge(keys[source], keys[target], is_failure=EventKind(data["event"]).is_failure)
-    return nx.convert_node_labels_to_integers(merged)  # The layout would otherwise depend on the hash seed.
+    # With strings in the keys, the layout would depend on the hash seed.
+    return nx.DiGraph(nx.convert_node_labels_to_integers(merged))
 
 
 def _describe_state(state: Mapping[str, Any], lang: str) -> list[str]:
