@@ -106,6 +106,14 @@ class UnitTimeout(UnitEvent):
     """A unit has taken too long to start or stop."""
 
 
+class UnitCommandDue(NamedTuple):
+    """An Exec command of a unit has finished waiting. `position` is its index among the commands of its setting."""
+
+    unit: str
+    position: int
+    continuation: object
+
+
 class UnitRestartDue(UnitEvent):
     """The ``RestartSec`` delay of a unit has elapsed."""
 

@@ -112,8 +112,8 @@ class UnitState:
     SubState. ``since`` is the simulated time (ms) of the last change. ``result`` is the result of the last run
     (success, exit-code, signal, timeout or start-limit). ``main_pid`` is kept for the status display after the process
     has ended, and ``status`` and ``signal`` record how it ended. ``outcome`` is the result of the last job (done,
-    failed, dependency, canceled or timeout). ``timer`` is the ID of the queued timeout or restart event. ``starts``
-    holds the times (ms) of recent starts.
+    failed, dependency, canceled or timeout). ``timer`` is the ID of the queued timeout or restart event, and
+    ``command_timer`` that of the event that resumes an Exec command. ``starts`` holds the times (ms) of recent starts.
     """
 
     active: str = "inactive"
@@ -125,6 +125,7 @@ class UnitState:
     signal: int = 0
     outcome: str = "done"
     timer: int = 0
+    command_timer: int = 0
     starts: tuple[int, ...] = ()
 
 

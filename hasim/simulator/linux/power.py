@@ -33,6 +33,8 @@ def power_off(sim: MutableWorld, node: str) -> None:
     for state in machine.units.values():
         if state.timer:
             sim.cancel(state.timer)
+        if state.command_timer:
+            sim.cancel(state.command_timer)
     for event in sim.list_pending(BootCompletionDue):
         if event.node == node:
             sim.cancel(event.number)

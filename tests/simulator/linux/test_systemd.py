@@ -147,6 +147,39 @@ def test_exec_hooks_run_on_start_and_stop() -> None:
     assert "ExecStartPost\nExecStop\nExecStopPost\n" == text
 
 
+@pytest.mark.parametrize(
+    ("settings", "verb", "seconds", "state"),
+    [
+        ("ExecStartPre=/bin/sleep 30", "start", 30, "active"),
+        ("ExecStartPre=/bin/sleep 30\nTimeoutStartSec=10", "start", 10, "failed"),
+        ("ExecStartPost=/bin/sleep 200", "start", 90, "failed"),
+        ("ExecStop=/bin/sh -c 'kill $MAINPID; sleep 30'", "stop", 30, "inactive"),
+        ("ExecStop=/bin/sleep 8\nExecStop=/bin/sleep 8\nTimeoutStopSec=10", "stop", 16, "inactive"),
+        ("ExecStop=/bin/sleep 30\nTimeoutStopSec=10", "stop", 10, "failed"),
+    ],
+)
+def test_each_slow_command_ends_at_the_unit_timeout(settings: str, verb: str, seconds: int, state: str) -> None:
+    sim = create_simulation()
+    write_unit(sim, "low", f"ExecStart=/usr/sbin/low\n{settings}")
+    if verb == "stop":
+        run_shell(sim, "systemctl start low")
+    began = sim.time
+    run_shell(sim, f"systemctl {verb} low")
+    assert round((sim.time - began) / 1000) == seconds
+    assert get_states(sim, "low") == [state]
+    assert bool(find_pids(sim, "node1", "low")) == (state == "active")
+
+
+def test_power_loss_ends_a_slow_command() -> None:
+    sim = create_simulation()
+    write_unit(sim, "low", "ExecStart=/usr/sbin/low\nExecStartPre=/bin/sh -c 'sleep 30; touch /root/late'")
+    systemd.start(sim, "node1", "low.service")
+    assert get_states(sim, "low") == ["activating"]
+    power_off(sim, "node1")
+    sim.wait(60_000)
+    assert not sim.machines["node1"].files.exists("/root/late")
+
+
 def test_failing_unit_hits_start_limit() -> None:
     """The default limit is five starts in ten seconds."""
     sim = create_simulation()

@@ -38,17 +38,27 @@ class LaunchRequest:
 
 
 class UnitCommand(NamedTuple):
-    """A request to run a short command, such as ExecStartPre. The handler returns a `UnitCommandResult`."""
+    """A request to run a short command, such as ExecReload, to its end. The handler returns a `UnitCommandResult`."""
 
     words: tuple[str, ...]
     environment: Mapping[str, str]
 
 
+class ResumableCommand(NamedTuple):
+    """A request to run or resume a command until it waits. The handler returns a `UnitCommandResult`."""
+
+    words: tuple[str, ...]
+    environment: Mapping[str, str]
+    continuation: object = None
+
+
 class UnitCommandResult(NamedTuple):
-    """The exit status and the standard error of a `UnitCommand`."""
+    """The exit status and standard error of a command. One that waits has a `continuation`, due in `delay` ms."""
 
     status: int
     stderr: str = ""
+    continuation: object = None
+    delay: int = 0
 
 
 Daemon = Callable[["MutableWorld", str, LaunchRequest], LaunchResult]
@@ -72,6 +82,16 @@ def run_command(
     if not sim.machines[node].files.is_file(words[0]):
         return UnitCommandResult(EXEC_FAILED)
     result: UnitCommandResult = sim.request(UnitCommand(words, environment), node)
+    return result
+
+
+def run_resumable_command(
+    sim: MutableWorld, node: str, words: tuple[str, ...], environment: Mapping[str, str], continuation: object
+) -> UnitCommandResult:
+    """Run a command, or resume it from a continuation, until it ends or waits."""
+    if not sim.machines[node].files.is_file(words[0]):
+        return UnitCommandResult(EXEC_FAILED)
+    result: UnitCommandResult = sim.request(ResumableCommand(words, environment, continuation), node)
     return result
 
 

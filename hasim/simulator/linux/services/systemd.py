@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.engine import on
-from hasim.simulator.linux.events import ProcessEnded, ProcessReady, UnitRestartDue, UnitTimeout
+from hasim.simulator.linux.events import ProcessEnded, ProcessReady, UnitCommandDue, UnitRestartDue, UnitTimeout
 from hasim.simulator.linux.machine import Machine, SystemdJob, UnitState
 from hasim.simulator.linux.process import ExitStatus, Process
 from hasim.simulator.linux.services import unit_state_machine
@@ -379,6 +379,14 @@ def _stop_bound(sim: MutableWorld, node: str, name: str) -> None:
         for unit in list(machine.loaded.values()):
             if name in unit.get_unit_names("BindsTo"):
                 _queue_stop(sim, node, unit.name, set())
+
+
+@on(UnitCommandDue)
+def _on_command_due(sim: MutableWorld, event: ScheduledEvent[UnitCommandDue]) -> None:
+    name, position, continuation = event.data
+    unit = sim.machines[event.node].loaded[name]
+    unit_state_machine.run_state_commands(sim, event.node, unit, position, continuation)
+    _advance_jobs(sim, event.node, name)
 
 
 @on(UnitTimeout)

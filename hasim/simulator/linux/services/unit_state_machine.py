@@ -9,12 +9,19 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from hasim.simulator.linux.events import UnitChanged, UnitEvent, UnitRestartDue, UnitTimeout
+from hasim.simulator.linux.events import UnitChanged, UnitCommandDue, UnitEvent, UnitRestartDue, UnitTimeout
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.machine import UnitState
 from hasim.simulator.linux.process import CONT, KILL, SIGNALS, ExitStatus, Process, kill
-from hasim.simulator.linux.services.exec_lines import EXEC_FAILED, LaunchRequest, LaunchResult, launch, run_command
+from hasim.simulator.linux.services.exec_lines import (
+    EXEC_FAILED,
+    LaunchRequest,
+    LaunchResult,
+    launch,
+    run_command,
+    run_resumable_command,
+)
 from hasim.simulator.linux.services.unitfile import UnitFile
 from hasim.util.fast_replace import replace
 
@@ -30,6 +37,13 @@ _RESTARTS: Mapping[str, frozenset[str]] = {
     "on-abnormal": frozenset({"signal", "timeout"}),
     "on-abort": frozenset({"signal"}),
 }
+_COMMAND_SETTINGS = {
+    "start-pre": "ExecStartPre",
+    "start": "ExecStart",
+    "start-post": "ExecStartPost",
+    "stop": "ExecStop",
+}
+"""The setting with the commands that run in each state."""
 _STATUS_WORDS = "SUCCESS FAILURE INVALIDARGUMENT NOTIMPLEMENTED NOPERMISSION NOTINSTALLED NOTCONFIGURED NOTRUNNING"
 _STATUS_NAMES = {**dict(enumerate(_STATUS_WORDS.split())), EXEC_FAILED: "EXEC"}
 _SIGNAL_NAMES = {number: name for name, number in SIGNALS.items()}
@@ -55,9 +69,14 @@ def _update_state(sim: MutableWorld, node: str, name: str, **changes: Any) -> No
 
 
 def _stop_timer(sim: MutableWorld, node: str, name: str) -> None:
-    if timer := _get_state(sim, node, name).timer:
-        sim.cancel(timer)
-        _update_state(sim, node, name, timer=0)
+    """Cancel a unit's timeout or restart, and abandon the command that it is waiting for."""
+    state = _get_state(sim, node, name)
+    if state.command_timer:
+        sim.cancel(state.command_timer)
+    if state.timer:
+        sim.cancel(state.timer)
+    if state.timer or state.command_timer:
+        _update_state(sim, node, name, timer=0, command_timer=0)
 
 
 def _set_timer(sim: MutableWorld, node: str, name: str, event_type: type[UnitEvent], milliseconds: int | None) -> None:
@@ -86,20 +105,63 @@ def begin_start(sim: MutableWorld, node: str, unit: UnitFile) -> None:
         sim, node, name, active="activating", sub="start-pre", result="success", main_pid=0, status=0, signal=0
     )
     _update_state(sim, node, name, starts=(*recent, sim.time))
+    run_state_commands(sim, node, unit)
+
+
+def run_state_commands(sim: MutableWorld, node: str, unit: UnitFile, index: int = 0, continuation: Any = None) -> None:
+    """Run the commands of a unit's present state, from `index` on, and then enter the next state.
+
+    A command that waits is resumed by a `UnitCommandDue` event. Each has its own timeout; see systemd.service(5).
+    """
+    state = _get_state(sim, node, unit.name)
     environment = _read_environment(sim.machines[node].files, unit)
-    if (status := _run_all(sim, node, unit, "ExecStartPre", environment)) == 0:
-        _exec_start(sim, node, unit, environment)
-    else:
+    commands = unit.get_commands(_COMMAND_SETTINGS[state.sub])
+    status = 0
+    while index < len(commands) and not status:
+        words = _expand_words(commands[index].words, environment, state.main_pid)
+        run = run_resumable_command(sim, node, words, environment, continuation)
+        if _get_state(sim, node, unit.name).sub != state.sub:
+            return  # The command has ended the main process.
+        if run.continuation is not None:
+            if continuation is None:
+                _set_timeout(sim, node, unit)
+            timer = sim.schedule(run.delay, UnitCommandDue(unit.name, index, run.continuation), node)
+            _update_state(sim, node, unit.name, command_timer=timer)
+            return
+        status = 0 if commands[index].ignore else run.status
+        index, continuation = index + 1, None
+    _stop_timer(sim, node, unit.name)
+    if state.sub == "stop":
+        _terminate(sim, node, unit)
+    elif status:
         _mark_failed(sim, node, unit, ExitStatus(status))
+    elif state.sub == "start-pre":
+        _exec_start(sim, node, unit, environment)
+    elif state.sub == "start":
+        _exec_start_post(sim, node, unit)
+    else:
+        _mark_started(sim, node, unit)
+
+
+def _set_timeout(sim: MutableWorld, node: str, unit: UnitFile) -> None:
+    """Limit the time that a unit spends in its present state. By default, a oneshot unit has no limit to start."""
+    if _get_state(sim, node, unit.name).active == "deactivating":
+        milliseconds = unit.get_timeout("TimeoutStopSec", _TIMEOUT_MS)
+    else:
+        milliseconds = unit.get_timeout("TimeoutStartSec", 0 if _is_oneshot(unit) else _TIMEOUT_MS)
+    _set_timer(sim, node, unit.name, UnitTimeout, milliseconds)
+
+
+def _is_oneshot(unit: UnitFile) -> bool:
+    return unit.type == "oneshot" or not unit.get_commands("ExecStart")
 
 
 def _exec_start(sim: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
-    commands = unit.get_commands("ExecStart")
-    if unit.type == "oneshot" or not commands:
-        _run_oneshot(sim, node, unit, environment)
-        return
     _update_state(sim, node, unit.name, sub="start")
-    words = _expand_words(commands[0].words, environment, 0)
+    if _is_oneshot(unit):
+        run_state_commands(sim, node, unit)
+        return
+    words = _expand_words(unit.get_commands("ExecStart")[0].words, environment, 0)
     launched = launch(sim, node, LaunchRequest(unit, words, environment))
     if _get_state(sim, node, unit.name).sub != "start":
         return  # the process has already exited
@@ -112,30 +174,19 @@ def _exec_start(sim: MutableWorld, node: str, unit: UnitFile, environment: Mappi
 
 def _await_readiness(sim: MutableWorld, node: str, unit: UnitFile, launched: LaunchResult) -> None:
     if launched.ready or unit.type not in ("notify", "forking"):
-        _mark_started(sim, node, unit)
+        _exec_start_post(sim, node, unit)
     else:
-        _set_timer(sim, node, unit.name, UnitTimeout, unit.get_timeout("TimeoutStartSec", _TIMEOUT_MS))
-
-
-def _run_oneshot(sim: MutableWorld, node: str, unit: UnitFile, environment: Mapping[str, str]) -> None:
-    status = _run_all(sim, node, unit, "ExecStart", environment)
-    if status := status or _run_all(sim, node, unit, "ExecStartPost", environment):
-        _mark_failed(sim, node, unit, ExitStatus(status))
-    elif unit.get_boolean("RemainAfterExit"):
-        log_message(sim, node, f"Started {unit.description}.")
-        _update_state(sim, node, unit.name, active="active", sub="exited")
-    else:
-        _update_state(sim, node, unit.name, active="inactive", sub="dead")
-        _clean_up(sim, node, unit)
+        _set_timeout(sim, node, unit)
 
 
 def reload_service(sim: MutableWorld, node: str, unit: UnitFile) -> int:
     """Run the ExecReload commands of an active service, and return the exit status of the first that fails, or 0."""
-    return _run_all(sim, node, unit, "ExecReload", _read_environment(sim.machines[node].files, unit))
+    return _run_all(sim, node, unit, "ExecReload")
 
 
-def _run_all(sim: MutableWorld, node: str, unit: UnitFile, key: str, environment: Mapping[str, str]) -> int:
-    """Run the commands of an Exec setting until a command fails. Return its exit status, or 0 if none fails."""
+def _run_all(sim: MutableWorld, node: str, unit: UnitFile, key: str) -> int:
+    """Run the commands of an Exec setting without a timeout. Return the status of the first that fails, or 0."""
+    environment = _read_environment(sim.machines[node].files, unit)
     for command in unit.get_commands(key):
         words = _expand_words(command.words, environment, _get_state(sim, node, unit.name).main_pid)
         status = run_command(sim, node, words, environment).status
@@ -167,41 +218,52 @@ def _expand_words(words: tuple[str, ...], environment: Mapping[str, str], main_p
     return tuple(result)
 
 
+def _exec_start_post(sim: MutableWorld, node: str, unit: UnitFile) -> None:
+    _update_state(sim, node, unit.name, sub="start-post")
+    run_state_commands(sim, node, unit)
+
+
 def _mark_started(sim: MutableWorld, node: str, unit: UnitFile) -> None:
-    _stop_timer(sim, node, unit.name)
-    if status := _run_all(sim, node, unit, "ExecStartPost", _read_environment(sim.machines[node].files, unit)):
-        _mark_failed(sim, node, unit, ExitStatus(status))
+    if _is_oneshot(unit) and not unit.get_boolean("RemainAfterExit"):
+        _update_state(sim, node, unit.name, active="inactive", sub="dead")
+        _clean_up(sim, node, unit)
         return
-    _update_state(sim, node, unit.name, active="active", sub="running")
+    _update_state(sim, node, unit.name, active="active", sub="exited" if _is_oneshot(unit) else "running")
     log_message(sim, node, f"Started {unit.description}.")
 
 
 def mark_ready(sim: MutableWorld, node: str, process: Process) -> None:
     """Activate a starting service whose main process has reported readiness."""
     state = _get_state(sim, node, process.unit)
-    if state.active == "activating" and state.main_pid == process.pid:
-        _mark_started(sim, node, sim.machines[node].loaded[process.unit])
+    if state.sub == "start" and state.main_pid == process.pid:
+        _exec_start_post(sim, node, sim.machines[node].loaded[process.unit])
 
 
 def begin_stop(sim: MutableWorld, node: str, unit: UnitFile) -> None:
     """Run ExecStop and signal the remaining processes, leaving the unit inactive or deactivating."""
     name = unit.name
-    main = _get_state(sim, node, name).main_pid
-    if not name.endswith(".service") or not _list_processes(sim, node, name):
-        if _get_state(sim, node, name).sub == "exited":
-            _run_all(sim, node, unit, "ExecStop", _read_environment(sim.machines[node].files, unit))
-            _clean_up(sim, node, unit)
+    _stop_timer(sim, node, name)
+    is_started = _list_processes(sim, node, name) or _get_state(sim, node, name).sub == "exited"
+    if not name.endswith(".service") or not is_started:
         _update_state(sim, node, name, active="inactive", sub="dead")
         return
-    others = [process.pid for process in _list_processes(sim, node, name) if process.pid != main]
     log_message(sim, node, f"Stopping {unit.description}...")
-    _update_state(sim, node, name, active="deactivating", sub="stop-sigterm")
-    _set_timer(sim, node, name, UnitTimeout, unit.get_timeout("TimeoutStopSec", _TIMEOUT_MS))
-    _run_all(sim, node, unit, "ExecStop", _read_environment(sim.machines[node].files, unit))
-    mode = _get_kill_mode(unit)
-    if mode == "none" and _list_processes(sim, node, name):
-        _mark_stopped(sim, node, unit, ExitStatus())
-    for pid in [main] * (mode != "none") + others * (mode == "control-group"):
+    _update_state(sim, node, name, active="deactivating", sub="stop")
+    run_state_commands(sim, node, unit)
+
+
+def _terminate(sim: MutableWorld, node: str, unit: UnitFile) -> None:
+    """Signal the processes that ExecStop has left."""
+    state, mode = _get_state(sim, node, unit.name), _get_kill_mode(unit)
+    if mode == "none" or sim.machines[node].find_process(state.main_pid) is None:
+        _mark_stopped(sim, node, unit, ExitStatus(state.status, state.signal))
+        return
+    _update_state(sim, node, unit.name, sub="stop-sigterm")
+    _set_timeout(sim, node, unit)
+    pids = [state.main_pid]
+    if mode == "control-group":
+        pids += [process.pid for process in _list_processes(sim, node, unit.name) if process.pid != state.main_pid]
+    for pid in pids:
         _signal(sim, node, pid, unit.kill_signal)
         _signal(sim, node, pid, CONT)  # so that a frozen process can handle the signal
 
@@ -225,7 +287,7 @@ def _clean_up(sim: MutableWorld, node: str, unit: UnitFile) -> None:
     if mode == "control-group" or (mode == "mixed" and sends_sigkill):
         for process in _list_processes(sim, node, unit.name):
             _signal(sim, node, process.pid, KILL if sends_sigkill else unit.kill_signal)
-    _run_all(sim, node, unit, "ExecStopPost", _read_environment(sim.machines[node].files, unit))
+    _run_all(sim, node, unit, "ExecStopPost")
 
 
 # -- exits --
@@ -241,7 +303,9 @@ def handle_process_exit(sim: MutableWorld, node: str, process: Process, outcome:
     if (not starting and state.main_pid != process.pid) or state.sub == "auto-restart":
         return False
     _update_state(sim, node, unit.name, main_pid=process.pid)
-    if state.active == "deactivating":
+    if state.sub == "stop":  # The unit has not stopped until ExecStop has ended.
+        _update_state(sim, node, unit.name, status=outcome.status, signal=outcome.signal)
+    elif state.active == "deactivating":
         _mark_stopped(sim, node, unit, outcome)
     elif outcome.clean or (outcome.status in unit.success_statuses and not outcome.signal):
         _mark_succeeded(sim, node, unit, outcome)
@@ -254,6 +318,9 @@ def _mark_stopped(sim: MutableWorld, node: str, unit: UnitFile, outcome: ExitSta
     _stop_timer(sim, node, unit.name)
     _update_state(sim, node, unit.name, active="inactive", sub="dead", status=outcome.status, signal=outcome.signal)
     _clean_up(sim, node, unit)
+    if _get_state(sim, node, unit.name).result == "timeout":
+        _update_state(sim, node, unit.name, active="failed", sub="failed")
+        log_message(sim, node, f"{unit.name}: Failed with result 'timeout'.")
     log_message(sim, node, f"Stopped {unit.description}.")
 
 
@@ -302,12 +369,17 @@ def handle_timeout(sim: MutableWorld, node: str, unit: UnitFile) -> None:
     The unit is never restarted after a stop timeout.
     """
     state = _get_state(sim, node, unit.name)
+    if state.sub == "stop":
+        log_message(sim, node, f"{unit.name}: Stopping timed out. Terminating.")
+        _update_state(sim, node, unit.name, result="timeout")
+        _terminate(sim, node, unit)
+        return
     killing = unit.get_boolean("SendSIGKILL", True) and _get_kill_mode(unit) != "none"
     if state.active == "deactivating":
         message = f"State 'stop-sigterm' timed out. {'Killing' if killing else 'Skipping SIGKILL'}."
         unit = replace(unit, text=f"{unit.text}\n[Service]\nRestart=no\n")
     else:
-        message = "start operation timed out. Terminating."
+        message = f"{state.sub} operation timed out. Terminating."
     log_message(sim, node, f"{unit.name}: {message}")
     _mark_failed(sim, node, unit, ExitStatus(signal=KILL) if killing else ExitStatus(), "timeout")
     if killing:

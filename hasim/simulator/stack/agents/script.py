@@ -48,10 +48,10 @@ _STATUS_AFTER = {
 
 
 class ScriptCommand(NamedTuple):
-    """An agent's path, its action and its environment."""
+    """A script's path, its arguments, such as an agent's action, and its environment."""
 
     path: str
-    action: str
+    arguments: tuple[str, ...]
     environment: Mapping[str, str]
 
 
@@ -160,7 +160,7 @@ def _build_command(call: AgentCall) -> ScriptCommand:
     environment = build_environment(call.machine, request)
     if not call.by_hand:
         environment["HA_LOGFACILITY"] = "daemon"
-    return ScriptCommand(f"{AGENT_DIRECTORY}/{request.provider}/{request.type}", action, environment)
+    return ScriptCommand(f"{AGENT_DIRECTORY}/{request.provider}/{request.type}", (action,), environment)
 
 
 def build_environment(machine: Machine, request: OperationRequest) -> dict[str, str]:
@@ -235,14 +235,14 @@ def _query_status(machine: Machine, parameters: Mapping[str, str]) -> int:
     values = {name: value for name, value in parameters.items() if not name.startswith("#")}
     meta = {**report.meta, "CRM_meta_name": "monitor", "CRM_meta_interval": "10000"}
     request = OperationRequest(resource, "ocf", provider, type_, "monitor", 10_000, 20_000, "", OK, values, meta)
-    run = _run_on_copy(machine, ScriptCommand(path, "monitor", build_environment(machine, request)))
+    run = _run_on_copy(machine, ScriptCommand(path, ("monitor",), build_environment(machine, request)))
     return report.status if run.refusal or not run.is_local else _DEGRADED.get(run.status, run.status)
 
 
 def run_metadata_action(machine: Machine, provider: str, type_: str) -> ScriptRun:
     """Run a script's ``meta-data`` action without changing the machine."""
     environment = {"OCF_ROOT": OCF_ROOT, "OCF_RESOURCE_PROVIDER": provider, "OCF_RESOURCE_TYPE": type_}
-    return _run_on_copy(machine, ScriptCommand(f"{AGENT_DIRECTORY}/{provider}/{type_}", "meta-data", environment))
+    return _run_on_copy(machine, ScriptCommand(f"{AGENT_DIRECTORY}/{provider}/{type_}", ("meta-data",), environment))
 
 
 def read_metadata(machine: Machine, provider: str, type_: str) -> Element | None:

@@ -20,6 +20,8 @@ from hasim.simulator.stack.observation import Observation
 
 QUERY_MS, POLL_INTERVAL_MS = 30, 500
 """Duration in ms of a unit state query, and the interval in ms at which a job is polled."""
+_TIMEOUT_REASON = "Investigate reason for timeout, and adjust configured operation timeout if necessary"
+"""The exit reason that the executor reports if a job outlasts the operation. The job itself continues."""
 _EXECUTOR_ERROR = 4
 """The execution status of an action that systemd refuses."""
 _MISSING = 7
@@ -53,11 +55,11 @@ class SystemdUnit(ResourceAgent):
         return systemd.get_unit_file(call.machine, resolve_unit(call.machine, call.request.type)) is None
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Return OK if the unit is active; waits while it is activating or reloading."""
+        """Return OK if the unit is active; waits while it is changing its state."""
         if self._unknown(call):
             return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=QUERY_MS)
         state = self._state(call)
-        if state in ("activating", "reloading") and not self._is_restarting(call):
+        if state in ("activating", "deactivating", "reloading") and not self._is_restarting(call):
             return ActionPending("look", POLL_INTERVAL_MS)
         if state == "active":
             return ActionResult(OK, after=QUERY_MS)
@@ -98,8 +100,6 @@ class SystemdUnit(ResourceAgent):
         return ActionPending("look", QUERY_MS)
 
     def _wait_for_job(self, call: AgentCall, failed: tuple[str, ...]) -> ActionOutcome:
-        return (
-            ActionResult(ERROR, after=QUERY_MS)
-            if self._state(call) in failed
-            else ActionPending("look", POLL_INTERVAL_MS)
-        )
+        if self._state(call) in failed:
+            return ActionResult(ERROR, after=QUERY_MS)
+        return ActionPending("look", POLL_INTERVAL_MS, note=_TIMEOUT_REASON)

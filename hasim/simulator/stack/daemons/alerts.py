@@ -140,7 +140,8 @@ def run(sim: Simulation, event: ScheduledEvent[events.AlertDue]) -> None:
         log("alert_complete", f"Could not send alert: Not installed ({path}: No such file or directory)")
         return
     if machine.files.is_file(path) and entry.mode & 0o111:
-        status, stderr = run_command(sim, node, (path,), {**event.data.variables, "USER": "hacluster"})
+        result = run_command(sim, node, (path,), {**event.data.variables, "USER": "hacluster"})
+        status, stderr = result.status, result.stderr
     else:
         # The child process reports this, and only to the system log.
         syslog(sim, node, daemon, f" error: Unable to execute {alert}: Permission denied", pid)

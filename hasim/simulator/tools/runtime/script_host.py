@@ -1,4 +1,4 @@
-"""Run the shell script of a resource agent concurrently with the rest of the simulation.
+"""Run the script of a resource agent, or a unit's command, concurrently with the rest of the simulation.
 
 An event handler cannot block, and a suspended interpreter cannot be stored in an immutable world. A script that waits
 is therefore abandoned and later run again from its start. A journal of its effects lets the second run skip what has
@@ -277,7 +277,7 @@ def _run_to_end(host: _ScriptHost, command: ScriptCommand, streams: CommandStrea
             streams.err(_EXEC_FAILED)
             return ScriptRun(INSUFFICIENT_PRIVILEGES)
         parse_shebang(host.tree.read(command.path), host.tree)
-        words = [command.path, command.action]
+        words = [command.path, *command.arguments]
         return ScriptRun(ShellInterpreter(host, state).run_external(words, streams, dict(command.environment)))
     except BadInterpreterError:
         streams.err(_EXEC_FAILED)

@@ -24,7 +24,7 @@ from hasim.simulator.linux.packages.agent_files import MODEL_RUNNER
 from hasim.simulator.linux.programs import module_index as _table  # noqa: F401 (registers the base system's programs)
 from hasim.simulator.linux.programs import registry
 from hasim.simulator.linux.programs.machine_context import MachineFiles, PowerLostError
-from hasim.simulator.linux.services.exec_lines import UnitCommand, UnitCommandResult
+from hasim.simulator.linux.services.exec_lines import ResumableCommand, UnitCommand, UnitCommandResult
 from hasim.simulator.linux.shell import builtins as _builtins  # noqa: F401 (registers the shell's own commands)
 from hasim.simulator.linux.shell.background import start_background
 from hasim.simulator.linux.shell.interpreter import NOT_EXECUTABLE, ShellInterpreter
@@ -35,7 +35,7 @@ from hasim.simulator.linux.shell.tty import FollowRequest, TerminalInterrupt, Te
 from hasim.simulator.linux.shell.typed_lines import expand_history, format_paste_hint
 from hasim.simulator.linux.shell.word_parser import UnsupportedSyntaxError
 from hasim.simulator.linux.time_formats import get_timezone, resolve_tz_variable
-from hasim.simulator.stack.agents.script import ScriptRequest, ScriptRun
+from hasim.simulator.stack.agents.script import ScriptCommand, ScriptRequest, ScriptRun
 from hasim.simulator.stack.world import Simulation, World
 from hasim.simulator.tools.common.cib_file import CibFile, MissingCibFile
 from hasim.simulator.tools.crm.language.agents import use_node_agents
@@ -520,7 +520,7 @@ class MachineHost:
 
 @on(UnitCommand)
 def _run_unit_command(sim: Simulation, event: ScheduledEvent[UnitCommand]) -> UnitCommandResult:
-    """Run a short command, such as ExecStartPre or an alert agent, and discard its standard output."""
+    """Run a short command, such as ExecReload or an alert agent, and discard its standard output."""
     node, (words, environment) = event.node, event.data
     state = make_login_state(node)
     state.cwd, state.name = "/", NAME
@@ -536,6 +536,15 @@ def _run_unit_command(sim: Simulation, event: ScheduledEvent[UnitCommand]) -> Un
     except (Unsupported, UnsupportedSyntaxError, NestingTooDeep) as refusal:
         return UnitCommandResult(REFUSED, f"{describe_refusal(refusal)}\n")
     return UnitCommandResult(status, "".join(stderr))
+
+
+@on(ResumableCommand)
+def _run_resumable_command(sim: Simulation, event: ScheduledEvent[ResumableCommand]) -> UnitCommandResult:
+    """Run a unit's command, such as ExecStop, in the same way as an agent's script."""
+    words, environment, continuation = event.data
+    command = ScriptCommand(words[0], words[1:], environment)
+    run: ScriptRun = sim.request(ScriptRequest(command, continuation), event.node)
+    return UnitCommandResult(REFUSED if run.refusal else run.status, run.stderr, run.continuation, run.delay)
 
 
 @on(ScriptRequest)

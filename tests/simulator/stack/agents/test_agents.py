@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from hasim import Cluster
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.stack import Simulation, find_running, read_statuses
@@ -121,3 +122,15 @@ def test_unsupported_agent_error_names_agent(agent: str) -> None:
 def test_resource_with_missing_agent_stays_stopped() -> None:
     world = after(servers(), commit(f"{BASE}primitive r ocf:heartbeat:NoSuchThing op monitor interval=10s"))
     assert find_running(world) == {"r": []}
+
+
+def test_slow_unit_fails_at_the_timeout_of_its_operation() -> None:
+    cluster = Cluster(["east"])
+    unit = "[Service]\nExecStart=/usr/bin/sleep infinity\nExecStop=/usr/bin/sleep 60\n"
+    cluster.write("east", "/etc/systemd/system/slow.service", unit)
+    cluster.run("east", "pcs resource create slow systemd:slow op stop timeout=20s")
+    cluster.settle()
+    cluster.run("east", "pcs resource disable slow")
+    cluster.wait(25)
+    assert cluster.fail_count("slow", "east") > 0
+    assert cluster.run("east", "systemctl is-active slow").stdout == "deactivating\n"
