@@ -94,8 +94,13 @@ class Dialect(StrEnum):
         return self is not Dialect.V1_1
 
     @property
-    def records_partial_digests(self) -> bool:
-        """Whether history entries include digests of parameter subsets and omit ``last-run``."""
+    def records_last_run(self) -> bool:
+        """Whether the history entries of one-time operations have the attribute ``last-run``."""
+        return self is Dialect.V1_1
+
+    @property
+    def has_reload_agent(self) -> bool:
+        """Whether agents follow OCF 1.1, with ``reload-agent``. Earlier, ``reload`` applied non-unique parameters."""
         return self is not Dialect.V1_1
 
     @property

@@ -176,6 +176,8 @@ class ResourceAgent:
         The agent's table in ``data/agent_checks.toml``, whose rules are applied before each action.
     reloadable : frozenset of str or None
         The parameters that can change without a restart, or None if the agent has no reload action.
+    legacy_reloadable : frozenset of str or None
+        The same for the agent's version in dialect 1.1.
     timeouts : mapping of str to int
         The recommended timeout of each action, in seconds. Other actions use ``DEFAULT_TIMEOUT``.
     advised_actions : tuple
@@ -194,6 +196,7 @@ class ResourceAgent:
     wide: ClassVar[bool] = False
     in_executor: ClassVar[bool] = False
     reloadable: ClassVar[frozenset[str] | None] = None
+    legacy_reloadable: ClassVar[frozenset[str] | None] = None
     fits_any_server: ClassVar[bool] = True
     has_metadata: ClassVar[bool] = True
     parameters: tuple[str, ...] = ()

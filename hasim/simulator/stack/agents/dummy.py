@@ -32,6 +32,7 @@ class Dummy(ResourceAgent):
     drops_instance_number = True
     parameters: tuple[str, ...] = ("state", "passwd", "fake", "op_sleep", "fail_start_on", "envfile")
     reloadable = frozenset({"passwd", "fake", "op_sleep", "fail_start_on", "envfile"})
+    legacy_reloadable = frozenset({"fake", "fail_start_on"})
 
     def state_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         """Return the `state` parameter, or a default state file path derived from the resource ID."""
@@ -130,6 +131,7 @@ class HeartbeatDummy(Dummy):
     drops_instance_number = False
     parameters = ("state", "fake")
     reloadable = frozenset({"fake"})
+    legacy_reloadable = reloadable
 
     def state_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         """Return the `state` parameter, or a default state file path derived from the resource ID."""

@@ -120,12 +120,13 @@ def build_request(sim: Simulation, dc: str, run: ActiveTransition, action: Graph
         name: text for name, text in action.attributes.items() if name not in meta and name != "crm_feature_set"
     }
     uuid = get_controller(sim, dc).uuid
+    is_legacy_reload = action.operation == "reload-agent" and not sim.dialect.has_reload_agent
     return OperationRequest(
         resource=primitive.id,
         agent_class=primitive.agent_class,
         provider=primitive.provider,
         type=primitive.type,
-        operation=action.operation,
+        operation="reload" if is_legacy_reload else action.operation,
         interval=action.interval_ms,
         timeout=action.timeout_ms,
         key=f"{action.id}:{run.number}:{action.target_rc}:{uuid}",

@@ -57,7 +57,7 @@ def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, 
         **_get_migration_nodes(request),
         "op-digest": compute_parameter_digest({**request.parameters, **request.meta}, recurring=request.interval > 0),
     }
-    if not sim.dialect.records_partial_digests and not request.interval:
+    if sim.dialect.records_last_run and not request.interval:
         attributes["last-run"] = attributes["last-rc-change"]
     if name != f"{request.resource}{LAST_FAILURE}":
         attributes |= _compute_partial_digests(sim, node, request)
@@ -90,9 +90,10 @@ def _compute_partial_digests(sim: Simulation, node: str, request: OperationReque
     if machine is None:  # A guest node that has never booted.
         return {}
     agent = find_installed_agent(machine, request.agent_class, request.provider, request.type, sim.stub_agents)
-    if agent is None or not sim.dialect.records_partial_digests:
+    if agent is None:
         return {}
-    names, reloadable = agent.parameters, agent.reloadable
+    names = agent.parameters
+    reloadable = agent.reloadable if sim.dialect.has_reload_agent else agent.legacy_reloadable
     if isinstance(agent, ScriptAgent):
         metadata = read_metadata(machine, request.provider, request.type)
         names = tuple(entry.get("name") or "" for entry in list_entries(metadata, "parameter"))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from hasim import Cluster
+from hasim import Cluster, Session
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.stack import Simulation, find_running, read_statuses
@@ -134,3 +134,14 @@ def test_slow_unit_fails_at_the_timeout_of_its_operation() -> None:
     cluster.wait(25)
     assert cluster.fail_count("slow", "east") > 0
     assert cluster.run("east", "systemctl is-active slow").stdout == "deactivating\n"
+
+
+@pytest.mark.parametrize(("setting", "operation"), [("fake=other", "reload"), ("passwd=other", "stop")])
+def test_dialect_1_1_reloads_the_parameters_that_are_not_unique(setting: str, operation: str) -> None:
+    session = Session("two-servers", dialect="1.1")
+    session.run("node1", "pcs property set stonith-enabled=false; pcs resource create job ocf:pacemaker:Dummy")
+    session.settle()
+    session.run("node1", f"pcs resource update job {setting}")
+    session.settle()
+    operations = set(session.events().query("kind == 'operation'").text.str.split().str[0])
+    assert operations & {"reload", "reload-agent", "stop"} == {operation}
