@@ -113,3 +113,14 @@ def test_device_without_hardware_suggests_power_switch() -> None:
     session.settle()
     session.power(session.running()["app"][0], on=False)
     assert 'power_switch="10.1.1.9"' in str(session.why("app"))
+
+
+@pytest.mark.parametrize("program", ["killall", "pkill"])
+def test_killing_the_real_program_of_a_stub_names_its_process(program: str) -> None:
+    session = start_cluster()
+    session.run("node1", "pcs resource create app tomcat java_home=/j catalina_home=/c")
+    session.settle()
+    result = session.run("node1", f"{program} -9 java")
+    assert result.exit == 1
+    assert "tomcat" in result.stderr
+    assert "hasim" not in session.run("node2", f"{program} -9 java").stderr

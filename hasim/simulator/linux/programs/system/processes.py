@@ -288,6 +288,8 @@ def pkill(context: MachineContext, arguments: list[str]) -> int:
         _deliver(context, process.pid, signal)
         if "e" in parsed:
             context.out(f"{process.name} killed (pid {process.pid})\n")
+    if not matches:
+        _report_stubs(context)
     return int(not matches)
 
 
@@ -313,7 +315,16 @@ def killall(context: MachineContext, arguments: list[str]) -> int:
             status = 1
             if "q" not in parsed:
                 context.err(f"{name}: no process found\n")
+    if status and "q" not in parsed:
+        _report_stubs(context)
     return status
+
+
+def _report_stubs(context: MachineContext) -> None:
+    """Name the processes of stubs, because the user may have meant the real program that one of them replaces."""
+    names = {process.name for process in _list_processes(context) if "resource" in process.data}
+    if names:
+        context.report_notice("stub-processes", names=", ".join(sorted(names)))
 
 
 def _check_freeze(context: MachineContext, targets: Iterable[Process], signal: int) -> None:
