@@ -8,6 +8,7 @@ from hasim.core.breakdown import ScoreIndex
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import Node
+from hasim.core.properties import find_effective_name
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
 from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.placement.node_criteria import count_failures
@@ -77,7 +78,7 @@ class CandidateGenerator:
             offline = [node for node in self.cluster.nodes if not node.online and not node.is_remote]
             yield from (changes.start_node(node.name) for node in offline)
         if options.fencing_enabled and not self.cluster.has_fence_device and not self._has_shared_data():
-            yield changes.set_property("stonith-enabled", "false")
+            yield changes.set_property(find_effective_name(options.values, "stonith-enabled"), "false")
 
     def _has_shared_data(self) -> bool:
         """Return whether any resource may corrupt data if it is active, or promoted, on two nodes."""

@@ -463,6 +463,7 @@ def extend_default_timeout(seconds: int) -> RemedyChange:
 
 UNSAFE_PROPERTIES = {
     ("stonith-enabled", "false"): "data",
+    ("fencing-enabled", "false"): "data",
     ("no-quorum-policy", "ignore"): "data",
     ("node-health-strategy", "none"): "protection",
     ("symmetric-cluster", "true"): "protection",

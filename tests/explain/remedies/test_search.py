@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from hasim import Session
 from hasim.explain.remedies import find_remedies
 from tests.support.scheduler_inputs import NOW, cib, collective, primitive
 
@@ -60,3 +61,14 @@ def test_ticket_and_capacity_remedies_are_offered() -> None:
     need = '<utilization id="u"><nvpair id="u-cpu" name="cpu" value="2"/></utilization>'
     result = find_remedies(cib(primitive("a", need), options={"placement-strategy": "utilization"}), NOW, "a", "n1")
     assert {change.key for remedy in result.remedies for change in remedy.changes} >= {"capacity", "property"}
+
+
+@pytest.mark.parametrize(
+    ("properties", "name"),
+    [("stonith-enabled=true", "stonith-enabled"), ("fencing-enabled=true stonith-enabled=false", "fencing-enabled")],
+)
+def test_property_is_changed_under_its_effective_name(properties: str, name: str) -> None:
+    session = Session.from_config(f"node 1: ash\nnode 2: elm\nprimitive job Dummy\nproperty {properties}\n")
+    remedy = find_remedies(session.cib(), int(session.world.now), "job", "elm").remedies[0]
+    assert f"crm configure property {name}=false" in remedy.commands
+    assert remedy.risk == "data"
