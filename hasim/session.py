@@ -1730,7 +1730,7 @@ class Session(Replay):
     def remedies(
         self, resource: str, node: str | None = None, *, seen_from: str | None = None, lang: str = ""
     ) -> list[Remedy]:
-        """Suggest changes that would let a resource run.
+        """Suggest changes that would let a resource run, or that would prevent the fencing behind its failover.
 
         Each remedy has been run on a copy of the cluster, where it worked and stopped nothing else. A manual repair
         cannot be tried, so only the steps before it have commands.

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import product
 from typing import Final
 
-from hasim.analysis.diagnosis import build_monitor_command, force_command, list_monitor_intervals, run_commands
+from hasim.analysis.diagnosis import list_monitor_intervals
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, ServiceVerdict, inject_disturbance
 from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
 from hasim.analysis.state_space import StateSpace
@@ -19,6 +19,8 @@ from hasim.core.cib import Cib, Element
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.score import parse_score
 from hasim.core.cib.value_parsing import is_true
+from hasim.explain.live.preventions import prevent_with, run_commands
+from hasim.explain.remedies import changes
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds
 from hasim.replay.log.inputs import SessionInput
@@ -28,7 +30,7 @@ from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, Service, ServiceMonitor
 from hasim.simulator.stack.world import Simulation, World
 
-SET_STICKINESS: Final = "crm configure rsc_defaults resource-stickiness=100"
+SET_STICKINESS: Final = changes.set_default("resource-stickiness", "100").crm
 """The command that sets a stickiness high enough to outweigh typical location preferences."""
 SLOW_MONITOR_MS: Final = 300_000
 """The minimum monitor interval that is reported as causing slow failure detection."""
@@ -125,6 +127,8 @@ def _select_moved(result: InjectionResult) -> Mapping[str, ServiceOutcome]:
 
 def _find_slow_monitors(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
     """Find services that stay down until an infrequent monitor runs, but would recover sooner with a frequent one."""
+    if (cib := get_current_cib(start)) is None:
+        return
     for index, service in enumerate(services):
         for part, node in product(service.parts, start.nodes):
             interval = min(list_monitor_intervals(start, node, part.id), default=0)
@@ -132,12 +136,12 @@ def _find_slow_monitors(start: World, services: Sequence[Service]) -> Iterator[A
             slow = inject_disturbance(start, event, services) if interval >= SLOW_MONITOR_MS else None
             if slow is None or slow.outages or not (outcome := slow.outcomes[index]).downtime:
                 continue
-            command = build_monitor_command(start, part.id, promoted=part.is_promoted(start.machines[node]))
-            fixed = run_commands(start, [("", force_command(command))])
+            monitor = changes.add_monitor(cib, part.id, promoted=part.is_promoted(start.machines[node]))
+            fixed = prevent_with(monitor).apply(start)
             fast = inject_disturbance(fixed, event, services) if fixed is not None else None
             if fast is not None and (fast.outcomes[index].downtime or 0) < interval / 1000:
                 trace = FaultTrace((event,), (outcome,), (slow.inputs,))
-                yield AvoidableInterruption("slow-monitor", service.name, (node,), interval / 1000, command, trace)
+                yield AvoidableInterruption("slow-monitor", service.name, (node,), interval / 1000, monitor.crm, trace)
 
 
 def _find_clone_restarts(start: World, services: Sequence[Service]) -> Iterator[AvoidableInterruption]:
@@ -200,11 +204,7 @@ def _find_misplaced_addresses(start: World, services: Sequence[Service]) -> Iter
         return
     promotable = {service.name for service in services if service.promoted}
     for colocation, address, clone in _iter_roleless_colocations(cib, promotable):
-        role = "Master" if start.dialect.has_master_role_names else "Promoted"
-        name = f"{colocation.get('rsc')}-with-promoted"
-        command = quote_command(
-            "crm", "configure", "colocation", name, "inf:", colocation.get("rsc") or "", f"{clone}:{role}"
-        )
+        command = changes.add_colocation(cib, colocation.get("rsc") or "", clone, promoted=True).crm
         fixed = run_commands(start, [("", command)])
         for event in (
             None,

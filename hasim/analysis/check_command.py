@@ -9,12 +9,12 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final
 
-from hasim.analysis.fence_race import describe_fence_race
 from hasim.analysis.formatters.outages_json_junit import format_json, format_junit
 from hasim.analysis.formatters.outages_text import format_text
 from hasim.analysis.outage_report import OutageReport, build_report, build_static_report
 from hasim.analysis.outage_search import MAX_DEPTH, OutageSearch
 from hasim.analysis.verdict import DEFAULT_MAX_DOWNTIME_SECONDS, CheckResult
+from hasim.explain.live.fence_race import describe_fence_race
 from hasim.i18n import translate
 from hasim.importers import ImportedConfig, ImportMode
 from hasim.replay.replay import Replay

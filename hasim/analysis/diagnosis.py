@@ -6,124 +6,27 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property, partial
-from itertools import chain, count, permutations
+from itertools import chain, permutations
 from typing import Final
 
 from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, inject_disturbance
-from hasim.analysis.faults import has_fencing
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
-from hasim.core.cib.duration import parse_duration
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.causes.unnoticed_failure import find_enabled_unit
 from hasim.explain.explanation import Explanation
+from hasim.explain.live import preventions
+from hasim.explain.live.fence_race import has_fencing
+from hasim.explain.live.preventions import run_commands
 from hasim.explain.live.subject import explain_subject
 from hasim.explain.mistakes.dependencies import check_storage
+from hasim.explain.remedies import changes
 from hasim.i18n import format_list, join_sentences, translate
-from hasim.replay.sandbox import Sandbox
-from hasim.replay.scenarios.site_network import QNETD_ADDRESS
-from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.stack.agents.storage_prerequisites import read_prerequisites
-from hasim.simulator.stack.corosync.conf import PATH
-from hasim.simulator.stack.corosync.qdevice import QDEVICE
-from hasim.simulator.stack.primitive_lookup import list_primitives
-from hasim.simulator.stack.sbd.state import PATH as SBD_PATH
 from hasim.simulator.stack.status.cluster_status import get_current_cib, read_statuses
 from hasim.simulator.stack.status.records import FenceSuccessRecord
 from hasim.simulator.stack.status.service_availability import Service, ServiceMonitor, find_services
 from hasim.simulator.stack.world import World
-
-FENCE_DEVICE_ID: Final = "check-fencing"
-STOP_WITHOUT_QUORUM: Final = "crm configure property no-quorum-policy=stop"
-QDEVICE_SYNC_SECONDS: Final = 30
-QDEVICE_WATCHDOG_SECONDS: Final = 35
-"""A watchdog timeout above the default ``sync_timeout`` of a quorum device, as diskless SBD requires."""
-QUORUM_DEVICE: Final = f"""\
-quorum {{
-        provider: corosync_votequorum
-        device {{
-                model: net
-                votes: 1
-                net {{
-                        host: {QNETD_ADDRESS}
-                        algorithm: ffsplit
-                }}
-        }}
-}}
-"""
-
-
-def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None:
-    """Run (node, command) pairs, settling the cluster after each. Return None if a command fails.
-
-    An empty node name selects any member.
-    """
-    sandbox, member = Sandbox(world), next(iter(read_statuses(world)), "")
-    for node, line in lines:
-        if not (node or member) or not sandbox.apply({"at": node or member, "run": line}):
-            return None
-        sandbox.settle()
-    return sandbox.world
-
-
-def add_fencing(world: World) -> World | None:
-    """Enable fencing with a power switch that controls every node."""
-    address = world.network.power_switch
-    outlets = ";".join(f"{node}:{number}" for number, node in enumerate(world.nodes, 1))
-    parameters = f"ip={address} username=apc pcmk_host_map='{outlets}'"
-    device = f"crm configure primitive {FENCE_DEVICE_ID} stonith:fence_apc params {parameters}"
-    return run_commands(world, [("", device), ("", "crm configure property stonith-enabled=true")])
-
-
-def add_fencing_and_quorum_policy(world: World) -> World | None:
-    """Enable fencing, and keep a node that boots without quorum from fencing the others."""
-    fenced = add_fencing(world)
-    return run_commands(fenced, [("", STOP_WITHOUT_QUORUM)]) if fenced is not None else None
-
-
-def add_ping_constraints(world: World, services: Sequence[str]) -> World | None:
-    """Keep the services off nodes that cannot ping the gateway."""
-    gateway = world.network.gateway
-    statements = [
-        f"primitive check-ping ocf:pacemaker:ping params name=uplink host_list={gateway} op monitor interval=10s",
-        "clone check-ping-clone check-ping",
-        *(f"location check-uplink-{name} {name} rule -inf: not_defined uplink or uplink lte 0" for name in services),
-    ]
-    return run_commands(world, [("", f"crm configure {statement}") for statement in statements])
-
-
-def add_quorum_device(world: World) -> World | None:
-    """Add a quorum device and raise the watchdog timeout of diskless SBD to match.
-
-    Return None unless the cluster is running on all nodes.
-    """
-    if len(read_statuses(world)) < len(world.nodes):
-        return None
-    files = {name: world.machines[name].files.read(PATH).partition("quorum {")[0] for name in world.nodes}
-    sandbox = Sandbox(world)
-    if _has_fast_watchdog(world):
-        sandbox.run(world.nodes[0], f"crm_attribute -n stonith-watchdog-timeout -v {2 * QDEVICE_WATCHDOG_SECONDS}")
-        for name in world.nodes:
-            sandbox.run(name, f"echo SBD_WATCHDOG_TIMEOUT={QDEVICE_WATCHDOG_SECONDS} >> {SBD_PATH}")
-    succeeded = sandbox.apply(
-        *({"at": name, "run": f"{world.machines[name].os.installer} install -y {QDEVICE}"} for name in world.nodes),
-        *({"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes),
-        *({"at": name, "write": PATH, "text": text + QUORUM_DEVICE} for name, text in files.items()),
-        *({"at": name, "run": f"systemctl enable --now {QDEVICE} pacemaker"} for name in world.nodes),
-        {"settle": True},
-    )
-    return sandbox.world if succeeded else None
-
-
-def _has_fast_watchdog(world: World) -> bool:
-    """Return whether SBD runs without a disk, and with a watchdog timeout that is too short for a quorum device."""
-    daemons = (stack.sbd for stack in world.stacks.values() if stack.sbd is not None)
-    return any(not sbd.settings.devices and sbd.timeout < 1000 * QDEVICE_SYNC_SECONDS for sbd in daemons)
-
-
-def force_command(line: str) -> str:
-    """Add ``--force`` to a crm command, so that crm accepts stub agents and existing configuration errors."""
-    return line.replace("crm ", "crm --force ", 1)
 
 
 def list_monitor_intervals(world: World, node: str, resource: str) -> list[int]:
@@ -131,18 +34,6 @@ def list_monitor_intervals(world: World, node: str, resource: str) -> list[int]:
     executor = world.stacks[node].executor
     requests = [monitor.request for monitor in executor.recurring.values()] if executor is not None else []
     return [request.interval for request in requests if request.resource.partition(":")[0] == resource]
-
-
-def build_monitor_command(world: World, resource: str, *, promoted: bool) -> str:
-    """Return a command that adds a frequent monitor. Pacemaker needs a distinct interval for each role."""
-    cib = get_current_cib(world)
-    primitives = [element for element in list_primitives(cib) if element.id == resource] if cib is not None else []
-    used = {parse_duration(op.get("interval")) for element in primitives for op in element.walk() if op.tag == "op"}
-    seconds = next(seconds for seconds in count(10) if seconds * 1000 not in used)
-    role = "Master" if world.dialect.has_master_role_names else "Promoted"
-    return quote_command(
-        "crm", "configure", "monitor", f"{resource}:{role}" if promoted else resource, f"{seconds}s:20s"
-    )
 
 
 WorldSequence = tuple[World, ...]
@@ -311,38 +202,34 @@ class TraceDiagnoser:
 
     def _iter_mitigations(self) -> Iterator[tuple[str, Callable[[World], World | None]]]:
         """Yield candidate changes as (description, function that applies the change to a world)."""
-        if self._trace.outcomes[0].verdict is ServiceVerdict.MULTIPLE_ACTIVE:
-            if any(stack.sbd is not None for stack in self._worlds[-2].stacks.values()):
-                stop = partial(run_commands, lines=[("", STOP_WITHOUT_QUORUM)])
-                yield translate("check.prevent.quorum-sbd", self._lang), stop
-            if not has_fencing(self._worlds[-2]):
-                yield translate("check.prevent.fencing", self._lang), add_fencing
-                yield translate("check.prevent.fencing-and-quorum", self._lang), add_fencing_and_quorum_policy
-            return
-        if self._trace.outcomes[0].verdict is ServiceVerdict.FLAPPING:
-            yield (
-                translate("check.prevent.quorum", self._lang),
-                partial(run_commands, lines=[("", STOP_WITHOUT_QUORUM)]),
-            )
-        if self._trace.events[-1].kind == "unplug" and self._worlds[-1].network.second is not None:
-            services = [outcome.service for outcome in self._trace.outcomes]
-            yield translate("check.prevent.ping", self._lang), partial(add_ping_constraints, services=services)
-        if self._trace.events[-1].kind == "broken" and has_fencing(self._worlds[-2]):
-            yield translate("check.prevent.independent-fencing", self._lang), add_fencing
-        if self._unmonitored_resource:
-            line = build_monitor_command(self._worlds[-2], self._unmonitored_resource, promoted=self._was_promoted)
-            description = translate(
-                "check.prevent.monitor", self._lang, resource=self._unmonitored_resource, command=line
-            )
-            yield description, partial(run_commands, lines=[("", force_command(line))])
-        if any(not status.quorate for status in read_statuses(self._worlds[-1]).values()):
-            has_watchdog = _has_fast_watchdog(self._worlds[-2])
-            key = "check.prevent.quorum-device.sbd" if has_watchdog else "check.prevent.quorum-device"
-            seconds = QDEVICE_WATCHDOG_SECONDS
-            yield translate(key, self._lang, watchdog=seconds, timeout=2 * seconds), add_quorum_device
+        for change, apply in self._iter_preventions():
+            description = change.describe(self._lang)
+            if change.key == "prevent.monitor":  # The commands of the others name simulated hosts.
+                description = translate("check.prevent.remedy", self._lang, what=description, commands=change.crm)
+            yield description, apply
         if self._explanation is not None:
             for description, lines in _iter_remedies(self._explanation, self._lang):
                 yield description, partial(run_commands, lines=lines)
+
+    def _iter_preventions(self) -> Iterator[preventions.Prevention]:
+        """Yield the entries of the catalog that fit the outage and its last event."""
+        before, after = self._worlds[-2:]
+        verdict, event, cib = self._trace.outcomes[0].verdict, self._trace.events[-1], get_current_cib(before)
+        if verdict is ServiceVerdict.MULTIPLE_ACTIVE:
+            yield from preventions.prevent_split_brain(before)
+            return
+        if verdict is ServiceVerdict.FLAPPING:
+            yield preventions.prevent_fencing_loop()
+        if event.kind == "unplug" and after.network.second is not None:
+            services = [outcome.service for outcome in self._trace.outcomes]
+            yield preventions.prevent_with(changes.add_ping(before.network.gateway, services))
+        if event.kind == "broken" and has_fencing(before):
+            yield preventions.prevent_failed_fencing(before)
+        if self._unmonitored_resource and cib is not None:
+            monitor = changes.add_monitor(cib, self._unmonitored_resource, promoted=self._was_promoted)
+            yield preventions.prevent_with(monitor)
+        if any(not status.quorate for status in read_statuses(after).values()):
+            yield preventions.prevent_quorum_loss(before)
 
 
 def _explain_missing_constraint(explanation: Explanation, world: World, lang: str) -> str:

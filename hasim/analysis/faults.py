@@ -12,6 +12,7 @@ from typing import Any, Final
 from hasim.core.cib import INFINITY, Cib
 from hasim.core.moves import is_clearable
 from hasim.core.properties import get_flag, read_properties
+from hasim.explain.live.fence_race import has_fencing
 from hasim.i18n import format_list, translate
 from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.simulator.linux.machine import PowerState
@@ -223,14 +224,6 @@ def _iter_site_faults(world: World, up: Sequence[str]) -> Iterator[Disturbance]:
         if parts not in cuts and all(world.network.is_connected(*pair) for pair in product(*parts)):
             cuts.add(parts)
             yield Disturbance("site-cut", other=site, site_nodes=on)
-
-
-def has_fencing(world: World) -> bool:
-    """Return whether fencing is enabled and a fence device is configured."""
-    cib = get_current_cib(world)
-    if cib is None or not any(primitive.get("class") == "stonith" for primitive in list_primitives(cib)):
-        return False
-    return unpack_cached(cib, int(world.now), world.timezone).options.fencing_enabled
 
 
 def iter_minor_faults(world: World) -> Iterator[Disturbance]:

@@ -15,12 +15,12 @@ from hasim.analysis.diagnosis import Diagnosis, diagnose_trace
 from hasim.analysis.failover_table import FailoverRow
 from hasim.analysis.fault_injection import ServiceVerdict
 from hasim.analysis.faults import Disturbance, iter_major_faults, iter_minor_faults
-from hasim.analysis.fence_race import describe_fence_race
 from hasim.analysis.state_space import InjectionRunner, InjectionSummary
 from hasim.analysis.trace_search import FaultTrace, TraceSearch
 from hasim.analysis.verdict import DEFAULT_MAX_DOWNTIME_SECONDS, CheckResult, apply_baseline
 from hasim.core.cib import Cib
 from hasim.core.scheduler import schedule
+from hasim.explain.live.fence_race import describe_fence_race
 from hasim.explain.mistakes.checks import Mistake, find_config_errors
 from hasim.i18n import format_list, translate
 from hasim.importers.forecast_comparison import ForecastComparison, ForecastDifference

@@ -10,8 +10,8 @@ from hasim import Session
 from hasim.analysis import Disturbance, ServiceVerdict
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.analysis.faults import iter_major_faults
-from hasim.analysis.fence_race import find_fence_race
 from hasim.cli import main
+from hasim.explain.live.fence_race import find_fence_race
 from hasim.simulator.stack.status.service_availability import find_services
 from tests.support.corosync_conf import DEVICE, format_conf
 

@@ -67,6 +67,12 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
     return None
 
 
+def list_missing_constraints(cib: Cib, dependent: Resource, primary: Resource) -> list[str]:
+    """Return the tags of the mandatory constraints that `dependent` lacks to start after `primary` on the same node."""
+    presence = {tag: _check_constraint(cib, tag, dependent, primary) for tag in _ENDPOINT_ATTRIBUTES}
+    return [tag for tag, state in presence.items() if state is not ConstraintPresence.PRESENT]
+
+
 def _check_constraint(cib: Cib, tag: str, dependent: Resource, primary: Resource) -> ConstraintPresence:
     """Return whether a mandatory constraint with this tag makes `dependent` depend on `primary`."""
     dependent_ids = {ancestor.configured_id for ancestor in iter_lineage(dependent)}

@@ -89,6 +89,9 @@ class LostNodeCauseBuilder:
             return
         if problem.may_work:
             yield changes.fence_again(node.name)
+        elif problem.reason:
+            fields = {"node": node.name, "devices": ", ".join(problem.devices)}
+            yield changes.advise("restore-device", fields, changes.confirm_fencing(node.name).edit)
         # No device lists the node as a target.
         if problem.key == "unknown" and problem.devices:
             fix = changes.add_fence_target(self.cib, problem.devices[0], node.name)

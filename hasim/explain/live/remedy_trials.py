@@ -24,9 +24,10 @@ from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
 from hasim.explain.live.forecast import PLANS, verify_plan
 from hasim.explain.live.outage import explain_outage
+from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
-from hasim.explain.live.trial import Trial, TrialStep, is_failure, run_trial
+from hasim.explain.live.trial import Trial, TrialStep, is_failure, list_start_steps, run_trial
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, changes
 from hasim.explain.remedies.search import find_side_effects
@@ -38,7 +39,7 @@ from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status import http_client
 from hasim.simulator.stack.status.cluster_status import find_running, unpack_cached
 from hasim.simulator.stack.status.records import OperationResultRecord
-from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import Simulation, World
 
 MAX_RETESTS = 4
@@ -46,7 +47,10 @@ MAX_RETESTS = 4
 MAX_FOLLOW_UPS = 2
 """The number of further problems that a remedy is extended to solve if it uncovers them."""
 _CLEANUPS = ("cleanup", "repair", "install")
+_CORRECTIONS = frozenset({"cleanup.all", "colocate", "repair.order", "timeout"})
+"""The steps that show that a remedy corrects the configuration behind a failure."""
 _NODE_SITUATIONS = ("node", "missing", "no-cluster", "electing")
+_UNMONITORED = frozenset({"unmonitored", "monitor-disabled", "monitor-idle"})
 _PLACEHOLDER = re.compile(r"[=:](ADDRESS|PLUG)\b")
 
 Goal = Callable[[Remedy, Trial], bool]
@@ -97,7 +101,7 @@ class Verifier:
         for remedy in self._filter(self._prepare(remedies), is_placed, resource):
             shortened = self._shorten(remedy, is_placed, resource)
             shortest.setdefault(frozenset(shortened.changes), shortened)
-        return list(shortest.values())
+        return sorted(shortest.values(), key=lambda remedy: remedy.is_destructive)
 
     def _shorten(self, remedy: Remedy, goal: Goal, resource: str) -> Remedy:
         """Drop each change without which a verified remedy still reaches its goal.
@@ -217,8 +221,7 @@ class Verifier:
                 prepared[step_key] = replace(remedy, changes=_append_step(prepared.get(step_key), steps[0]))
             else:
                 prepared.setdefault(steps, replace(remedy, changes=steps))
-        # Mere cleanups come first.
-        return sorted(prepared.values(), key=lambda remedy: any(item.key != "cleanup" for item in remedy.changes))
+        return sorted(prepared.values(), key=_rank_candidate)
 
     def _join_repairs(self, repairs: Sequence[RemedyChange], known: Remedy | None) -> RemedyChange:
         """Return the first manual repair, worded for all nodes that need it, including those of a known remedy."""
@@ -271,12 +274,58 @@ class Verifier:
         return any(can_ping(opened, node, address) and not can_ping(sim, node, address) for address in addresses)
 
     def _select(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> list[Remedy]:
+        """Return the remedies that work, with the destructive ones last, and with what prevents a recurrence."""
+        remedies = sorted(self._select_repairs(explanation, others), key=lambda remedy: remedy.is_destructive)
+        if (view := self._viewpoint) is None:
+            return remedies
+        name = explanation.primitive
+        missing = {node for cause in explanation.causes for node in cause.nodes if node not in view.members}
+        if change := find_fencing_prevention(self._world, self._records, {explanation.subject, name, *missing}):
+            # A node that is merely brought back would be fenced again, so the first repair follows the prevention.
+            steps = changes.adapt_changes([change], view.cib)
+            if remedies and not remedies[0].is_manual and not remedies[0].is_destructive:
+                steps = tuple(dict.fromkeys((*steps, *remedies[0].changes)))
+            return [*self._filter([Remedy(steps, lang=self._lang)], _accept_any, name), *remedies]
+        return remedies or self._end_split_brain(name, view)
+
+    def _end_split_brain(self, name: str, view: Viewpoint) -> list[Remedy]:
+        """Return the remedy for a primitive that also runs on a node outside the cluster."""
+        nodes = find_running(self._world).get(name, ())
+        outsider = next((node for node in nodes if node not in view.members), None)
+        if outsider is None or len(nodes) < 2 or not _must_run_once(self._world, name):
+            return []
+        if not self._world.network.is_connected(view.node, outsider):
+            reconnect = changes.advise("reconnect", {"node": outsider, "hosts": view.node}, lambda cib: cib)
+            prevention = find_split_brain_prevention(self._world, name, outsider)
+            return [Remedy((reconnect, prevention), lang=self._lang)] if prevention else []
+
+        def runs_once(_: Remedy, trial: Trial) -> bool:
+            return len(find_running(trial.world).get(name, ())) == 1
+
+        return self._filter([Remedy((changes.start_node(outsider),), lang=self._lang)], runs_once, name)
+
+    def _list_detections(self, explanation: Explanation) -> list[Remedy]:
+        """Return the changes that let the cluster detect a fault that it has missed, and therefore recover from it."""
+        leaves = _list_leaves(self._world, explanation.primitive)
+        if self._viewpoint is None or not leaves:
+            return []
+        cib, found = self._viewpoint.cib, []
+        if explanation.cause_keys & _UNMONITORED:
+            dead = (leaf for leaf in leaves if any(node.name in explanation.nodes for node in leaf.active_on))
+            is_promoted = any(leaf.role is Role.PROMOTED for leaf in dead)
+            found.append(changes.add_monitor(cib, explanation.primitive, promoted=is_promoted))
+        if any(statement.key == "hidden_cause.network" for statement in explanation.statements):
+            found.append(changes.add_ping(self._world.network.gateway, [leaves[0].top.id]))
+        return [Remedy((change,), lang=self._lang) for change in changes.adapt_changes(found, cib)]
+
+    def _select_repairs(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
-        candidates, name = self._prepare(explanation.remedies), explanation.primitive
+        candidates = self._prepare([*self._list_detections(explanation), *explanation.remedies])
+        name = explanation.primitive
         if explanation.symptom and self._viewpoint:
             found = self._filter(candidates, _is_served, name)
-            # Manual steps and declaring a node to be off are last resorts, so look for a better remedy.
-            lacks_good_remedy = all(item.is_manual or item.changes[0].key == "confirm-off" for item in found)
+            # Manual and destructive steps are last resorts, so look for a better remedy.
+            lacks_good_remedy = all(item.is_manual or item.is_destructive for item in found)
             if lacks_good_remedy:
                 borrowed = self._borrow(explanation, others, self._viewpoint.cib)
                 found = [*self._filter(borrowed, _is_served, name), *found]
@@ -402,8 +451,7 @@ class Verifier:
 
     def _list_steps(self, change: RemedyChange, line: str) -> list[TrialStep]:
         if change.key == "power-on":
-            node = change.fields["node"]
-            return [TrialStep(node, ""), TrialStep(node, "systemctl start pacemaker")]
+            return list_start_steps(change.fields["node"])
         return [TrialStep(self._place(change), line)]
 
     def _run(self, steps: tuple[TrialStep, ...]) -> Trial:
@@ -473,6 +521,14 @@ class Verifier:
             return False
         has_new_problem = after is not None and explanation.primitive and after.is_problem
         return remaining.isdisjoint(addressed) and not has_new_problem
+
+
+def _rank_candidate(remedy: Remedy) -> int:
+    """Return a sort key that puts the correction of what caused a failure first, and mere cleanups second."""
+    keys = {change.key for change in remedy.changes}
+    if keys & _CORRECTIONS:
+        return 0
+    return 1 if keys == {"cleanup"} else 2
 
 
 def _list_addressed_causes(explanation: Explanation, remedy: Remedy) -> set[tuple[str, str]]:

@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from shlex import quote
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.node import Node
-from hasim.core.resource import Primitive
+from hasim.core.resource import Group, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.causes.agent_error import read_logged_error
+from hasim.explain.causes.failed_operation import list_missing_constraints
 from hasim.explain.live.trial import Trial, TrialStep, run_trial
 from hasim.explain.mistakes.dependencies import find_later_storage
 from hasim.explain.remedies import RemedyChange, changes
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.scheduling.reason_text import AGENT_MISSING, TIMED_OUT, describe_result
+from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.simulator.stack.agents import ocf
 from hasim.simulator.stack.observation import Observation
 from hasim.simulator.stack.status.cluster_status import unpack_cached
@@ -43,26 +46,35 @@ class Retest:
     error: Observation | None = None
 
 
-def retest_failure(world: World, viewpoint: Viewpoint, resource: str, node: str) -> Retest | None:
+def retest_failure(
+    world: World, viewpoint: Viewpoint, resource: str, node: str, *, must_stop: bool = False
+) -> Retest | None:
     """Clean up a primitive on a copy of the world and send it to a node. Return None if it does not get to run.
 
-    If it has failed to stop on that node, the stop is tested instead of the start.
+    With `must_stop`, or if it has failed to stop on that node, the stop is tested instead of the start.
     """
     cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
     leaf = next((leaf for leaf in cluster.leaves() if leaf.configured_id == resource), None)
     host = cluster.node(node)
     if leaf is None or host is None or not host.online:
         return None
-    must_stop = _has_failed_to_stop(leaf, host)
+    must_stop = must_stop or _has_failed_to_stop(leaf, host)
     steps = _list_retest_steps(leaf, host, viewpoint.node, must_stop=must_stop)
     trial = run_trial(world, steps)
-    result = _judge_trial(trial, leaf, node, must_stop=must_stop)
-    # A timeout without an error from the agent may only mean that the operation needs more time.
     failures = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
-    is_unexplained = result is not None and result.error is None
-    if is_unexplained and failures and failures[0].status == TIMED_OUT:
-        return _retest_with_more_time(world, viewpoint, leaf, failures[0], steps, must_stop=must_stop) or result
-    return result
+    if not failures:
+        return Retest() if _has_run(trial, resource, node, must_stop=must_stop) else None
+    failed = failures[0]
+    error = _find_error(trial.world, leaf, failed)
+    was_probe = failed.operation == "monitor" and not failed.interval
+    for change, reason in _iter_repairs(leaf, failed, error):
+        (repair,) = changes.adapt_changes([change], viewpoint.cib)
+        repaired = run_trial(world, [TrialStep(viewpoint.node, repair.low), *steps])
+        has_probed = was_probe and repaired.list_results(resource, node)
+        has_run = has_probed or _has_run(repaired, resource, node, must_stop=must_stop)
+        if has_run and not _list_decisive_failures(repaired, resource, node, must_stop=must_stop):
+            return Retest(repair, reason)
+    return _suggest_repair(leaf, failed, error)
 
 
 def _has_failed_to_stop(leaf: Primitive, host: Node) -> bool:
@@ -78,7 +90,7 @@ def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_sto
     lines = [f"crm_resource --cleanup --resource {leaf.configured_id} --node {host.name}"]
     if host.standby:
         lines.append(f"crm_standby --node {host.name} --delete")
-    if not must_stop:
+    if not _has_failed_to_stop(leaf, host):
         lines += _list_enabling_commands(leaf, host)
     # A single resource is forced onto the node by banning it from the others.
     if leaf.in_clone is None and leaf.bundle is None:
@@ -87,38 +99,42 @@ def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_sto
             if other is not host and other.online:
                 lines.append(f"crm_resource --ban --resource {leaf.top.id} --node {other.name}")
     steps = [TrialStep(admin_node, "; ".join(lines))]
-    if must_stop:  # Standby makes the cluster stop it.
-        steps.append(TrialStep(admin_node, f"crm_standby --node {host.name} --update on"))
+    if must_stop:  # Standby makes the cluster stop it. By then, the move may have got `admin_node` fenced.
+        steps.append(TrialStep("", f"crm_standby --node {host.name} --update on"))
     return steps
 
 
-def _retest_with_more_time(
-    world: World,
-    viewpoint: Viewpoint,
-    leaf: Primitive,
-    failed: OperationResultRecord,
-    steps: list[TrialStep],
-    *,
-    must_stop: bool,
-) -> Retest | None:
-    """Repeat a retest with a longer timeout for the operation that timed out. Return None if that does not help."""
-    if (extension := _extend_timeout(leaf, failed)) is None:
-        return None
-    change, setting = extension
-    repair = changes.adapt_changes([change], viewpoint.cib)[0]
-    trial = run_trial(world, [TrialStep(viewpoint.node, repair.low), *steps])
-    resource, node = leaf.configured_id, failed.node
-    was_probe = failed.operation == "monitor" and failed.interval == 0
-    remaining = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
-    has_passed_probe = was_probe and trial.list_results(resource, node) and not remaining
-    has_worked = has_passed_probe or _judge_trial(trial, leaf, node, must_stop=must_stop) == Retest()
-    if not has_worked:
-        return None
-    error = Observation("timeout", setting) if setting else None
-    return Retest(repair, error)
+def _iter_repairs(
+    leaf: Primitive, failed: OperationResultRecord, error: Observation | None
+) -> Iterator[tuple[RemedyChange, Observation | None]]:
+    """Yield the configuration changes that may let a failed operation succeed, each with the error that it implies."""
+    # A timeout without an error from the agent may only mean that the operation needs more time.
+    if error is None and failed.status == TIMED_OUT:
+        change, setting = _extend_timeout(leaf, failed)
+        yield change, Observation("timeout", setting) if setting else None
+    for other, reason in _iter_prerequisites(leaf, failed, error):
+        name, cib = leaf.configured_id, leaf.cluster.cib
+        if isinstance(leaf.parent, Group) and other.parent is leaf.parent:
+            yield changes.move_before(leaf.parent.configured_id, other.configured_id, name), reason
+        elif other.top is not leaf.top:
+            missing = list_missing_constraints(cib, leaf, other)
+            yield changes.add_dependency(cib, leaf.top.id, other.top.id, missing, name, lambda cib: cib), reason
 
 
-def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[RemedyChange, str] | None:
+def _iter_prerequisites(
+    leaf: Primitive, failed: OperationResultRecord, error: Observation | None
+) -> Iterator[tuple[Primitive, Observation]]:
+    """Yield the floating address or the storage that may have been missing when a primitive failed."""
+    if error and "Cannot assign requested address" in error.text:
+        named = re.findall(r"\d+(?:\.\d+){3}", error.text)  # Not every server says which address it wanted.
+        for other in leaf.cluster.leaves():
+            if other.type in FLOATING_IPV4_AGENTS and (not named or get_parameters(other).get("ip") in named):
+                yield other, Observation("bind", other.configured_id)
+    if failed.operation == "start" and (storage := find_later_storage(leaf, failed.rc)):
+        yield resolve_primitives(leaf.cluster, storage)[0], Observation("storage-order", storage)
+
+
+def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[RemedyChange, str]:
     """Return a change that gives an operation much more time, and the setting that limits it now, if there is one."""
     operation = _find_operation(leaf, failed)
     default = _find_default_timeout(leaf.cluster.cib)
@@ -129,7 +145,7 @@ def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[Rem
         return changes.extend_timeout(leaf.configured_id, operation, timeout_s), setting
     if default:  # There is no op element to change, so the default is raised.
         return changes.extend_default_timeout(_choose_timeout_s(default)), f"op_defaults timeout={default}"
-    return None
+    return changes.add_timeout(leaf.cluster.cib, leaf.configured_id, failed.operation, GENEROUS_TIMEOUT_S), ""
 
 
 def _find_operation(leaf: Primitive, failed: OperationResultRecord) -> Element | None:
@@ -185,42 +201,39 @@ def _list_decisive_failures(trial: Trial, resource: str, node: str, *, must_stop
     return [item for item in failures if (item.operation, item.interval, item.rc, item.status) != _PROBE_ERROR]
 
 
-def _judge_trial(trial: Trial, leaf: Primitive, node: str, *, must_stop: bool) -> Retest | None:
-    """Return what a trial shows about a primitive on a node, or None if the operation in question never ran."""
-    failures = _list_decisive_failures(trial, leaf.configured_id, node, must_stop=must_stop)
-    if failures:
-        return _suggest_repair(trial.world, leaf, node, failures[0])
+def _has_run(trial: Trial, resource: str, node: str, *, must_stop: bool) -> bool:
+    """Return whether the operation that a retest is about has run on a node."""
     expected = ("stop",) if must_stop else ("start", "monitor")
-    for result in trial.list_results(leaf.configured_id, node):
-        is_probe = result.operation == "monitor" and not result.interval
-        if result.operation in expected and not is_probe:
-            return Retest()  # It worked, so no repair is needed.
-    return None
+    results = trial.list_results(resource, node)
+    return any(item.operation in expected and (item.interval or item.operation != "monitor") for item in results)
 
 
-def _suggest_repair(world: World, leaf: Primitive, node: str, failed: OperationResultRecord) -> Retest:
-    """Return the repair for an operation that has failed again, and the error that its agent saw.
+def _find_error(world: World, leaf: Primitive, failed: OperationResultRecord) -> Observation | None:
+    """Return what the agent saw when an operation failed, or else the error in the service's log."""
+    if failed.observation is not None:
+        return failed.observation
+    logged = read_logged_error(world, leaf, failed.node, failed.operation, failed.reason)
+    return Observation("error", logged) if logged else None
+
+
+def _suggest_repair(leaf: Primitive, failed: OperationResultRecord, error: Observation | None) -> Retest:
+    """Return the repair for an operation that has failed again, and that no change of the configuration has helped.
 
     Known kinds of errors get specific advice, and the others a manual repair.
     """
 
     def advise(key: str, text: str, command: str = "") -> RemedyChange:
-        fields = {"node": node, "resource": leaf.configured_id, "text": text}
+        fields = {"node": failed.node, "resource": leaf.configured_id, "text": text}
         return changes.advise(key, fields, lambda cib: cib, command)
 
-    # Prefer what the agent saw, then the service's log, and then the bare result of the operation.
-    error = failed.observation
-    if error is None and (logged := read_logged_error(world, leaf, node, failed.operation, failed.reason)):
-        error = Observation("error", logged)
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
         return Retest(advise("install.agent", f"ocf:{leaf.provider}:{leaf.type}"), error)
-    # The service started before the floating address to which it binds.
-    if "Cannot assign requested address" in text and (address := _find_address_resource(leaf, text)):
-        return Retest(advise("repair.order", address), Observation("bind", address))
-    # The service is ordered before the storage that it needs.
-    if failed.operation == "start" and (storage := find_later_storage(leaf, failed.rc)):
-        return Retest(advise("repair.order", storage), Observation("storage-order", storage))
+    # The advice names a prerequisite only if no other is possible.
+    reasons = {reason for _, reason in _iter_prerequisites(leaf, failed, error)}
+    if len(reasons) == 1:
+        (reason,) = reasons
+        return Retest(advise("repair.order", reason.text), reason)
     if error and error.kind == "directory":
         return Retest(advise("repair.directory", text, f"mkdir -p {quote(text)}"), error)
     return Retest(advise(_choose_manual_repair(failed, error), text), error)
@@ -235,16 +248,9 @@ def _choose_manual_repair(failed: OperationResultRecord, error: Observation | No
         return "repair.testregex"
     if error.kind.startswith("status."):
         return "repair.status"
-    if error.kind == "subnet":
-        return "repair.subnet"
+    if error.kind in ("subnet", "unit-timeout"):
+        return f"repair.{error.kind}"
     return "repair.manually"
-
-
-def _find_address_resource(leaf: Primitive, text: str) -> str:
-    """Return the resource whose floating address an error message names, or ""."""
-    named = re.findall(r"\d+(?:\.\d+){3}", text)
-    addresses = (other for other in leaf.cluster.leaves() if other.type in FLOATING_IPV4_AGENTS)
-    return next((other.configured_id for other in addresses if get_parameters(other).get("ip") in named), "")
 
 
 def convert_cleanup(change: RemedyChange, retest: Retest) -> tuple[RemedyChange, ...]:
@@ -252,4 +258,9 @@ def convert_cleanup(change: RemedyChange, retest: Retest) -> tuple[RemedyChange,
     cleanup = replace(change, key="cleanup", fields={name: change.fields[name] for name in ("resource", "node")})
     if retest.repair is None:
         return (cleanup,)
-    return (retest.repair, cleanup) if retest.repair.crm else (retest.repair,)
+    if retest.repair.is_manual or retest.repair.key == "colocate":  # These include the cleanup.
+        return (retest.repair,)
+    if retest.repair.node:
+        return retest.repair, cleanup
+    # The configuration was at fault, so a failure that is left on another node would only prevent a failover.
+    return retest.repair, changes.clean_up_everywhere(change.fields["resource"])

@@ -25,6 +25,11 @@ class TrialStep(NamedTuple):
     line: str
 
 
+def list_start_steps(node: str) -> list[TrialStep]:
+    """Return the steps that power a node on and start its cluster services."""
+    return [TrialStep(node, ""), TrialStep(node, "systemctl start pacemaker")]
+
+
 @dataclass(frozen=True, slots=True)
 class Trial:
     """The world after a trial, whose records are those of the trial, and whether every command succeeded."""

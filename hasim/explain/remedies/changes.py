@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from itertools import count
 from shlex import quote
 
 from hasim.core import moves
 from hasim.core.cib import Cib, Element, write_xml_line
 from hasim.core.cib.dialect import infer_dialect
+from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import INFINITY, parse_score
 from hasim.explain.remedies import cib_edits
 from hasim.explain.scheduling.what_if import CibEdit, compose_edits
@@ -25,6 +27,7 @@ RANKS = (
     "repair",
     "install",
     "timeout",
+    "prevent",
     "remove-cli-constraint",
     "online",
     "ready",
@@ -38,6 +41,7 @@ RANKS = (
     "power-on",
     "start-node",
     "add-fence-target",
+    "restore-device",
     "power-off",
     "confirm-off",
     "reconnect",
@@ -63,6 +67,8 @@ RANKS = (
 
 PREFERENCES = frozenset({"ban", "move", "prefer", "allow", "move-force"})
 """The changes that only influence placement, not whether a resource can run."""
+DESTRUCTIVE = frozenset({"confirm-off", "power-off", "join.packaged", "join.sbd-header", "ticket"})
+"""The changes that cut the power, erase something, or can corrupt data."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -292,6 +298,11 @@ def clean_up(resource: str, node: str, active: Mapping[str, bool], failed: tuple
     return _build("cleanup", "resource.cleanup", edit, {"resource": resource, "node": node}, target=resource)
 
 
+def clean_up_everywhere(resource: str) -> RemedyChange:
+    """Clear the failures of a resource on all nodes. Only a trial can test this change, so it has no edit."""
+    return _build("cleanup.all", "resource.cleanup", _keep, {"resource": resource}, target=resource, node="")
+
+
 def stop_manually(resource: str, node: str, histories: frozenset[str]) -> RemedyChange:
     """Stop a multiple-active resource on one node outside the cluster, then refresh its `histories` there."""
     edit = partial(cib_edits.remove_history, node=node, names=histories)
@@ -385,7 +396,7 @@ def repair(cleanup: RemedyChange, result: str) -> RemedyChange:
 def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = False) -> RemedyChange:
     """Add a mandatory colocation of `resource` with `other`, or with its promoted instance."""
     id_ = cib_edits.find_free_id(cib, f"{resource}-with-{other}")
-    role = "Master" if infer_dialect(cib).has_master_role_names else "Promoted"
+    role = _name_promoted_role(cib)
     attributes = {"id": id_, "rsc": resource, "with-rsc": other, "score": "INFINITY"}
     if promoted:
         attributes["with-rsc-role"] = role
@@ -397,6 +408,10 @@ def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = Fals
     else:
         key, verb = "colocate.only", "colocation"
     return _build(key, f"remedy.{verb}", edit, fields, target=resource, id=id_, role=role, xml=write_xml_line(element))
+
+
+def _name_promoted_role(cib: Cib) -> str:
+    return "Master" if infer_dialect(cib).has_master_role_names else "Promoted"
 
 
 def replace_colocation(cib: Cib, constraint: Element, resource: str, other: str) -> RemedyChange:
@@ -418,6 +433,16 @@ def add_to_group(resource: str, group: str) -> RemedyChange:
     crm, pcs = f"crm configure modgroup {group} add {resource}", f"pcs resource group add {group} {resource}"
     edit = partial(cib_edits.move_element, id=resource, parent=group)
     return RemedyChange("colocate.group", crm, crm, edit, {"resource": resource, "group": group}, pcs=pcs)
+
+
+def move_before(group: str, resource: str, other: str) -> RemedyChange:
+    """Move a member of a group in front of another. Only a trial can test this change, so it has no edit."""
+    fields = {"group": group, "resource": resource, "other": other}
+    return _build("colocate.reorder", "remedy.reorder", _keep, fields, target=group)
+
+
+def _keep(cib: Cib) -> Cib:
+    return cib
 
 
 def add_dependency(
@@ -453,12 +478,45 @@ def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyCha
     return _build("timeout", "remedy.timeout", edit, fields, target=resource, interval=interval, xml=xml)
 
 
+def add_timeout(cib: Cib, resource: str, operation: str, seconds: int) -> RemedyChange:
+    """Add an operation that only sets a timeout. Only a trial can test this change, so it has no edit."""
+    value, id_ = f"{seconds}s", cib_edits.find_free_id(cib, f"{resource}-{operation}-0")
+    element = Element("op", {"id": id_, "name": operation, "interval": "0", "timeout": value})
+    xml = write_xml_line(Element("primitive", {"id": resource}, (Element("operations", {}, (element,)),)))
+    fields = {"resource": resource, "operation": operation, "value": value}
+    return _build("timeout", "remedy.add-timeout", _keep, fields, target=resource, xml=xml)
+
+
 def extend_default_timeout(seconds: int) -> RemedyChange:
     """Set the timeout in the operation defaults. Only a trial can test this change, so it has no edit."""
     value = f"{seconds}s"
     crm, pcs = f"crm configure op_defaults timeout={value}", f"pcs resource op defaults update timeout={value}"
     low = f"crm_attribute --type op_defaults --name timeout --update {value}"
-    return RemedyChange("timeout.default", crm, low, lambda cib: cib, {"value": value}, pcs=pcs)
+    return RemedyChange("timeout.default", crm, low, _keep, {"value": value}, pcs=pcs)
+
+
+def add_monitor(cib: Cib, resource: str, *, promoted: bool) -> RemedyChange:
+    """Add a frequent monitor. Pacemaker needs a distinct interval for each role."""
+    primitive = cib.by_id(resource)
+    elements = primitive.walk() if primitive is not None else ()
+    used = {parse_duration(element.get("interval")) for element in elements if element.tag == "op"}
+    seconds = next(seconds for seconds in count(10) if seconds * 1000 not in used)
+    role = _name_promoted_role(cib) if promoted else ""
+    arguments = {"target": resource, "interval": f"{seconds}s", "role": role}
+    return _build("prevent.monitor", "remedy.monitor", _keep, {"resource": resource}, **arguments)
+
+
+def add_ping(gateway: str, services: Sequence[str]) -> RemedyChange:
+    """Keep top-level resources off the nodes that cannot ping the gateway."""
+    steps = [_build("prevent.ping", "remedy.ping", _keep, {}, host=gateway)]
+    steps += [_build("prevent.ping", "remedy.ping-rule", _keep, {}, target=name) for name in services]
+    return _join_steps("prevent.ping", steps, {})
+
+
+def delay_fencing(device: str, name: str, value: str) -> RemedyChange:
+    """Set a parameter that delays a fence device."""
+    fields = {"resource": device, "name": name, "value": value}
+    return _build("prevent.race", "remedy.device-parameter", _keep, fields, target=device, pair=f"{name}={value}")
 
 
 UNSAFE_PROPERTIES = {

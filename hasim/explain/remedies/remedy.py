@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from hasim.explain.remedies.changes import RemedyChange
+from hasim.explain.remedies.changes import DESTRUCTIVE, RemedyChange
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import display_text
 from hasim.simulator.stack.status.viewpoint import append_viewpoint
@@ -88,6 +88,11 @@ class Remedy:
     def is_manual(self) -> bool:
         """Whether a change needs more than a command or the power switch, so that hasim cannot try it."""
         return any(change.is_manual for change in self.changes)
+
+    @property
+    def is_destructive(self) -> bool:
+        """Whether the remedy cuts the power, erases something, or can corrupt data."""
+        return any(change.key in DESTRUCTIVE for change in self.changes)
 
     @property
     def cost(self) -> tuple[bool, int, int, int]:

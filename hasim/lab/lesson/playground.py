@@ -7,8 +7,8 @@ from typing import Any, Final
 
 import ipywidgets as widgets
 
-from hasim.analysis.diagnosis import QUORUM_DEVICE
 from hasim.course.lessons.notebooks import language
+from hasim.explain.live.preventions import QUORUM_DEVICE
 from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.lesson.downtime_panel import DowntimePanel

@@ -43,6 +43,13 @@ def has_fence_device(cib: Cib) -> bool:
     return any(primitive.get("class") == "stonith" for primitive in list_primitives(cib))
 
 
+def choose_fence_delay(world: World, favored: str, other: str) -> tuple[str, str]:
+    """Return the name and value of the device parameter that keeps two nodes from fencing each other at once."""
+    if world.dialect.has_corosync_2:  # This release has no delay for a single node.
+        return "pcmk_delay_max", f"{3 * FENCE_DELAY_SECONDS}s"
+    return "pcmk_delay_base", f"{favored}:{FENCE_DELAY_SECONDS}s;{other}:0s"
+
+
 def add_fence_device(cib: Cib, world: World) -> Cib:
     """Add a device for the power switch to which all simulated machines are connected."""
     id = configuration.choose_id(cib, "power-switch")
@@ -56,11 +63,8 @@ def add_fence_device(cib: Cib, world: World) -> Cib:
         "pcmk_reboot_action": "off",
     }
     if len(world.nodes) == 2:
-        first, second = world.nodes
-        if world.dialect.has_corosync_2:  # This release has no delay for a single node.
-            parameters["pcmk_delay_max"] = f"{3 * FENCE_DELAY_SECONDS}s"
-        else:
-            parameters["pcmk_delay_base"] = f"{first}:{FENCE_DELAY_SECONDS}s;{second}:0s"
+        name, value = choose_fence_delay(world, *world.nodes)
+        parameters[name] = value
     children = (
         configuration.build_set("instance_attributes", f"{id}-instance_attributes", parameters),
         Element("operations", {}, (configuration.build_monitor(id, 60),)),

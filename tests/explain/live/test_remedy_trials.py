@@ -124,7 +124,7 @@ MISTAKES = {
             "pcs resource create vip IPaddr2 ip=192.168.0.50 --group web",
         ],
         "httpd listens on the address of vip",
-        False,
+        True,
     ),
     "duration": ("tutorial", ["crm resource meta httpd set failure-timeout 2d"], "=2d .* not a duration", False),
     "score": ("tutorial", ["crm resource meta httpd set resource-stickiness high"], "not a score", False),

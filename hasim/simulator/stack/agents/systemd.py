@@ -100,6 +100,8 @@ class SystemdUnit(ResourceAgent):
         return ActionPending("look", QUERY_MS)
 
     def _wait_for_job(self, call: AgentCall, failed: tuple[str, ...]) -> ActionOutcome:
-        if self._state(call) in failed:
-            return ActionResult(ERROR, after=QUERY_MS)
+        state = systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type))
+        if state.active in failed:
+            seen = Observation("unit-timeout", "TimeoutStartSec") if state.result == "timeout" else None
+            return ActionResult(ERROR, after=QUERY_MS, observation=seen)
         return ActionPending("look", POLL_INTERVAL_MS, note=_TIMEOUT_REASON)

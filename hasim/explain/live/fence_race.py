@@ -9,16 +9,24 @@ from collections.abc import Sequence
 from itertools import combinations
 from typing import Final
 
-from hasim.analysis.faults import has_fencing
 from hasim.core.scheduler.actions.fencing import compute_node_priority, get_priority_fencing_delay
 from hasim.i18n import translate
 from hasim.simulator.stack.fencing.catalog import FenceDependency, FenceEffect, classify_agent
 from hasim.simulator.stack.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
+from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.world import Simulation, World
 
 REQUEST_SPREAD_MS: Final = 1000
 """The longest gap between the two fencing requests that was measured on real nodes."""
+
+
+def has_fencing(world: World) -> bool:
+    """Return whether fencing is enabled and a fence device is configured."""
+    cib = get_current_cib(world)
+    if cib is None or not any(primitive.get("class") == "stonith" for primitive in list_primitives(cib)):
+        return False
+    return unpack_cached(cib, int(world.now), world.timezone).options.fencing_enabled
 
 
 def find_fence_race(world: World) -> tuple[str, str] | None:
@@ -55,7 +63,7 @@ def describe_fence_race(world: World, lang: str) -> list[str]:
 
 def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
     """Return the static delay (ms) before `node` fences `target`, or None if it is random or no race is possible."""
-    devices = _select_devices(sim, node, target)
+    devices = select_racing_devices(sim, node, target)
     ranges = [device.get_delay_range(target) for device in devices]
     if not devices or any(most - base > REQUEST_SPREAD_MS for base, most in ranges):
         return None
@@ -63,7 +71,7 @@ def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
     return sum(base for base, _ in ranges) + sum(agent_delays)
 
 
-def _select_devices(sim: Simulation, node: str, target: str) -> Sequence[FenceDevice]:
+def select_racing_devices(sim: Simulation, node: str, target: str) -> Sequence[FenceDevice]:
     """Return the first usable topology level with a device prone to a race. Without levels, each device is one."""
     capable = {device.id: device for device in list_capable_devices(sim, node, target)}
     levels = list(read_topology(sim, node, target).values()) or [(name,) for name in capable]
