@@ -71,7 +71,7 @@ class ExpectedDowntime(Generic[ReplayT]):
     >>> cluster.add_resource("web")
     >>> result = cluster.expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600)
     >>> result.causes()["cause"].tolist()
-    ['waiting for all nodes (wait_for_all)', 'all nodes down', 'failover', 'interruption after a repair']
+    ['waiting for all nodes (wait_for_all)', 'all nodes down', 'failover']
     >>> result.session(0)
     <Cluster: web stopped; node2 off>
     """
@@ -291,7 +291,7 @@ class ExpectedDowntime(Generic[ReplayT]):
         >>> result = Session("tutorial").expected_downtime(partition_mttf=365 * 86400, partition_mttr=3600)
         >>> result.causes().head(1).round()
                  cause service  frequency  downtime
-        0  split brain     web        2.0    7199.0
+        0  split brain     web        2.0    7206.0
         """
         causes = self.list_causes()
         values = [

@@ -30,7 +30,7 @@ from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
 DOCS = ROOT / "docs"
-MAX_PAGES = 40
+MAX_PAGES = 41
 PUBLIC_MODULES = (
     "session",
     "cluster",

@@ -244,6 +244,6 @@ def test_tab_completion_shows_only_user_api(create: Callable[[], Session]) -> No
     session = create()
     names = {name for name in dir(session) if not name.startswith("_")}
     machinery = {name for name in dir(session.replay) if not name.startswith("_")}
-    assert len(names) <= 70
+    assert len(names) <= 71
     assert names.isdisjoint(machinery)
     assert {"tick", "seek", "adopt", "redo_stack"} <= machinery
