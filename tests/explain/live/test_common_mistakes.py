@@ -175,5 +175,5 @@ def test_slow_start_explains_delayed_recovery() -> None:
 def test_membership_change_in_large_cluster_counts_as_work() -> None:
     session = Session("two-servers", nodes=[f"n{number}" for number in range(16)])
     session.fault("unplug", node="n9")
-    with pytest.raises(WorkLimitExceeded), limit_work(60_000):
+    with pytest.raises(WorkLimitExceeded), limit_work(30_000):
         session.settle()
