@@ -1416,7 +1416,8 @@ class Session(Replay):
         **settings
             The settings of `configure`, and ``node_count`` (1 to 16). Added nodes join the largest side of a
             partition, or the last of equal sides. For anything else, ``command`` is a shell line that runs before the
-            first action. It runs on one node or, if it only edits that node's files, on every node.
+            first action or, if it fails there, as soon as it succeeds, such as after the creation of its resource. It
+            runs on one node or, if it only edits that node's files, on every node.
 
         Returns
         -------

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 from hasim.core.cib.score import format_score
@@ -13,10 +12,11 @@ from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.editing.settings import has_fence_device, read_setting
 from hasim.replay.history.actions import Action
-from hasim.replay.history.outage_phases import PHASES
+from hasim.replay.history.episodes import Fencing
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.serialization import ReplayT
 from hasim.views import difference_reasons as reasons
+from hasim.views.decisions import Branch, find_divergence
 from hasim.views.differences import (
     TOLERANCE_SECONDS,
     ResourceSummary,
@@ -167,7 +167,7 @@ class ComparisonWriter:
         state = summary.state
         is_partitioned = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)
         if state == "duplicated" and is_partitioned:
-            state = "split"
+            state = "split.promoted" if len(summary.promoted) > 1 else "split"
         nodes = format_list(summary.promoted or summary.nodes, self._lang)
         unpromoted = format_list([node for node in summary.nodes if node not in summary.promoted], self._lang)
         if state == "promoted" and unpromoted:
@@ -182,40 +182,52 @@ class ComparisonWriter:
             return [self._say("unchanged")]
         kinds = [difference.kind for difference in list_differences(self.before, self.after)]
         fencing, others = self._describe_fencing(), self._list_others()
+        sentences = [self._describe_difference(kind) for kind in kinds]
         if not kinds:
-            return self._explain_sameness(fencing, others)
+            sentences.append(self._say("same.services" if others or fencing else "same"))
 
-        sentences = self._explain_differences(kinds)
-        sentences += [self._warn_about_duplicates(), *fencing, *self._list_facts(kinds)]
-        if others:
-            others_with_clients = [name for name in others if name in self._with_clients]
-            sentences.append(self._say("others", names=format_names(others_with_clients or others, self._lang)))
-        return sentences
-
-    def _explain_differences(self, kinds: Sequence[str]) -> list[str]:
-        """Describe each kind of difference of `resource`, and say why it ends elsewhere or takes another course."""
-        sentences = []
-        if "placement" in kinds:
-            sentences += [self._describe_difference(self.resource, "placement"), *self._list_facts(kinds)]
-            sentences += self._explain_end(self.primitive, self.before, self.after)
-        for kind in ("duplicated", "outages"):
-            if kind in kinds:
-                sentences.append(self._describe_difference(self.resource, kind))
+        branches = find_divergence(builder, self._first.list_members(self.resource))
         if "downtime" in kinds:
-            sentences += self._explain_downtime()
-        if "placement" not in kinds:
-            sentences.append(self._explain_course())
+            sentences += self._explain_downtime(has_diverged=bool(branches))
+        if branches and "absent" not in (self.before.state, self.after.state):
+            sentences += self._explain_divergence(*branches)
+        else:
+            sentences += self._explain_same_decisions()
+        sentences += self._warn()
+        has_named_fencing = any(each.decision and isinstance(each.decision.event, Fencing) for each in branches or ())
+        sentences += fencing[1:] if has_named_fencing else fencing
+        if others_with_clients := [name for name in others if name in self._with_clients]:
+            sentences.append(self._say("others", names=format_names(others_with_clients, self._lang)))
         return sentences
 
-    def _explain_course(self) -> str:
-        """Say why a resource fares differently although it ends in the same place, or return ""."""
+    def _explain_divergence(self, original: Branch, alternative: Branch) -> list[str]:
+        """Say what each session did where they first differ and why, and what is wrong at its end."""
+        sentences = [reasons.locate_divergence(original, alternative, self._lang)]
+        sides = ("original", original, alternative, self.before), ("alternative", alternative, original, self.after)
+        for side, branch, other, summary in sides:
+            text = reasons.explain_branch(branch, other, self.primitive, self._lang)
+            problem = "" if summary.is_healthy else reasons.explain_problem(branch.session, self.primitive, self._lang)
+            if problem and problem not in text:
+                text = self._say("why.end", text=text, problem=problem) if text else problem
+            if text:
+                sentences.append(self._say(f"why.{side}", text=text))
+        has_more_nodes = len(self._second.nodes) > len(self._first.nodes)
+        if has_more_nodes and reasons.list_inquorate(self._first) and not reasons.list_inquorate(self._second):
+            sentences.append(self._say("why.quorum.kept"))
+        return sentences
+
+    def _explain_same_decisions(self) -> list[str]:
+        """Say why the changes have altered no decision, and what keeps the resource down nevertheless."""
         builder, lang = self._builder, self._lang
-        added_seconds = self.after.downtime - self.before.downtime
-        return (
-            self._explain_shared_problem()
-            or reasons.explain_longest_outage(builder.alternative, self.resource, added_seconds, lang)
-            or reasons.explain_last_decision(builder, self.primitive, lang)
-        )
+        sentences = []
+        if self.after.state in ("stopped", "blocked"):
+            sentences.append(reasons.explain_problem(builder.alternative, self.primitive, lang))
+        changes_preference = any(change.name == "preferred_node" for change in builder.changes)
+        if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
+            return [*sentences, self._say("no_actions")]
+        for change in builder.changes:
+            sentences.append(reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board))
+        return sentences
 
     def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""
@@ -239,114 +251,34 @@ class ComparisonWriter:
         trial_outcome = self._describe_outcome(enforced, trial_timeline)
         return [*sentences, self._say("why.quorum.enforced", outcome=trial_outcome)]
 
-    def _explain_end(self, primitive: str, before: ResourceSummary, after: ResourceSummary) -> list[str]:
-        """Say why a resource ends as it does in the alternative, and what kept it down in the original.
-
-        As in `explain`, a sentence is empty if its reason is unknown.
-        """
-        builder, lang = self._builder, self._lang
-        if "absent" in (before.state, after.state):  # Only one session has the resource.
-            return []
-        if not after.is_healthy:
-            return [reasons.explain_problem(builder.alternative, primitive, builder.changes, lang)]
-
-        decision = reasons.explain_last_decision(builder, primitive, lang, must_be_final=True)
-        if before.is_healthy:  # It works in both sessions, so only its place needs a reason.
-            return [decision or reasons.explain_place(builder.alternative, primitive, lang)]
-
-        # It works only in the alternative. In the original, it either ran twice or was kept down.
-        sentences = [decision]
-        if before.state != "duplicated":
-            obstacle = reasons.explain_problem(builder.original, primitive, builder.changes, lang)
-            sentences.append(self._say("why.original", text=obstacle) if obstacle else "")
-        return sentences
-
-    def _explain_shared_problem(self) -> str:
-        """Say what keeps the resource down if it ends that way in both sessions."""
-        if self.after.state not in ("stopped", "blocked"):
-            return ""
-        return reasons.explain_problem(self._builder.alternative, self.primitive, self._builder.changes, self._lang)
-
-    def _explain_downtime(self) -> list[str]:
-        """Give the two downtimes, and the one part that makes the difference or the figures of each part that does."""
+    def _explain_downtime(self, *, has_diverged: bool) -> list[str]:
+        """Give the figures of each part of the downtime that has changed, except those that other decisions explain."""
         parts = compare_phases(self._builder, self.resource)
         added_seconds = {part: new - old for part, (old, new) in parts.items()}
-        total_added = self.after.downtime - self.before.downtime
-        notable = self._list_notable_parts(added_seconds, total_added)
-        is_single_phase = len(notable) == 1 and notable[0] in PHASES
-        if is_single_phase and abs(total_added - added_seconds[notable[0]]) <= TOLERANCE_SECONDS:
-            # This phase accounts for the whole difference, so one sentence is enough.
-            direction = "longer" if total_added > 0 else "shorter"
-            sentences = [self._describe_difference(self.resource, "downtime", suffix=f".{notable[0]}.{direction}")]
-        else:
-            sentences = [self._describe_difference(self.resource, "downtime")]
-            for part in notable:
-                old, new = self._format_durations(*parts[part])
-                sentences.append(self._say(f"part.{part}", before=old, after=new))
+        min_seconds = max(TOLERANCE_SECONDS / 2, abs(self.after.downtime - self.before.downtime) / 10)
+        notable = [part for part, seconds in added_seconds.items() if abs(seconds) > min_seconds]
+        if has_diverged:
+            notable = [part for part in notable if part == "detection"]
+        changed_settings = {change.name for change in self._builder.changes}
+        if changed_settings.isdisjoint(("monitor_interval", "node_count", COMMAND)):
+            # No other change affects detection. The outage has only begun at another moment.
+            notable = [part for part in notable if part != "detection"]
+        sentences = []
+        # The largest change comes first, and the parts that no setting decides come last.
+        for part in sorted(notable, key=lambda part: (part in ("pause", "chance"), -abs(added_seconds[part]))):
+            old, new = self._format_durations(*parts[part])
+            sentences.append(self._say(f"part.{part}", before=old, after=new))
+        if "detection" in notable:
+            sentences.append(reasons.describe_intervals(self._first, self._second, self._lang))
         added_nodes = len(self._second.nodes) - len(self._first.nodes)
         # The token timeout grows with the number of nodes, which explains a change in the same direction.
         if "detection" in notable and added_nodes * added_seconds["detection"] > 0:
             sentences.append(self._say("why.token"))
         return sentences
 
-    def _list_notable_parts(self, added_seconds: Mapping[str, float], total_added: float) -> list[str]:
-        """Return the parts of the downtime that have changed enough to be mentioned, in the order of mention."""
-        min_seconds = max(TOLERANCE_SECONDS / 2, abs(total_added) / 10)
-        notable = [part for part, seconds in added_seconds.items() if abs(seconds) > min_seconds]
-        changed_settings = {change.name for change in self._builder.changes}
-        if changed_settings.isdisjoint(("monitor_interval", "node_count", COMMAND)):
-            # No other change affects detection. The outage has only begun at another moment.
-            notable = [part for part in notable if part != "detection"]
-        # The largest change comes first, and the parts that no setting decides come last.
-        return sorted(notable, key=lambda part: (part in ("pause", "chance"), -abs(added_seconds[part])))
-
-    def _explain_sameness(self, fencing: Sequence[str], others: Sequence[str]) -> list[str]:
-        """Explain a comparison in which no resource with clients differs.
-
-        `fencing` has the sentences about differences in fencing, and `others` the other resources that differ.
-        """
-        builder, lang = self._builder, self._lang
-        sentences = [self._say("same.services" if others or fencing else "same"), *fencing]
-        sentences.append(self._explain_shared_problem())
-        if others:
-            return [*sentences, *self._explain_others(others)]
-        changes_preference = any(change.name == "preferred_node" for change in builder.changes)
-        if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
-            return [*sentences, self._say("no_actions")]
-        decision = reasons.explain_last_decision(builder, self.primitive, lang)
-        if decision:  # The resource reached the same end by another path.
-            return [*sentences, self._say("why.path"), decision, *self._list_facts(["placement"])]
-        return [*sentences, *self._list_facts([])]
-
-    def _explain_others(self, others: Sequence[str]) -> list[str]:
-        """Explain the largest difference of the first of the resources, and only name the rest."""
-        name, *rest = others
-        before, after = self._summaries[name]
-        largest, *_ = list_differences(before, after)
-        sentences = [self._describe_difference(name, largest.kind)]
-        if largest.kind == "placement":
-            sentences += self._explain_end(name, before, after)
-        if rest:
-            sentences.append(self._say("others", names=format_names(rest, self._lang)))
-        return [*sentences, *self._list_facts([largest.kind])]
-
-    def _list_facts(self, kinds: Sequence[str]) -> list[str]:
-        """Return facts about the changed settings, except those that the reason for a placement names anyway.
-
-        `kinds` are the kinds of the differences that are being explained.
-        """
-        already_named = []
-        if "placement" in kinds:
-            already_named += ["stickiness", "preferred_node", "migration_threshold"]
-        if self.before.is_healthy and not self.after.is_healthy:
-            already_named += ["no_quorum_policy", "node_count"]
-        builder, lang = self._builder, self._lang
-        changes = [change for change in builder.changes if change.name not in already_named]
-        return [reasons.describe_setting(builder, each, self.primitive, lang, self._is_on_board) for each in changes]
-
-    def _describe_difference(self, name: str, kind: str, suffix: str = "") -> str:
-        """Return a sentence with the two figures of a difference. `suffix` selects a message that has the reason."""
-        before, after = self._summaries[name]
+    def _describe_difference(self, kind: str) -> str:
+        """Return a sentence with the two figures of a difference."""
+        before, after = self.before, self.after
         if kind == "placement":
             old = self._describe_state("state", before, self._first)
             new = self._describe_state("state", after, self._second)
@@ -354,7 +286,7 @@ class ComparisonWriter:
             old, new = str(before.outages), str(after.outages)
         else:  # "downtime" and "duplicated" are also the fields of a summary that hold the seconds.
             old, new = self._format_durations(getattr(before, kind), getattr(after, kind))
-        return self._say(f"differs.{kind}{suffix}", resource=name, before=old, after=new, count=after.outages)
+        return self._say(f"differs.{kind}", resource=self.resource, before=old, after=new, count=after.outages)
 
     def _format_durations(self, *seconds: float) -> list[str]:
         """Format durations for comparison, in seconds if they would otherwise look the same."""
@@ -364,20 +296,30 @@ class ComparisonWriter:
         # The unit is too large to show the difference.
         return [translate("duration.seconds", self._lang, number=format_seconds(number)) for number in seconds]
 
-    def _warn_about_duplicates(self) -> str:
-        """Keep the session in which a resource ran twice from looking better because it had less downtime."""
-        if self.before.state == "duplicated" and self.after.is_healthy and self.after.duplicated:
+    def _warn(self) -> list[str]:
+        """Keep a session from looking better because it ran a resource twice, or did without a safeguard."""
+        original, alternative, lang = self._builder.original, self._builder.alternative, self._lang
+        before, after = self.before, self.after
+        sentences = []
+        old_nodes, new_nodes = map(reasons.list_acting_without_quorum, (original, alternative))
+        if bool(old_nodes) != bool(new_nodes):
+            side = "alternative" if new_nodes else "original"
+            sentences.append(self._say(f"risk.quorum.{side}", nodes=format_list(old_nodes or new_nodes, lang)))
+        is_split_in_one = (before.state == "duplicated") != (after.state == "duplicated")
+        if before.state == "duplicated" and after.is_healthy and after.duplicated:
             # The alternative ends the duplication, but does not prevent it.
-            return self._say("why.overlap", time=format_duration(self.after.duplicated, self._lang))
-        shorter, longer = sorted((self.before, self.after), key=lambda summary: summary.downtime)
-        only_shorter_ends_duplicated = shorter.state == "duplicated" and longer.state != "duplicated"
-        only_shorter_ran_twice = shorter.duplicated and not longer.duplicated
-        if shorter.downtime < longer.downtime and (only_shorter_ends_duplicated or only_shorter_ran_twice):
-            return self._say("why.duplicates")
-        return ""
+            sentences.append(self._say("why.overlap", time=format_duration(after.duplicated, lang)))
+        elif is_split_in_one or any(each.kind == "duplicated" for each in list_differences(before, after)):
+            sentences.append(self._say("why.duplicates"))
+        else:
+            if after.is_healthy:
+                sentences.append(reasons.describe_unfenced_risk(alternative, original, lang))
+            if before.is_healthy:
+                sentences.append(reasons.describe_unfenced_risk(original, alternative, lang))
+        return sentences
 
     def _describe_fencing(self) -> list[str]:
-        """Say which nodes are fenced and why, if that differs."""
+        """Say which nodes are fenced, if that differs."""
         lang = self._lang
         old_counts = Counter(event.node for event in self._first.fencings)
         new_counts = Counter(event.node for event in self._second.fencings)
@@ -387,7 +329,7 @@ class ComparisonWriter:
         if not new_counts:
             return [self._say("differs.fenced.removed", before=before)]
         key = "differs.fenced" if old_counts else "differs.fenced.added"
-        sentences = [self._say(key, before=before, after=after), reasons.explain_added_fencing(self._builder, lang)]
+        sentences = [self._say(key, before=before, after=after)]
         cib = self._builder.original.cib()
         had_no_device = cib and not has_fence_device(cib)
         if had_no_device and SettingChange("fencing", True) in self._builder.changes:

@@ -2,45 +2,33 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from collections.abc import Sequence
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
-from hasim.explain.causes.resource import explain_resource
-from hasim.explain.explanation import Explanation, describe_links
+from hasim.explain.explanation import Explanation
 from hasim.explain.live.forecast import PLANS
-from hasim.explain.live.history import format_time, to_epoch
+from hasim.explain.live.history import format_time
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction, describe_triggers
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
-from hasim.explain.statement import SITUATION
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
 from hasim.replay.editing.settings import read_setting
-from hasim.replay.history.episodes import Episode, Outcome
+from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
-from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.records import OperationRecord
+from hasim.views.decisions import Branch
 from hasim.views.differences import find_longest_interval
 from hasim.views.timeline_series import list_failed
 
 FAILURE_SETTINGS: Final = list_topic("failures")
 """The settings that are about the failures of resources."""
-_LONG_OUTAGE_SECONDS: Final = 30
-"""From this length, an outage is more than a failover, and the decisions before it do not explain it."""
 _JOIN_SECONDS: Final = 10
 """A node that has just booted has no quorum for up to this long, until it meets the others."""
-
-
-class _OutcomeKey(NamedTuple):
-    """What must match for two sessions to have the same outcome."""
-
-    earlier_actions: int
-    kind: str
-    node: str
 
 
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
@@ -54,131 +42,96 @@ def _explain_present(session: Replay, resource: str, lang: str) -> Explanation |
     return explanation
 
 
-def explain_problem(session: Replay, resource: str, changes: Sequence[SettingChange], lang: str) -> str:
-    """Say what keeps a resource down, starting with a changed setting, or why it runs twice. "" means unknown."""
+def explain_problem(session: Replay, resource: str, lang: str) -> str:
+    """Say what keeps a resource down, or why it runs twice. "" means unknown."""
     present = _explain_present(session, resource, lang)
     if present is None:
         return ""
     if present.situation == "running":
-        return add_reaction(present, session.replay.timeline().episodes, session.world).cause
-    changed_options = {change.name.replace("_", "-") for change in changes}
-    from_changes = [
-        cause for cause in present.causes if any(setting.name in changed_options for setting in cause.settings)
-    ]
-    if present.situation != "stopped" or not from_changes:
-        return present.cause
-
-    # Rebuild the sentence, so that the causes that involve a changed setting come first.
-    other_causes = [cause for cause in present.causes if cause not in from_changes]
-    causes = from_changes + other_causes
-    clauses = [cause.describe(lang) for cause in causes]
-    clauses += describe_links(causes, lang)
-    return translate("situation.stopped", lang, subject=resource, causes=translate("why.separator", lang).join(clauses))
+        reaction = add_reaction(present, session.replay.timeline().episodes, session.world).reaction
+        if reaction or len(session.running().get(resource, ())) > 1:  # Its place would not explain a second copy.
+            return reaction.decider if reaction else ""
+    return present.cause
 
 
-def explain_place(session: Replay, resource: str, lang: str) -> str:
-    """Say which preference last moved a running resource or, if none did, what keeps it on its node."""
+def explain_state(session: Replay, resource: str, lang: str) -> str:
+    """Say what keeps a resource on its node, or else what is wrong with it. "" means unknown."""
     present = _explain_present(session, resource, lang)
-    if present is None or present.situation != "running" or len(present.nodes) != 1:
-        return ""
-    outcomes = _list_outcomes(session, resource)
-    placements = [(episode, outcome) for episode, outcome in outcomes if outcome.kind != "restarted"]
-    if placements:
-        episode, outcome = placements[-1]
-        # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
-        was_moved_by_preference = bool(_compare_scores(session, outcome, lang))
-        if was_moved_by_preference:
-            return _explain_outcome(session, episode, outcome, lang)
-    sentences = [statement.describe(lang) for statement in present.headline if statement.role is SITUATION]
+    running = session.running().get(resource, [])
+    if present is None or present.situation != "running" or len(running) != 1:
+        return explain_problem(session, resource, lang)
+    explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
+    reasons = explainer.format_sentence(explainer.list_reasons_to_stay(present))
+    return join_sentences([translate("what_if.decision.stays", lang, resource=resource, node=running[0]), reasons], lang)
+
+
+def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
+    """Say when two sessions first differ and after which event, by the clock of the one that made a decision."""
+    branch = alternative if alternative.decision else original
+    if branch.decision is None:
+        return translate("what_if.first.start", lang)
+    episode, time = branch.decision.episode, branch.decision.time
+    if isinstance(branch.decision.event, Outcome):
+        triggers = episode.find_triggers(branch.decision.event)
+    else:
+        triggers = [trigger for trigger in episode.triggers if trigger.time <= time]
+    trigger = describe_triggers(triggers, lang)
+    key = "what_if.first.trigger" if trigger else "what_if.first.time"
+    return translate(key, lang, when=format_time(branch.session.world, time), trigger=trigger)
+
+
+def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> str:
+    """Say what a session did where it first differs from the other, and why. `resource` is the subject by default."""
+    session = branch.session
+    if branch.decision is None:
+        event = other.decision.event if other.decision else None
+        if isinstance(event, Fencing):
+            return translate("what_if.decision.not_fenced", lang, node=event.node)
+        past = session.fork()
+        past.replay.seek(branch.end)
+        return explain_state(past, event.resource.partition(":")[0] if event else resource, lang)
+
+    event, episode = branch.decision.event, branch.decision.episode
+    episodes = session.replay.timeline().episodes
+    explainer = ReactionExplainer(episodes[: episodes.index(episode) + 1], session.world, lang)
+    if isinstance(event, Outcome):
+        text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
+        return join_sentences([text, explainer.explain_outcome(episode, event).decider], lang)
+    if isinstance(event, Fencing):
+        reaction = explainer.explain_fencing(event.node)
+        text = translate("what_if.decision.fenced", lang, node=event.node)
+        return join_sentences([text, reaction.decider if reaction else ""], lang)
+    return _explain_failed_start(session.replay.timeline(), episode, event, lang)
+
+
+def _explain_failed_start(timeline: Timeline, episode: Episode, start: OperationRecord, lang: str) -> str:
+    """Say how often a start failed on a node in an episode, and which fail count allowed the attempt `start`."""
+    name, node = start.resource.partition(":")[0], start.node
+    starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
+    attempts = sum((each.resource, each.node) == (start.resource, node) for each in starts)
+    sentences = [translate("what_if.decision.failed", lang, resource=name, node=node, count=attempts)]
+    counts = [row for row in timeline.fail_counts if (row.resource, row.node) == (name, node)]
+    earlier = [row.fail_count for row in counts if row.time < start.time / 1000]
+    if earlier and earlier[-1]:
+        sentences.append(translate("what_if.why.retry", lang, failures=earlier[-1]))
     return join_sentences(sentences, lang)
 
 
-def _compare_scores(session: Replay, outcome: Outcome, lang: str) -> str:
-    """Return the scores at the time of a move that a preference decided, or "" for any other outcome."""
-    if outcome.kind != "moved":
+def describe_unfenced_risk(session: Replay, other: Replay, lang: str) -> str:
+    """Name the risk that `session` takes if it has fencing disabled where `other` fences a node, or return ""."""
+    fenced = sorted({event.node for event in other.replay.timeline().fencings})
+    if not fenced or session.replay.timeline().fencings or read_setting(session.world, "fencing").get(""):
         return ""
-    decided_at = to_epoch(session.world, outcome.decision.time)
-    zone = get_timezone(session.world.timezone)
-    explanation = explain_resource(outcome.decision.cib, decided_at, outcome.resource, lang=lang, zone=zone)
-    if not explanation.causes:
-        return ""
-    cause = explanation.causes[0]
-    if cause.key == "preferred" and outcome.origin in cause.nodes:
-        return translate("what_if.why.scores", lang, cause=cause.describe(lang))
-    return ""
+    return translate("what_if.risk.fencing", lang, nodes=format_list(fenced, lang))
 
 
-def _explain_outcome(session: Replay, episode: Episode, outcome: Outcome, lang: str) -> str:
-    """Say what happened, followed by the scores or whatever else decided it."""
-    explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
-    reaction = explainer.explain_outcome(episode, outcome)
-    return join_sentences([reaction.event, _compare_scores(session, outcome, lang) or reaction.decider], lang)
-
-
-def explain_longest_outage(session: Replay, resource: str, seconds: float, lang: str) -> str:
-    """Name the trigger of a finished outage that accounts for most of `seconds` of added downtime, if there is one."""
-    timeline = session.replay.timeline()
-    outages = [outage for outage in timeline.select_outages([resource]) if outage.end is not None]
-    if len(outages) < 2 or seconds < _LONG_OUTAGE_SECONDS:
-        return ""
-    longest = max(outages, key=lambda outage: timeline.resolve_end(outage.end) - outage.start)
-    length = timeline.resolve_end(longest.end) - longest.start
-    trigger = describe_triggers(timeline.split_outage(resource, longest.start, longest.end).triggers, lang)
-    matches_added_downtime = seconds / 2 < length < 2 * seconds
-    if not trigger or not matches_added_downtime:
-        return ""
-    return translate("what_if.why.longest", lang, time=format_duration(length, lang), trigger=trigger)
-
-
-def explain_last_decision(
-    builder: AlternativeBuilder[Any], resource: str, lang: str, *, must_be_final: bool = False
-) -> str:
-    """Explain the last placement that only the alternative has, or return "" if there is none.
-
-    With `must_be_final`, the result is also "" if a later action of the user had an outcome only in the original.
-    """
-    original_times = [action.original.time for action in builder.actions]
-    alternative_times = [action.alternative.time for action in builder.actions]
-    original = _index_outcomes(builder.original, resource, original_times)
-    alternative = _index_outcomes(builder.alternative, resource, alternative_times)
-    new_placements = [key for key in alternative if key not in original and key.kind not in ("stopped", "demoted")]
-    if not new_placements:
-        return ""
-    last = new_placements[-1]
-    only_in_original = original.keys() - alternative.keys()
-    if must_be_final and any(key.earlier_actions > last.earlier_actions for key in only_in_original):
-        return ""
-    episode, outcome = alternative[last]
-    return _explain_outcome(builder.alternative, episode, outcome, lang)
-
-
-def _list_outcomes(session: Replay, resource: str) -> list[tuple[Episode, Outcome]]:
-    episodes = session.replay.timeline().episodes
-    return [(episode, outcome) for episode in episodes for outcome in episode.outcomes if outcome.resource == resource]
-
-
-def _index_outcomes(
-    session: Replay, resource: str, action_times_ms: Sequence[int]
-) -> dict[_OutcomeKey, tuple[Episode, Outcome]]:
-    """Return the outcomes of a resource, keyed so that they can be compared with those of another session."""
-    outcomes = {}
-    for episode, outcome in _list_outcomes(session, resource):
-        kind = "started" if outcome.kind == "moved" else outcome.kind  # Only the destination matters.
-        node = "" if kind == "restarted" else outcome.node  # A restart does not choose a node.
-        earlier_actions = bisect_right(action_times_ms, outcome.decision.time)
-        outcomes[_OutcomeKey(earlier_actions, kind, node)] = episode, outcome
-    return outcomes
-
-
-def explain_added_fencing(builder: AlternativeBuilder[Any], lang: str) -> str:
-    """Say why the alternative fences the last node that the original does not."""
-    fenced_in_original = {event.node for event in builder.original.replay.timeline().fencings}
-    for episode in reversed(builder.alternative.replay.timeline().episodes):
-        for fencing in episode.fencings:
-            if fencing.node not in fenced_in_original:
-                reaction = ReactionExplainer([episode], builder.alternative.world, lang).explain_fencing(fencing.node)
-                return reaction.decider if reaction else ""
-    return ""
+def list_acting_without_quorum(session: Replay) -> list[str]:
+    """Return the nodes that decided without quorum to take over a resource or to fence a node."""
+    decisions = []
+    for episode in session.replay.timeline().episodes:
+        decisions += [each.decision for each in episode.outcomes if each.kind in ("started", "moved", "promoted")]
+        decisions += [each.decision for each in episode.fencings if each.decision]
+    return sorted({each.node for each in decisions if each.cib.root.get("have-quorum") == "0"})
 
 
 def describe_setting(
@@ -194,7 +147,7 @@ def describe_setting(
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "stickiness" | "preferred_node":
-            return explain_place(session, resource, lang)
+            return explain_state(session, resource, lang)
         case "fencing" if not original.fencings and not alternative.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
@@ -205,7 +158,7 @@ def describe_setting(
         case "failure_timeout":
             return _describe_failure_timeout(builder, change, counts, resource, lang, is_on_board)
         case "monitor_interval":
-            return _describe_intervals(original, alternative, lang)
+            return describe_intervals(original, alternative, lang)
     return ""
 
 
@@ -251,7 +204,7 @@ def _describe_failure_timeout(
     return join_sentences(sentences, lang)
 
 
-def _describe_intervals(first: Timeline, second: Timeline, lang: str) -> str:
+def describe_intervals(first: Timeline, second: Timeline, lang: str) -> str:
     """Give the intervals of the monitors that found failures in the two sessions, or return "" unless they differ."""
     old, new = find_longest_interval(first), find_longest_interval(second)
     if not old or not new or old == new:

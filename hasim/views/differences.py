@@ -16,7 +16,7 @@ from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.simulator.stack.status.records import MonitorFailureRecord
 from hasim.views.timeline_series import PlacementSegment, StepSeries, build_placement_series
 
-TOLERANCE_SECONDS: Final = 1.0
+TOLERANCE_SECONDS: Final = 0.5
 """Durations that differ by no more than this are the same."""
 _MOVE_SECONDS: Final = 10.0
 """The difference in downtime that is as notable as ending up on another node."""
@@ -181,7 +181,8 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         pairs = zip(summaries[name], summaries[service_of.get(name, name)], strict=True)
         is_typical = all(abs(own.downtime - whole.downtime) <= TOLERANCE_SECONDS for own, whole in pairs)
         is_moved_instance = difference.kind == "placement" and name in timeline.cloned
-        return is_largest, is_primitive, not is_moved_instance, is_typical, name == preferred
+        is_promoted_twice = any(each.state == "duplicated" and each.promoted for each in summaries[name])
+        return is_largest, is_primitive, is_promoted_twice, not is_moved_instance, is_typical, name == preferred
 
     return max(reversed(largest), key=rank)  # Of equally ranked resources, the last one wins.
 
@@ -215,8 +216,8 @@ class _OutageHistory(NamedTuple):
 def compare_phases(builder: AlternativeBuilder[Any], resource: str) -> dict[str, list[float]]:
     """Return the seconds in the original and in the alternative of each part of a resource's downtime.
 
-    Besides the phases, the parts are "chance" (detection by an unchanged monitor), "pause" (waiting for the same action
-    of the user, or for the end), and "unshared" (the outages that only one session has).
+    Besides the phases, the parts are "chance" (detection by an unchanged monitor) and "pause" (waiting for the same
+    action of the user, or for the end). An outage that only one session has is left out.
     """
     original_times = [each.original.time / 1000 for each in builder.actions]
     alternative_times = [each.alternative.time / 1000 for each in builder.actions]
@@ -239,7 +240,7 @@ def _split_outage(
     timeline, outage = own.timeline, own.outages[key]
     twin = other.outages.get(key)  # The same outage in the other session.
     if twin is None:
-        return {"unshared": timeline.resolve_end(outage.end) - outage.start}
+        return {}
     phases = timeline.split_outage(resource, outage.start, outage.end)
     seconds = dict(phases.seconds)
     if is_same_interval and _get_interval(phases.detected_by):

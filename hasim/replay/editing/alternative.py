@@ -26,9 +26,11 @@ from hasim.replay.log.inputs import (
     INITIAL_KEY,
     INSTANT_KEY,
     JOINED_KEY,
+    PAUSE_KEY,
     SKIPPED_KEY,
     RunAction,
     parse_input,
+    repair_surrogates,
 )
 from hasim.replay.log.partitions import is_link_fault
 from hasim.replay.log.steps import SETUP_KEY, Step, count_initial
@@ -36,7 +38,12 @@ from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES
 from hasim.replay.serialization import ReplayT
 from hasim.simulator.stack import Simulation, World
-from hasim.simulator.stack.faults.kill_commands import build_kill_command, find_kill_targets
+from hasim.simulator.stack.faults.kill_commands import (
+    RunningPrimitive,
+    build_kill_command,
+    find_kill_targets,
+    measure_time_to_mid_interval,
+)
 from hasim.simulator.stack.settle import SETTLE_TIMEOUT_MS, is_busy, is_only_monitoring
 from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.service_availability import IGNORED_DIRECTORIES
@@ -45,7 +52,7 @@ from hasim.simulator.stack.status.viewpoint import find_viewpoint
 NODE_COUNT: Final = Setting("node_count", "property", "nodelist", "nodes", 1, MAX_NODES, typical=(2, 3, 4, 5))
 """The setting that only an alternative has, because a session cannot gain machines."""
 COMMAND: Final = "command"
-"""The name of the change whose value is a shell line, which runs before the user's first action."""
+"""The name of the change whose value is a shell line, which runs as early as it succeeds."""
 _CLUSTER_COMMAND: Final = re.compile(r"\s*(crm|pcs) (configure|resource|constraint|property|stonith|node \w+ \w)")
 """The commands that mean the same on every node."""
 
@@ -66,11 +73,12 @@ class SkippedAction(NamedTuple):
 
 
 class AlignedAction(NamedTuple):
-    """An action of the original session, with the states of both sessions just before it."""
+    """An action of the original session, with the states of both sessions just before it and their numbers of inputs."""
 
     action: Action
     original: World
     alternative: World
+    positions: tuple[int, int]
 
 
 def get_alternative_settings() -> dict[str, Setting]:
@@ -194,6 +202,8 @@ class AlternativeBuilder(Generic[ReplayT]):
             each: set() for each in self.changes if each.name in get_settings()
         }
         self._pending_commands = [each.value for each in self.changes if each.name == COMMAND]
+        self._command_failure = ""
+        self._is_delayed = False  # Whether the reaction to the changes has shifted the actions against the monitors.
         self._checked_configuration: object = None
         self._failure = ""
         self._sampler = StateSampler(logs=logs)
@@ -218,7 +228,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             return change._replace(value=setting.convert(change.value, nodes, self._lang))
         if not isinstance(change.value, str) or not change.value.strip():
             raise SessionError(translate("what_if.invalid_command", self._lang, value=change.value))
-        return SettingChange(COMMAND, change.value)
+        return SettingChange(COMMAND, repair_surrogates(change.value))
 
     @property
     def can_continue(self) -> bool:
@@ -245,6 +255,8 @@ class AlternativeBuilder(Generic[ReplayT]):
             self._repeated += steps
             if index >= self._initial_count:
                 self._apply_changes(steps)
+                if _list_lines(steps):  # They may have created what a pending command needs.
+                    self._run_pending_commands(is_initial=False)
             elif len(self._repeated) >= self._initial_count:  # These were the last steps of the initial cluster.
                 self._finish_start()
             yield len(self._repeated), len(history)
@@ -252,6 +264,8 @@ class AlternativeBuilder(Generic[ReplayT]):
 
     def _check_coverage(self) -> None:
         """Raise SessionError if a change has never come into force."""
+        if self._pending_commands:
+            raise VerbError(self._command_failure)
         for change, covered in self._covered.items():
             if not covered:
                 key = "what_if.no_resource" if self.alternative.cib() else "session.cluster_down"
@@ -297,22 +311,37 @@ class AlternativeBuilder(Generic[ReplayT]):
         session = self.alternative
         start = len(session.history)
         self._apply_changes(())
-        while self._pending_commands:
-            self._run_command(self._pending_commands.pop(0))
-            self._apply_changes(())
+        self._run_pending_commands(is_initial=True)
         has_changed = len(session.history) > start
         if has_changed and (seconds := _measure_reaction(session.world)):
             session.apply({"wait": seconds, INITIAL_KEY: True, JOINED_KEY: True})
+            self._is_delayed = True
 
-    def _run_command(self, line: str) -> None:
+    def _run_pending_commands(self, *, is_initial: bool) -> None:
+        """Run the commands that have not succeeded yet. One that fails leaves no trace, and stays pending."""
+        session = self.alternative
+        while self._pending_commands:
+            start = len(session.history)
+            try:
+                self._run_command(self._pending_commands[0], is_initial=is_initial)
+            except VerbError as error:
+                session.replay.seek(start)
+                self._command_failure = str(error)
+                return
+            self.commands.append(self._pending_commands.pop(0))
+            self._apply_changes(() if is_initial else session.history[start:])
+
+    def _run_command(self, line: str, *, is_initial: bool) -> None:
         """Run a line on one node. If it edits only that node's files, such as corosync.conf, run it on every node."""
         session = self.alternative
         before = session.world
-        editor = ConfigEditor(session, {INSTANT_KEY: True, JOINED_KEY: True, INITIAL_KEY: True})
+        metadata = {INSTANT_KEY: True, JOINED_KEY: True}
+        if is_initial:
+            metadata[INITIAL_KEY] = True
+        editor = ConfigEditor(session, metadata)
         viewpoint = find_viewpoint(before)
         node = viewpoint.node if viewpoint else session.nodes[0]
         editor.run(node, line)
-        self.commands.append(line)
         machines = session.world.machines
         edited_nodes = [
             name
@@ -418,7 +447,10 @@ class AlternativeBuilder(Generic[ReplayT]):
         if skipped := read_skipped(first.input):  # It may be possible again.
             inputs = [skipped["input"], *skipped.get("more", ())]
         if action:
-            self.actions.append(AlignedAction(action, before, session.world))
+            if self._is_delayed and _is_resource_kill(before, action):
+                self._align_with_monitor(before, action.targets[0])
+            positions = len(self._repeated), len(session.history)
+            self.actions.append(AlignedAction(action, before, session.world, positions))
         start = len(session.history)
         try:
             if self._repeat_call(inputs[0], steps):
@@ -446,6 +478,19 @@ class AlternativeBuilder(Generic[ReplayT]):
                 placeholder[SKIPPED_KEY] = skipped_record
                 self.skipped.append(SkippedAction(action, str(error)))
             session.apply(placeholder)
+
+    def _align_with_monitor(self, before: World, name: str) -> None:
+        """Wait until a resource's next monitor is as far away as in the original, if it has the same interval."""
+        self._is_delayed = False
+        world = self.alternative.world
+        if read_setting(before, "monitor_interval", name) != read_setting(world, "monitor_interval", name):
+            return
+        old, new = (_find_victim(each, name) for each in (before, world))
+        if old is None or new is None:
+            return
+        offset = measure_time_to_mid_interval(before, old)
+        if seconds := measure_time_to_mid_interval(world, new, after=offset):
+            self.alternative.apply({"wait": seconds, PAUSE_KEY: True, JOINED_KEY: True})
 
     def _repeat_call(self, data: dict[str, Any], steps: Sequence[Step]) -> bool:
         """Make the call behind an input again, and return False if its commands can be repeated as they are."""
@@ -591,6 +636,12 @@ def _is_resource_kill(before: World, action: Action) -> bool:
     if action.verb not in ("kill", "freeze") or not action.targets:
         return False
     return set(action.targets) <= read_resources(before).keys()
+
+
+def _find_victim(world: World, name: str) -> RunningPrimitive | None:
+    """Return the first primitive that killing a resource would hit, or None if it does not run."""
+    resource = read_resources(world).get(name)
+    return next(find_kill_targets(world, resource), None) if resource else None
 
 
 def _list_lines(steps: Sequence[Step]) -> list[str]:

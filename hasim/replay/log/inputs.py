@@ -256,7 +256,7 @@ def _parse_text(data: dict[str, Any], key: str) -> str:
     value = data.get(key)
     if not isinstance(value, str):
         raise SessionError(f'"{key}" must be a string')
-    return _repair_surrogates(value)
+    return repair_surrogates(value)
 
 
 def _parse_replies(value: Any) -> tuple[Reply, ...]:
@@ -265,13 +265,13 @@ def _parse_replies(value: Any) -> tuple[Reply, ...]:
     replies: list[Reply] = []
     for reply in value:
         if isinstance(reply, str):
-            replies.append(_repair_surrogates(reply))
+            replies.append(repair_surrogates(reply))
         else:
             replies.append({"original": _parse_text(reply, "original"), "text": _parse_text(reply, "text")})
     return tuple(replies)
 
 
-def _repair_surrogates(text: str) -> str:
+def repair_surrogates(text: str) -> str:
     """Combine surrogate pairs and replace lone surrogates, which browsers send for a truncated emoji."""
     return text.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
 
