@@ -258,7 +258,7 @@ class ComparisonWriter:
         min_seconds = max(TOLERANCE_SECONDS / 2, abs(self.after.downtime - self.before.downtime) / 10)
         notable = [part for part, seconds in added_seconds.items() if abs(seconds) > min_seconds]
         if has_diverged:
-            notable = [part for part in notable if part == "detection"]
+            notable = [part for part in notable if part in ("detection", "fencing")]
         changed_settings = {change.name for change in self._builder.changes}
         if changed_settings.isdisjoint(("monitor_interval", "node_count", COMMAND)):
             # No other change affects detection. The outage has only begun at another moment.

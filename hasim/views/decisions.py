@@ -11,7 +11,7 @@ from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.replay import Replay
 from hasim.simulator.stack.status.cluster_status import find_running
-from hasim.simulator.stack.status.records import OperationRecord
+from hasim.simulator.stack.status.records import OperationRecord, OperationStartRecord
 
 
 class Decision(NamedTuple):
@@ -89,10 +89,14 @@ def _list_decisions(episode: Episode, primitives: Collection[str]) -> Iterator[D
             # It matters whether a delay or chance has decided a fence race.
             race = "delayed" if fencing.rival and fencing.rival.delays else ""
             yield Decision(("fenced", fencing.node, race), fencing.request.time, episode, fencing)
-    for record in episode.select(OperationRecord):
-        name = record.resource.partition(":")[0]
-        if name in primitives and record.operation == "start" and record.failed:
-            yield Decision(("failed", name, record.node), record.time, episode, record)
+    begin_times = {}
+    for record in episode.records:
+        if isinstance(record, OperationStartRecord):
+            begin_times[record.resource, record.node] = record.time
+        elif isinstance(record, OperationRecord) and record.operation == "start" and record.failed:
+            name, time = record.resource.partition(":")[0], begin_times.get((record.resource, record.node), record.time)
+            if name in primitives:
+                yield Decision(("failed", name, record.node), time, episode, record)
     for outcome in episode.outcomes:
         if outcome.resource in primitives and not _is_preparation(outcome):
             # Only the destination of a start matters.

@@ -66,18 +66,18 @@ def explain_state(session: Replay, resource: str, lang: str) -> str:
 
 
 def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
-    """Say when two sessions first differ and after which event, by the clock of the one that made a decision."""
-    branch = alternative if alternative.decision else original
-    if branch.decision is None:
+    """Say when two sessions first differ and after which event, by the clock of the one that decided first."""
+    decisions = [branch.decision for branch in (original, alternative) if branch.decision]
+    if not decisions:
         return translate("what_if.first.start", lang)
-    episode, time = branch.decision.episode, branch.decision.time
-    if isinstance(branch.decision.event, Outcome):
-        triggers = episode.find_triggers(branch.decision.event)
+    _, time, episode, event = min(decisions, key=lambda decision: decision.time)
+    if isinstance(event, Outcome):
+        triggers = episode.find_triggers(event)
     else:
         triggers = [trigger for trigger in episode.triggers if trigger.time <= time]
     trigger = describe_triggers(triggers, lang)
     key = "what_if.first.trigger" if trigger else "what_if.first.time"
-    return translate(key, lang, when=format_time(branch.session.world, time), trigger=trigger)
+    return translate(key, lang, when=format_time(original.session.world, time), trigger=trigger)
 
 
 def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> str:
