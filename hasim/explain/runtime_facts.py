@@ -193,7 +193,8 @@ def _count_votes(world: World, node: str) -> QuorumVotes | None:
         return None
     missing = tuple(name for name in list_cluster_nodes(world) if name not in corosync.members)
     is_tie = has_tie_breaker(corosync.conf) and 2 * corosync.total == corosync.expected
-    return QuorumVotes(corosync.total, corosync.expected, corosync.waiting, corosync.conf.two_node, missing, is_tie)
+    waiting = corosync.is_quorum_withheld
+    return QuorumVotes(corosync.total, corosync.expected, waiting, corosync.conf.two_node, missing, is_tie)
 
 
 def find_fencing_obstacle(sim: Simulation, node: str, target: str) -> FencingProblem | None:

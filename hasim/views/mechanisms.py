@@ -245,7 +245,7 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
         rule = ""  # The option that explains why quorum does not follow from the votes.
         if corosync.quorate and not has_majority:
             rule = "two_node" if corosync.two_node else "auto_tie_breaker"
-        elif not corosync.quorate and corosync.total >= corosync.quorum:
+        elif corosync.is_quorum_withheld:
             rule = "wait_for_all"
         policy = ""
         if not corosync.quorate and sim.stacks[node].cib is not None:

@@ -12,6 +12,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Setting
 from hasim.explain.causes.activity import note_fencing
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.lost_node import LostNodeCauseBuilder
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
 from hasim.explain.remedies import Remedy
@@ -66,7 +67,12 @@ def _explain_available_node(
     fields = {"resources": format_list(running[:8], lang)}
     votes = facts.votes
     is_alone = votes is not None and votes.two_node and (votes.present, votes.expected) == (1, 2)
-    notes = (Statement(ACTUAL_STATE, "actual_state.two-node"),) if is_alone and cluster.quorate else ()
+    notes: tuple[Statement, ...] = ()
+    if not cluster.quorate:
+        cause = LostNodeCauseBuilder(cluster, cluster.cib, facts).blame_quorum()
+        notes = (Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": cause}),)
+    elif is_alone:
+        notes = (Statement(ACTUAL_STATE, "actual_state.two-node"),)
     return Explanation(node.name, situation, fields, statements=notes, lang=lang)
 
 

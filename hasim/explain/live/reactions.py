@@ -38,6 +38,8 @@ DOWN_SITUATIONS: Final = ("stopped", "waiting", "blocked", "stop-blocked")
 _NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shutting-down", "pending"}
 """The causes that only repeat a trigger such as "node1 lost power"."""
 _DEPARTURES: Final = (*NODE_LOSSES, "node.standby.on")
+_SILENCES: Final = ("fault.power-off", "fault.crash", "fault.unplug", "fault.cut", "interface.down", "frozen.corosync")
+"""The prefixes of the triggers that the other nodes notice only when Corosync's token times out."""
 _TIES: Final = categories.EQUAL_SCORES | {"allowed"}
 _PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
 _PROBE_FINDINGS: Final = ("not-installed", "no-agent")
@@ -58,7 +60,8 @@ def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: W
     """Start the explanation of a resource or node with the reaction that led to its state, if one was recorded."""
     explainer = ReactionExplainer(episodes, world, explanation.lang)
     if explanation.situation.startswith(("node", "missing")):
-        if reaction := explainer.explain_fencing(explanation.subject):
+        reaction = explainer.explain_fencing(explanation.subject, is_present=explanation.is_problem)
+        if reaction:
             # The reaction already tells when and why the node was fenced.
             others = (each for each in explanation.statements if each.key not in _PAST_FENCINGS)
             explanation = replace(explanation, statements=tuple(others))
@@ -159,7 +162,7 @@ def _name_quorum_rule(ring: CorosyncState, policy: str) -> str:
     # The partition has no quorum. A policy that lets resources run anyway matters more than the reason.
     if policy in ("ignore", "freeze"):
         return policy
-    if ring.waiting:
+    if ring.is_quorum_withheld:
         return "waiting"
     return "tie_lost" if is_tie else "minority"
 
@@ -278,29 +281,48 @@ class ReactionExplainer:
         # It went down without a stop by the cluster.
         return self.tell(self._say("event.down", resource=name), episode.triggers, obstacles, about=(name,))
 
-    def explain_fencing(self, node: str) -> Reaction | None:
-        """Explain why a node was fenced in the cluster's last reaction, if it was."""
-        if (episode := self._find_last_reaction()) is None:
+    def explain_fencing(self, node: str, *, is_present: bool = False) -> Reaction | None:
+        """Explain a node's last fencing, or return None if it was never fenced.
+
+        With `is_present`, the fencing must be why the node is missing now, so the node must not have rejoined since.
+        """
+        fencings = [(episode, each) for episode in self.episodes for each in episode.fencings if each.node == node]
+        if not fencings:
             return None
-        fencing = next((each for each in reversed(episode.fencings) if each.node == node), None)
-        if fencing is None or fencing.request is None:
-            return None  # Without a request, an administrator only declared the node to be off.
+        episode, fencing = fencings[-1]
+        if fencing.request is None:
+            return None  # An administrator only declared the node to be off.
+        memberships = (record for each in self.episodes for record in each.select(records.MembershipRecord))
+        if is_present and any(record.node == node and record.time > fencing.time for record in memberships):
+            return None
         event = self._say("event.fenced", node=node, when=format_time(self.world, fencing.time))
         triggers = [trigger for trigger in episode.triggers if trigger.time <= fencing.request.time]
-        deciders = self._list_fencing_deciders(episode, fencing, triggers)
-        return self.tell(event, triggers, deciders, about=(node,))
+        reason = describe_fencing_reason(fencing, self.world, self.lang)
+        failures = self._unpack(fencing.decision).failures if fencing.decision else []
+        if reason and any(each.node.name == node and each.on_fail is OnFail.FENCE for each in failures):
+            # The trigger, such as a standby, would not have led to fencing without the failed operation.
+            first = self._say("because", event=event, trigger=self._join([Clause(reason)]))
+            decider = self.format_sentence([Clause(self._say("fenced.necessary", node=node))])
+            return Reaction(first, decider, (self._name_setting(fencing),), tuple(triggers))
+        return self.tell(event, triggers, self._list_fencing_deciders(episode, fencing, triggers), about=(node,))
 
     def _list_fencing_deciders(self, episode: Episode, fencing: Fencing, triggers: Sequence[Effect]) -> list[Clause]:
         """Say who or what had a node fenced, if that is known.
 
-        The first that applies is named: a user's request, the watchdog, a fence race, or the scheduler's reason.
+        The first that applies is named: a user's request, the watchdog, the token timeout and a fence race, or
+        the scheduler's reason.
         """
         node = fencing.node
         if any(trigger.kind == "fence_requested" for trigger in triggers):
             return [Clause(self._say("fenced.requested"))]
         if any(reset.node == node for reset in episode.select(records.WatchdogRecord)):
             return [Clause(self._say("takeover.watchdog", node=node))]
-        if race := self._describe_race(episode, fencing):
+        race = self._describe_race(episode, fencing)
+        ring = episode.before.stacks[node].corosync if node in episode.before.stacks else None
+        if ring is not None and triggers and all(trigger.kind.startswith(_SILENCES) for trigger in triggers):
+            silence = Clause(self._say("fenced.silent", node=node, seconds=f"{ring.conf.token / 1000:g}"))
+            return [silence, race or Clause(self._say("fenced.necessary", node=node), "stonith-enabled")]
+        if race:
             return [race]
         if reason := describe_fencing_reason(fencing, self.world, self.lang):
             return [Clause(self._say("fenced.reason", node=node, reason=reason), self._name_setting(fencing))]

@@ -38,6 +38,7 @@ _CHECKS = (
     resources.check_ping_hosts,
     resources.check_connectivity,
     resources.check_monitors,
+    resources.check_maintenance,
     dependencies.check_storage,
 )
 

@@ -90,6 +90,17 @@ def _find_monitoring_gap(leaf: Primitive) -> str:
     return ""
 
 
+def check_maintenance(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield the members that are still managed although their group is in maintenance mode."""
+    for leaf in list_enabled(cluster):
+        group = leaf.parent
+        if group is not None and is_true(group.meta.get("maintenance")) and leaf.managed:
+            name, related = leaf.configured_id, frozenset({leaf.top.id})
+            fields = {"group": group.configured_id}
+            key = f"resource:{name} maintenance"
+            yield Mistake(key, name, related, "check.error.maintenance", fields, is_certain=False)
+
+
 def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield the location constraints that a move left behind, or that name an unknown node or node attribute."""
     cib = cluster.cib

@@ -69,6 +69,11 @@ class CorosyncState:
     down_links: frozenset[tuple[str, int]] = frozenset()
     """The (node, link number) pairs that are known to be down. Tracked only for nodes with redundant links."""
 
+    @property
+    def is_quorum_withheld(self) -> bool:
+        """Whether the votes would be enough for quorum, were it not for wait_for_all."""
+        return self.waiting and self.total >= self.quorum
+
 
 @dataclass(frozen=True, slots=True)
 class PacemakerdState:
