@@ -27,7 +27,7 @@ class Comparison(Generic[ReplayT]):
     resource : str
         The resource that differs most, which the outcomes, the explanation, and the summary describe. Its final state
         counts most, then whether it ever ran on too many nodes, and then its downtime or its final node. It is a group
-        or clone only if its downtime differs more than that of any member.
+        or clone only if it differs more than any member, or if no such member has the same downtime.
     primitive : str
         The primitive that the plot shows: `resource`, or one of its members.
     commands : tuple of str
@@ -35,9 +35,10 @@ class Comparison(Generic[ReplayT]):
     outcomes : tuple of str
         One line for the original and one for the alternative.
     explanation : str
-        The largest difference with its two figures, its reason, and the other resources that differ. It starts with
-        "No difference" only if the same nodes are fenced, and every resource ends on the same nodes after the same
-        downtime and time on too many nodes, to within a second.
+        What differs, the first decision at which the sessions part with the reason in each, any risk that only one of
+        them takes, and the other resources that differ. It starts with "No difference" only if the same nodes are
+        fenced, and every resource ends on the same nodes after the same downtime and time on too many nodes, to within
+        half a second.
     needs_quorum : bool
         Whether ``no-quorum-policy=ignore`` defeats added nodes: with ``stop``, the resource ends up running, with less
         duplication or fewer fenced nodes. The explanation then starts with that, and gives the result with ``stop``.

@@ -25,7 +25,7 @@ from hasim.plotting.failcounts import LaneChart, LaneState, measure_names
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
-from hasim.views.timeline_series import build_resource_series
+from hasim.views.timeline_series import ClientSeries, StepSeries, build_resource_series
 
 MAX_ACTIONS: Final = 10
 _DEFAULT_WIDTH_EM, _MARGIN_EM, _TEXT_LINE_EM, _MAX_OUTAGE_EM = 50, 0.4, 1.3, 7
@@ -40,6 +40,7 @@ class ComparisonLike(Protocol):
     """The part of `hasim.comparison.Comparison` that the plot reads."""
 
     lang: str
+    resource: str
     primitive: str
     explanation: str
     notes: tuple[str, ...]
@@ -67,7 +68,9 @@ class _AlignedChart(LaneChart):
         times = [pair[side] for pair in dict.fromkeys(comparison.action_times[-MAX_ACTIONS:])]
         anchors = [time - _TIE_SECONDS * times[index + 1 :].count(time) for index, time in enumerate(times)]
         start = anchors[0] if len(comparison.action_times) > MAX_ACTIONS else -inf
-        series = build_resource_series(timeline, comparison.primitive).crop(start, timeline.end)
+        series = build_resource_series(timeline, comparison.primitive)
+        client = _restrict_outages(series.client, timeline, comparison.resource)
+        series = series._replace(client=client).crop(start, timeline.end)
         unused = defaultdict(list)
         for time, anchor in zip(times, anchors, strict=True):
             unused[time].append(anchor)
@@ -97,6 +100,24 @@ class _AlignedChart(LaneChart):
             yield span if span.end == inf else span._replace(width=min(span.width, 0.3))
         for action, following in pairwise(self.series.actions):
             yield Span(action.time, following.time, max(2.9, measure_label(self.label_verb(action)) + 0.6), False)
+
+
+def _restrict_outages(client: ClientSeries, timeline: Timeline, resource: str) -> ClientSeries:
+    """Return a strip with the outages that the titles count, which are those of `resource` and not of its service."""
+    outages = [(outage.start, outage.end) for outage in timeline.select_outages([resource])]
+    duplications = timeline.list_duplications(resource) if resource else []
+    periods = [(start, inf if end is None else end) for start, end in (*outages, *duplications)]
+    shown = [(start, end) for start, end, status in client.status.list_periods() if status == "down"]
+    if not resource or shown == periods:
+        return client
+    up_status = "address" if "address" in client.status.values else "served"
+    times = {time for time, _ in client.status.changes} | {time for period in periods for time in period}
+    changes = []
+    for time in sorted(times - {-inf, inf}):
+        is_down = any(start <= time < end for start, end in periods)
+        changes.append((time, "down" if is_down else client.status.get(time) and up_status))
+    status = StepSeries.from_changes(client.status.values[0] and up_status, changes)
+    return ClientSeries(resource, status, client.reason)
 
 
 def plot_comparison(

@@ -186,7 +186,8 @@ class ComparisonWriter:
         if not kinds:
             sentences.append(self._say("same.services" if others or fencing else "same"))
 
-        branches = find_divergence(builder, self._first.list_members(self.resource))
+        members = self._first.list_members(self.resource)
+        branches = find_divergence(builder, [self.primitive]) or find_divergence(builder, members)
         if "downtime" in kinds:
             sentences += self._explain_downtime(has_diverged=bool(branches))
         if branches and "absent" not in (self.before.state, self.after.state):
@@ -227,7 +228,7 @@ class ComparisonWriter:
             return [*sentences, self._say("no_actions")]
         for change in builder.changes:
             sentences.append(reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board))
-        return sentences
+        return sentences if any(sentences) else [self._say("why.same_decisions", resource=self.resource)]
 
     def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""
@@ -311,11 +312,9 @@ class ComparisonWriter:
             sentences.append(self._say("why.overlap", time=format_duration(after.duplicated, lang)))
         elif is_split_in_one or any(each.kind == "duplicated" for each in list_differences(before, after)):
             sentences.append(self._say("why.duplicates"))
-        else:
-            if after.is_healthy:
-                sentences.append(reasons.describe_unfenced_risk(alternative, original, lang))
-            if before.is_healthy:
-                sentences.append(reasons.describe_unfenced_risk(original, alternative, lang))
+        looks_safe = before.is_healthy and not before.duplicated and reasons.is_unprotected(original, alternative)
+        if looks_safe or (after.is_healthy and reasons.is_unprotected(alternative, original)):
+            sentences.append(self._say("risk.fencing"))
         return sentences
 
     def _describe_fencing(self) -> list[str]:

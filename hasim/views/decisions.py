@@ -57,6 +57,10 @@ def find_divergence(builder: AlternativeBuilder[Any], primitives: Collection[str
     for index, (old_end, new_end) in enumerate(ends):
         first, second = _find_unmatched(old[index], new[index]), _find_unmatched(new[index], old[index])
         if first or second:
+            # Of repeated decisions, such as those of a fence loop, a later one is no counterpart of the first.
+            pairs = ((a, b) for a, b in zip(old[index], new[index], strict=False) if a.key != b.key)
+            if (pair := next(pairs, None)) and pair[0].key[0] == pair[1].key[0]:
+                first, second = pair
             return Branch(original, first, old_end), Branch(alternative, second, new_end)
     return None
 

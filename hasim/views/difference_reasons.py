@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
+from itertools import takewhile
 from typing import Any, Final
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
+from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation
 from hasim.explain.live.forecast import PLANS
-from hasim.explain.live.history import format_time
+from hasim.explain.live.history import format_time, to_epoch
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction, describe_triggers
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
@@ -20,7 +23,8 @@ from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
-from hasim.simulator.stack.status.records import OperationRecord
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.views.decisions import Branch
 from hasim.views.differences import find_longest_interval
 from hasim.views.timeline_series import list_failed
@@ -62,7 +66,9 @@ def explain_state(session: Replay, resource: str, lang: str) -> str:
         return explain_problem(session, resource, lang)
     explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
     reasons = explainer.format_sentence(explainer.list_reasons_to_stay(present))
-    return join_sentences([translate("what_if.decision.stays", lang, resource=resource, node=running[0]), reasons], lang)
+    return join_sentences(
+        [translate("what_if.decision.stays", lang, resource=resource, node=running[0]), reasons], lang
+    )
 
 
 def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
@@ -82,26 +88,42 @@ def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
 
 def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> str:
     """Say what a session did where it first differs from the other, and why. `resource` is the subject by default."""
-    session = branch.session
+    session, timeline = branch.session, branch.session.replay.timeline()
     if branch.decision is None:
-        event = other.decision.event if other.decision else None
-        if isinstance(event, Fencing):
-            return translate("what_if.decision.not_fenced", lang, node=event.node)
-        past = session.fork()
-        past.replay.seek(branch.end)
-        return explain_state(past, event.resource.partition(":")[0] if event else resource, lang)
-
+        return _explain_omission(branch, other.decision.event if other.decision else None, resource, lang)
     event, episode = branch.decision.event, branch.decision.episode
-    episodes = session.replay.timeline().episodes
-    explainer = ReactionExplainer(episodes[: episodes.index(episode) + 1], session.world, lang)
     if isinstance(event, Outcome):
+        reason = ReactionExplainer(timeline.episodes, session.world, lang).explain_outcome(episode, event).decider
         text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
-        return join_sentences([text, explainer.explain_outcome(episode, event).decider], lang)
+        return join_sentences([text, reason], lang)
     if isinstance(event, Fencing):
-        reaction = explainer.explain_fencing(event.node)
-        text = translate("what_if.decision.fenced", lang, node=event.node)
-        return join_sentences([text, reaction.decider if reaction else ""], lang)
-    return _explain_failed_start(session.replay.timeline(), episode, event, lang)
+        return _explain_fencing(session, episode, event, lang)
+    return _explain_failed_start(timeline, episode, event, lang)
+
+
+def _explain_omission(
+    branch: Branch, omitted: Outcome | Fencing | OperationRecord | None, resource: str, lang: str
+) -> str:
+    """Say what became of a resource or node in a session that did not do what the other one did."""
+    past = branch.session.fork()
+    past.replay.seek(branch.end)
+    timeline = past.replay.timeline()
+    if isinstance(omitted, Outcome | OperationRecord):
+        resource = omitted.resource.partition(":")[0]
+    elif omitted and all(each.node != omitted.node for each in timeline.fencings):
+        return translate("what_if.decision.not_fenced", lang, node=omitted.node)
+    if isinstance(omitted, Outcome) and omitted.kind == "stopped" and omitted.node in list_inquorate(timeline):
+        return _describe_policy(past, lang)
+    return explain_state(past, resource, lang)
+
+
+def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: str) -> str:
+    """Say that a node is fenced and why, regardless of the later rounds of a fence loop."""
+    records = takewhile(lambda each: each.time <= fencing.time or each.kind != FenceRequestRecord.kind, episode.records)
+    explainer = ReactionExplainer([replace(episode, records=tuple(records))], session.world, lang)
+    reaction = explainer.explain_fencing(fencing.node)
+    text = translate("what_if.decision.fenced", lang, node=fencing.node)
+    return join_sentences([text, reaction.decider if reaction else ""], lang)
 
 
 def _explain_failed_start(timeline: Timeline, episode: Episode, start: OperationRecord, lang: str) -> str:
@@ -117,20 +139,18 @@ def _explain_failed_start(timeline: Timeline, episode: Episode, start: Operation
     return join_sentences(sentences, lang)
 
 
-def describe_unfenced_risk(session: Replay, other: Replay, lang: str) -> str:
-    """Name the risk that `session` takes if it has fencing disabled where `other` fences a node, or return ""."""
-    fenced = sorted({event.node for event in other.replay.timeline().fencings})
-    if not fenced or session.replay.timeline().fencings or read_setting(session.world, "fencing").get(""):
-        return ""
-    return translate("what_if.risk.fencing", lang, nodes=format_list(fenced, lang))
+def is_unprotected(session: Replay, other: Replay) -> bool:
+    """Return whether `session` has fencing disabled, and has fenced no node although `other` has."""
+    has_omitted_fencing = other.replay.timeline().fencings and not session.replay.timeline().fencings
+    return bool(has_omitted_fencing) and not read_setting(session.world, "fencing").get("")
 
 
 def list_acting_without_quorum(session: Replay) -> list[str]:
-    """Return the nodes that decided without quorum to take over a resource or to fence a node."""
+    """Return the nodes that decided without quorum to take over a resource or to fence another node."""
     decisions = []
     for episode in session.replay.timeline().episodes:
         decisions += [each.decision for each in episode.outcomes if each.kind in ("started", "moved", "promoted")]
-        decisions += [each.decision for each in episode.fencings if each.decision]
+        decisions += [each.decision for each in episode.fencings if each.decision and each.decision.node != each.node]
     return sorted({each.node for each in decisions if each.cib.root.get("have-quorum") == "0"})
 
 
@@ -147,7 +167,9 @@ def describe_setting(
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "stickiness" | "preferred_node":
-            return explain_state(session, resource, lang)
+            place = "" if resource in alternative.cloned else _explain_place(session, resource, lang)
+            rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" else ""
+            return join_sentences([rule, place], lang)
         case "fencing" if not original.fencings and not alternative.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
@@ -160,6 +182,22 @@ def describe_setting(
         case "monitor_interval":
             return describe_intervals(original, alternative, lang)
     return ""
+
+
+def _explain_place(session: Replay, resource: str, lang: str) -> str:
+    """Say which preference last moved a resource or, if none did, what keeps it on its node."""
+    outcomes = [each for episode in session.replay.timeline().episodes for each in episode.outcomes]
+    own = [each for each in outcomes if each.resource == resource and each.kind != "restarted"]
+    if own and own[-1].kind == "moved":
+        # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
+        move, world = own[-1], session.world
+        decided_at, zone = to_epoch(world, move.decision.time), get_timezone(world.timezone)
+        for cause in explain_resource(move.decision.cib, decided_at, resource, lang=lang, zone=zone).causes[:1]:
+            if cause.key == "preferred" and move.origin in cause.nodes:
+                return translate(
+                    "what_if.why.scores", lang, resource=resource, node=move.node, cause=cause.describe(lang)
+                )
+    return explain_state(session, resource, lang)
 
 
 def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang: str) -> str:
@@ -226,16 +264,21 @@ def list_inquorate(timeline: Timeline) -> list[str]:
     return sorted(lost)
 
 
+def _describe_policy(session: Replay, lang: str) -> str:
+    """Say which nodes lost quorum, and what no-quorum-policy made of that."""
+    timeline, policy = session.replay.timeline(), read_setting(session.world, "no_quorum_policy").get("")
+    key = policy if policy in ("ignore", "freeze", "stop") else "other"
+    if policy == "ignore" and timeline.fencings:
+        key = "ignore.fencing"
+    nodes = format_list(list_inquorate(timeline), lang)
+    return translate(f"what_if.why.quorum.{key}", lang, nodes=nodes, policy=policy)
+
+
 def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
     """Say which nodes of the alternative lost quorum and what the policy did, or why none lost it."""
     world, timeline = builder.alternative.world, builder.alternative.replay.timeline()
-    inquorate = list_inquorate(timeline)
-    if inquorate:
-        policy = read_setting(world, "no_quorum_policy").get("")
-        key = policy if policy in ("ignore", "freeze", "stop") else "other"
-        if policy == "ignore" and timeline.fencings:
-            key = "ignore.fencing"
-        return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(inquorate, lang), policy=policy)
+    if list_inquorate(timeline):
+        return _describe_policy(builder.alternative, lang)
 
     # No node of the alternative lost quorum.
     has_two_node = any(stack.corosync and stack.corosync.two_node for stack in world.stacks.values())

@@ -182,7 +182,7 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         is_typical = all(abs(own.downtime - whole.downtime) <= TOLERANCE_SECONDS for own, whole in pairs)
         is_moved_instance = difference.kind == "placement" and name in timeline.cloned
         is_promoted_twice = any(each.state == "duplicated" and each.promoted for each in summaries[name])
-        return is_largest, is_primitive, is_promoted_twice, not is_moved_instance, is_typical, name == preferred
+        return is_largest, is_typical, is_primitive, is_promoted_twice, not is_moved_instance, name == preferred
 
     return max(reversed(largest), key=rank)  # Of equally ranked resources, the last one wins.
 

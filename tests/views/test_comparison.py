@@ -64,13 +64,11 @@ def test_subject_is_resource_that_differs_and_not_last_one_affected() -> None:
     cluster.power("n1", on=False)
     comparison = cluster.what_if(monitor_interval=60)
     new, old = format_downtime(comparison.alternative, "web"), format_downtime(cluster, "web")
-    assert comparison.explanation.startswith(
-        f"web is down for {new} instead of {old}, because the failures are detected"
-    )
+    assert comparison.explanation.startswith(f"web is down for {new} instead of {old}. Detecting failures takes")
     assert "also differs" not in comparison.explanation
     assert comparison.primitive == "web"
     assert "highest fail count was 2 (web)" in cluster.what_if(migration_threshold=5).explanation
-    assert "because its recovery waits for fencing" in cluster.what_if(fencing=True).explanation
+    assert "The wait for fencing adds 1 s instead of 0 s" in cluster.what_if(fencing=True).explanation
 
 
 def test_failback_is_credited_to_expiry_and_not_to_kill() -> None:
@@ -135,14 +133,117 @@ primitive job Dummy
     assert session.what_if(command="pcs resource delete job").outcomes[1] == "job is not configured"
 
 
-def test_end_is_explained_by_last_decision_and_by_obstacle_in_original() -> None:
+def split_sides(explanation: str) -> list[str]:
+    """Return the lead of an explanation, and what it says about the original and the alternative."""
+    return re.split("With(?:out)? the change: ", explanation)
+
+
+@pytest.mark.parametrize("is_followed_by_unrelated_action", [False, True])
+def test_first_differing_decision_has_both_reasons(is_followed_by_unrelated_action: bool) -> None:
+    cluster = create_cluster(migration_threshold=2)
+    cluster.kill("web")
+    cluster.kill("web")
+    if is_followed_by_unrelated_action:
+        cluster.standby("n3")
+    lead, original, alternative = split_sides(cluster.what_if(migration_threshold=3).explanation)
+    assert "after web was killed on n1" in lead
+    assert "moves to n2" in original
+    assert "fail count 2, migration-threshold 2" in original
+    assert "restarts on n1" in alternative
+    assert "fail count (2) is below migration-threshold (3)" in alternative
+
+
+def test_obstacle_at_end_follows_first_decision() -> None:
     cluster = Cluster(["n1", "n2"], migration_threshold=1)
     cluster.add_resource("web")
     cluster.kill("web")
     cluster.kill("web")
-    changed, _, original = cluster.what_if(migration_threshold=3).explanation.partition("Without the change")
-    assert "fail count (2) is below migration-threshold (3)" in changed
-    assert "migration threshold on n1 and n2" in original
+    _, original, alternative = split_sides(cluster.what_if(migration_threshold=3).explanation)
+    assert re.search("moves to n2.*In the end.*migration threshold on n1 and n2", original)
+    assert "fail count (1) is below migration-threshold (3)" in alternative
+
+
+def test_placement_before_first_action_is_first_difference() -> None:
+    cluster = create_cluster(preferred_node="n1")
+    cluster.power("n1", on=False)
+    lead, original, alternative = split_sides(cluster.what_if(preferred_node="n3").explanation)
+    assert "from the start" in lead
+    assert "prefer n1" in original
+    assert "prefer n3" in alternative
+
+
+def test_second_failed_start_is_named() -> None:
+    session = Session("tutorial")
+    session.run("node1", "echo Bogus >> /etc/httpd/conf/httpd.conf")
+    session.kill("httpd")
+    text = session.what_if(command="crm configure property start-failure-is-fatal=false").explanation
+    _, original, alternative = split_sides(text)
+    assert "start-failure-is-fatal=true" in original
+    assert "2 attempts to start httpd on node1 fail" in alternative
+
+
+@pytest.mark.parametrize(("loser", "winner"), [("node1", "node2"), ("node2", "node1")])
+def test_delay_on_device_that_is_created_later_decides_fence_race(loser: str, winner: str) -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    session.run(
+        "node1",
+        "crm configure primitive switch stonith:fence_apc params ip=192.168.0.250 username=apc password=apc "
+        "pcmk_host_map='node1:1;node2:2' pcmk_reboot_action=off",
+    )
+    session.run("node1", "crm configure property stonith-enabled=true")
+    session.partition(["node1"])
+    comparison = session.what_if(command=f"crm resource param switch set pcmk_delay_base {winner}:15s")
+    assert comparison.alternative.running()["httpd"] == [winner]
+    _, original, alternative = split_sides(comparison.explanation)
+    assert "no fencing delay" in original
+    assert f"pcmk_delay_base made {loser} wait 15 s longer" in alternative
+
+
+@pytest.mark.parametrize("change", [{"fencing": False}, {"command": "crm configure property stonith-enabled=false"}])
+def test_gain_from_disabling_fencing_names_its_risk(change: dict[str, Any]) -> None:
+    cluster = Cluster(["n1", "n2", "n3"])
+    cluster.add_resource("web")
+    cluster.power("n1", on=False)
+    fenced = cluster.what_if(fencing=True)
+    assert "can corrupt data" in fenced.explanation
+    assert "can corrupt data" in fenced.alternative.what_if(**change).explanation
+
+
+def test_gain_from_ignoring_quorum_names_its_risk() -> None:
+    cluster = create_cluster()
+    cluster.power("n1", on=False)
+    cluster.power("n2", on=False)
+    assert "n3 acted without quorum. That is a risk" in cluster.what_if(no_quorum_policy="ignore").explanation
+    assert "risk" not in cluster.what_if(node_count=5).explanation
+
+
+def test_freeze_is_named_if_node_is_fenced_either_way() -> None:
+    cluster = create_cluster(fencing=True)
+    cluster.partition(cluster.running()["web"])
+    _, original, alternative = split_sides(cluster.what_if(no_quorum_policy="freeze").explanation)
+    assert "is stopped on" in original
+    assert "no-quorum-policy=freeze" in alternative
+
+
+def test_second_primary_is_subject() -> None:
+    configuration = """property stonith-enabled=false
+primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted
+clone dbs db meta promotable=true
+primitive vip Dummy
+colocation together inf: vip dbs:Promoted
+"""
+    cluster = Cluster.from_config(configuration, nodes=["n1", "n2", "n3"])
+    cluster.partition(["n1"])
+    outcome = cluster.what_if(no_quorum_policy="ignore").outcomes[1]
+    assert re.match(r"db is promoted on n1 and n\d \(split brain\)", outcome)
+
+
+def test_starting_fence_device_does_not_shift_kill_against_monitor() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    old, new = session.what_if(fencing=True).summary()["downtime"]
+    assert new == pytest.approx(old, abs=0.01)
 
 
 def test_scores_are_those_at_time_of_move() -> None:

@@ -21,6 +21,7 @@ from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.viewpoint import is_outside_partition
 
 RecordT = TypeVar("RecordT", bound=EventRecord)
 
@@ -215,6 +216,8 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
 def _update_plans(plans: _Plans, transition: records.TransitionRecord) -> _Plans:
     """Return the plans after a transition. An operation that is planned again keeps its earlier plan."""
     planned = {key: _Plan(transition, row) for row in transition.actions for key in _list_planned_operations(row)}
+    # A node outside the partition follows the plans of its own DC.
+    planned = {key: plan for key, plan in planned.items() if not is_outside_partition(transition.cib, key[1])}
     # Each partition has its own DC. What this one no longer plans has been dropped.
     kept = {key: plan for key, plan in plans.items() if key in planned or plan.decision.node != transition.node}
     return planned | kept
