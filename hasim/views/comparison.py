@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from typing import Any, Final
 
 from hasim.core.cib.score import format_score
@@ -10,13 +9,12 @@ from hasim.explain.cause import format_names
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
+from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.settings import has_fence_device, read_setting
 from hasim.replay.history.actions import Action
-from hasim.replay.history.episodes import Fencing
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.serialization import ReplayT
 from hasim.views import difference_reasons as reasons
-from hasim.views.decisions import Branch, find_divergence
 from hasim.views.differences import (
     TOLERANCE_SECONDS,
     ResourceSummary,
@@ -181,22 +179,23 @@ class ComparisonWriter:
         if is_unchanged:
             return [self._say("unchanged")]
         kinds = [difference.kind for difference in list_differences(self.before, self.after)]
-        fencing, others = self._describe_fencing(), self._list_others()
+        others = self._list_others()
         sentences = [self._describe_difference(kind) for kind in kinds]
         if not kinds:
-            sentences.append(self._say("same.services" if others or fencing else "same"))
+            old_nodes, new_nodes = (
+                sorted(event.node for event in each.fencings) for each in (self._first, self._second)
+            )
+            sentences.append(self._say("same.services" if others or old_nodes != new_nodes else "same"))
 
         members = self._first.list_members(self.resource)
         branches = find_divergence(builder, [self.primitive]) or find_divergence(builder, members)
-        if "downtime" in kinds:
+        if "downtime" in kinds and self.before.outages == self.after.outages:
             sentences += self._explain_downtime(has_diverged=bool(branches))
         if branches and "absent" not in (self.before.state, self.after.state):
             sentences += self._explain_divergence(*branches)
         else:
             sentences += self._explain_same_decisions()
-        sentences += self._warn()
-        has_named_fencing = any(each.decision and isinstance(each.decision.event, Fencing) for each in branches or ())
-        sentences += fencing[1:] if has_named_fencing else fencing
+        sentences += [*self._warn(), self._describe_added_device()]
         if others_with_clients := [name for name in others if name in self._with_clients]:
             sentences.append(self._say("others", names=format_names(others_with_clients, self._lang)))
         return sentences
@@ -248,13 +247,13 @@ class ComparisonWriter:
         both_end_split = ends_split and self.before.state == "duplicated"
         if not both_end_split or not list_differences(self.before, self.after):
             # Keep only what differs. The reason has been given above.
-            sentences += [self.explain()[0], *self._describe_fencing()[:1]]
+            sentences.append(self.explain()[0])
         trial_outcome = self._describe_outcome(enforced, trial_timeline)
         return [*sentences, self._say("why.quorum.enforced", outcome=trial_outcome)]
 
     def _explain_downtime(self, *, has_diverged: bool) -> list[str]:
         """Give the figures of each part of the downtime that has changed, except those that other decisions explain."""
-        parts = compare_phases(self._builder, self.resource)
+        parts = compare_phases(self._first, self._second, self.resource)
         added_seconds = {part: new - old for part, (old, new) in parts.items()}
         min_seconds = max(TOLERANCE_SECONDS / 2, abs(self.after.downtime - self.before.downtime) / 10)
         notable = [part for part, seconds in added_seconds.items() if abs(seconds) > min_seconds]
@@ -265,8 +264,8 @@ class ComparisonWriter:
             # No other change affects detection. The outage has only begun at another moment.
             notable = [part for part in notable if part != "detection"]
         sentences = []
-        # The largest change comes first, and the parts that no setting decides come last.
-        for part in sorted(notable, key=lambda part: (part in ("pause", "chance"), -abs(added_seconds[part]))):
+        # The largest change comes first, and the part that no setting decides comes last.
+        for part in sorted(notable, key=lambda part: (part == "chance", -abs(added_seconds[part]))):
             old, new = self._format_durations(*parts[part])
             sentences.append(self._say(f"part.{part}", before=old, after=new))
         if "detection" in notable:
@@ -317,24 +316,14 @@ class ComparisonWriter:
             sentences.append(self._say("risk.fencing"))
         return sentences
 
-    def _describe_fencing(self) -> list[str]:
-        """Say which nodes are fenced, if that differs."""
-        lang = self._lang
-        old_counts = Counter(event.node for event in self._first.fencings)
-        new_counts = Counter(event.node for event in self._second.fencings)
-        if old_counts == new_counts:
-            return []
-        before, after = _format_counts(old_counts, lang), _format_counts(new_counts, lang)
-        if not new_counts:
-            return [self._say("differs.fenced.removed", before=before)]
-        key = "differs.fenced" if old_counts else "differs.fenced.added"
-        sentences = [self._say(key, before=before, after=after)]
+    def _describe_added_device(self) -> str:
+        """Say that a node was fenced with a device that enabling fencing has added, or return ""."""
         cib = self._builder.original.cib()
         had_no_device = cib and not has_fence_device(cib)
-        if had_no_device and SettingChange("fencing", True) in self._builder.changes:
-            # Enabling fencing has added a device. With two nodes, it has a delay so that they do not fence each other.
-            sentences.append(self._say("why.device.delayed" if len(self._second.nodes) == 2 else "why.device"))
-        return sentences
+        if not had_no_device or not self.after.fenced or SettingChange("fencing", True) not in self._builder.changes:
+            return ""
+        # With two nodes, it has a delay so that they do not fence each other.
+        return self._say("why.device.delayed" if len(self._second.nodes) == 2 else "why.device")
 
     def _list_others(self) -> list[str]:
         """Return the other resources that differ. A group or clone is left out if a member stands for it."""
@@ -345,7 +334,3 @@ class ComparisonWriter:
             if name != self.resource and members.isdisjoint(differing):
                 others.append(name)
         return others
-
-
-def _format_counts(counts: Counter[str], lang: str) -> str:
-    return format_list([name if count == 1 else f"{name} (×{count})" for name, count in counts.items()], lang)

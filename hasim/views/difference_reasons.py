@@ -19,13 +19,13 @@ from hasim.explain.live.subject import explain_subject
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.editing.divergence import Branch
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
-from hasim.views.decisions import Branch
 from hasim.views.differences import find_longest_interval
 from hasim.views.timeline_series import list_failed
 
@@ -113,7 +113,9 @@ def _explain_omission(
     elif omitted and all(each.node != omitted.node for each in timeline.fencings):
         return translate("what_if.decision.not_fenced", lang, node=omitted.node)
     if isinstance(omitted, Outcome) and omitted.kind == "stopped" and omitted.node in list_inquorate(timeline):
-        return _describe_policy(past, lang)
+        is_gone = omitted.node not in past.running().get(resource, ())  # Its present state no longer shows the policy.
+        if is_gone or resource in timeline.cloned:
+            return _describe_policy(past, lang)
     return explain_state(past, resource, lang)
 
 

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from typing import Any, Final, Literal, NamedTuple
+from collections.abc import Mapping
+from typing import Final, Literal, NamedTuple
 
 from hasim.core.failcount import sum_fail_counts
-from hasim.replay.editing.alternative import AlternativeBuilder
-from hasim.replay.history.timeline import OutageInterval, Timeline
+from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_status import unpack_cached
@@ -198,77 +196,22 @@ def choose_member(summaries: Mapping[str, SummaryPair], timeline: Timeline, reso
     return max(members, key=rank)
 
 
-class _OutageKey(NamedTuple):
-    """What identifies an outage in two sessions: the number of earlier actions, and of outages since the last one."""
+def compare_phases(first: Timeline, second: Timeline, resource: str) -> dict[str, list[float]]:
+    """Return the seconds that a resource's outages spent in each phase, in the first timeline and in the second.
 
-    earlier_actions: int
-    position: int
-
-
-class _OutageHistory(NamedTuple):
-    """The outages of a resource in one session, and the times of the user's actions in seconds."""
-
-    timeline: Timeline
-    action_times: Sequence[float]
-    outages: Mapping[_OutageKey, OutageInterval]
-
-
-def compare_phases(builder: AlternativeBuilder[Any], resource: str) -> dict[str, list[float]]:
-    """Return the seconds in the original and in the alternative of each part of a resource's downtime.
-
-    Besides the phases, the parts are "chance" (detection by an unchanged monitor) and "pause" (waiting for the same
-    action of the user, or for the end). An outage that only one session has is left out.
+    Detection by an unchanged monitor counts as "chance", because it depends only on when the failure occurs.
     """
-    original_times = [each.original.time / 1000 for each in builder.actions]
-    alternative_times = [each.alternative.time / 1000 for each in builder.actions]
-    original = _index_outages(builder.original.replay.timeline(), resource, original_times)
-    alternative = _index_outages(builder.alternative.replay.timeline(), resource, alternative_times)
-    is_same_interval = find_longest_interval(original.timeline) == find_longest_interval(alternative.timeline)
+    is_same_interval = find_longest_interval(first) == find_longest_interval(second)
     parts: defaultdict[str, list[float]] = defaultdict(lambda: [0.0, 0.0])
-    # `side` is the index into the seconds of a part: 0 for the original, and 1 for the alternative.
-    for side, (own, other) in enumerate([(original, alternative), (alternative, original)]):
-        for key in own.outages:
-            for part, seconds in _split_outage(resource, key, own, other, is_same_interval).items():
-                parts[part][side] += seconds
+    for side, timeline in enumerate((first, second)):
+        for outage in timeline.select_outages([resource]):
+            phases = timeline.split_outage(resource, outage.start, outage.end)
+            seconds = phases.seconds
+            if is_same_interval and _get_interval(phases.detected_by):
+                seconds["chance"] = seconds.pop("detection")
+            for part, length in seconds.items():
+                parts[part][side] += length
     return parts
-
-
-def _split_outage(
-    resource: str, key: _OutageKey, own: _OutageHistory, other: _OutageHistory, is_same_interval: bool
-) -> dict[str, float]:
-    """Return the seconds of each part of one outage of `own`. See `compare_phases`."""
-    timeline, outage = own.timeline, own.outages[key]
-    twin = other.outages.get(key)  # The same outage in the other session.
-    if twin is None:
-        return {}
-    phases = timeline.split_outage(resource, outage.start, outage.end)
-    seconds = dict(phases.seconds)
-    if is_same_interval and _get_interval(phases.detected_by):
-        # With the same interval, the time to detection depends only on when the failure happened to occur.
-        seconds["chance"] = seconds.pop("detection")
-    if outage.end is None and twin.end is None:
-        # Both outages still last, so the wait is only the time until the session ends.
-        seconds["pause"] = seconds.pop("waiting")
-    elif outage.end and twin.end:
-        actions_before_end = bisect_left(own.action_times, outage.end)
-        contains_action = actions_before_end > key.earlier_actions
-        twin_actions_before_end = bisect_left(other.action_times, twin.end)
-        if contains_action and actions_before_end == twin_actions_before_end:
-            # Both outages end after the same action, so the wait for it is the user's pause.
-            action_time = own.action_times[actions_before_end - 1]
-            seconds["pause"] = timeline.split_outage(resource, outage.start, action_time).waiting
-            seconds["waiting"] -= seconds["pause"]
-    return seconds
-
-
-def _index_outages(timeline: Timeline, resource: str, action_times: Sequence[float]) -> _OutageHistory:
-    """Return the outages of a resource, keyed so that they can be paired with those of another session."""
-    outages: dict[_OutageKey, OutageInterval] = {}
-    for outage in timeline.select_outages([resource]):
-        earlier_actions = bisect_right(action_times, outage.start)
-        siblings = [key for key in outages if key.earlier_actions == earlier_actions]
-        outages[_OutageKey(earlier_actions, len(siblings))] = outage
-    return _OutageHistory(timeline, action_times, outages)
 
 
 def _get_interval(record: EventRecord | None) -> float:

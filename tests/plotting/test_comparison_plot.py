@@ -1,11 +1,13 @@
 """The two timelines of a comparison, and the mark of an impossible action."""
 
+import io
 from xml.etree import ElementTree
 
 import pytest
 from matplotlib.axes import Axes
 
-from hasim import Session
+from hasim import Cluster, Session
+from hasim.i18n.display import format_duration
 from hasim.plotting.comparison import plot_comparison
 from hasim.plotting.rendering import open_figure, render_comparison
 from hasim.views.palette import DARK
@@ -35,6 +37,32 @@ def test_actions_are_aligned_and_longer_outages_are_wider() -> None:
     assert positions[:3] == positions[3:] == sorted(set(positions))
     widths = [patch.get_window_extent().width for patch in ax.patches if patch.get_gid() == "client:down"]
     assert min(widths[3:]) > 2.5 * max(widths[:3])
+
+
+def test_plotted_outages_have_figures_of_titles() -> None:
+    session = Session.from_config(
+        """property stonith-enabled=false
+primitive vip IPaddr2 params ip=192.168.0.100 cidr_netmask=24 op monitor interval=10s
+primitive httpd apache op monitor interval=10s
+colocation together inf: httpd vip
+order address-first Mandatory: vip httpd
+""",
+        nodes=["a", "b"],
+    )
+    session.kill("vip")
+    session.standby("b")
+    comparison = session.what_if("httpd", monitor_interval=20)
+    (ax,) = comparison.plot().axes
+    assert comparison.resource == "httpd"
+    plotted = {text.get_text() for text in ax.texts if text.get_gid() == "duration"}
+    runs = comparison.original, comparison.alternative
+    assert plotted == {format_duration(seconds, "en") for each in runs for seconds in each.downtime("httpd")["seconds"]}
+
+
+def test_command_with_lone_surrogate_can_be_plotted() -> None:
+    cluster = Cluster(["a", "b"])
+    cluster.add_resource("web")
+    cluster.what_if(command="echo \ud800").plot().savefig(io.BytesIO())
 
 
 def test_equal_fail_counts_have_equal_heights() -> None:

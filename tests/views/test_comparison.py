@@ -255,12 +255,12 @@ def test_scores_are_those_at_time_of_move() -> None:
     assert "total score 100, compared with 50 on n2" in cluster.what_if(stickiness=50).explanation
 
 
-def test_detection_is_told_apart_from_timing_of_replay() -> None:
+def test_detection_is_told_apart_from_waiting() -> None:
     session = next(card.session for card in list_cards("02-status-and-logs") if card.name.endswith("/kill-now"))
     comparison = session.what_if(monitor_interval="2s")
     runs = comparison.original, comparison.alternative
     old, new = (format_duration(each.downtime("httpd")["detection"].sum(), "en") for each in runs)
-    assert f"Detecting failures takes {new} instead of {old}. Waiting for your next action" in comparison.explanation
+    assert f"Detecting failures takes {new} instead of {old}. The cluster waits" in comparison.explanation
 
 
 def test_added_fence_device_is_mentioned() -> None:

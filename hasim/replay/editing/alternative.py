@@ -73,7 +73,7 @@ class SkippedAction(NamedTuple):
 
 
 class AlignedAction(NamedTuple):
-    """An action of the original session, with the states of both sessions just before it and their numbers of inputs."""
+    """An action of the original session, with the state and the number of inputs of both sessions before it."""
 
     action: Action
     original: World
