@@ -123,7 +123,8 @@ class ComparisonWriter:
         """Return the primitive that the question is most likely about.
 
         The first change that points to one decides: it names a resource, or it is a setting about failures, which
-        points to the last primitive with clients that failed. Otherwise, it is the one that the timeline follows.
+        points to the last primitive with clients that failed. Otherwise, it is the one that the timeline follows,
+        unless only others were ever down.
         """
         failures = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
         failed: list[str] = [name for name in failures if name in self._with_clients]
@@ -132,7 +133,9 @@ class ComparisonWriter:
                 return choose_resource(self._first, ResourceSelection(change.resource))
             if change.name in reasons.FAILURE_SETTINGS and failed:
                 return failed[-1]
-        return choose_resource(self._first)
+        followed = choose_resource(self._first)
+        interrupted = [outage.resource for outage in self._first.select_outages(self._with_clients)]
+        return interrupted[-1] if interrupted and followed not in interrupted else followed
 
     def _say(self, key: str, **fields: object) -> str:
         return translate(f"what_if.{key}", self._lang, **fields)
@@ -257,8 +260,9 @@ class ComparisonWriter:
         added_seconds = {part: new - old for part, (old, new) in parts.items()}
         min_seconds = max(TOLERANCE_SECONDS / 2, abs(self.after.downtime - self.before.downtime) / 10)
         notable = [part for part, seconds in added_seconds.items() if abs(seconds) > min_seconds]
-        if has_diverged:
-            notable = [part for part in notable if part in ("detection", "fencing")]
+        # Waiting is no reason, because it depends on what ends it, which may be the user's next action.
+        ignored = ("waiting", "recovery", "chance") if has_diverged else ("waiting",)
+        notable = [part for part in notable if part not in ignored]
         changed_settings = {change.name for change in self._builder.changes}
         if changed_settings.isdisjoint(("monitor_interval", "node_count", COMMAND)):
             # No other change affects detection. The outage has only begun at another moment.

@@ -113,8 +113,8 @@ def _explain_omission(
     elif omitted and all(each.node != omitted.node for each in timeline.fencings):
         return translate("what_if.decision.not_fenced", lang, node=omitted.node)
     if isinstance(omitted, Outcome) and omitted.kind == "stopped" and omitted.node in list_inquorate(timeline):
-        is_gone = omitted.node not in past.running().get(resource, ())  # Its present state no longer shows the policy.
-        if is_gone or resource in timeline.cloned:
+        runs_twice = resource not in timeline.cloned and len(past.running().get(resource, ())) > 1
+        if not runs_twice:  # The explanation of a second copy names the policy itself.
             return _describe_policy(past, lang)
     return explain_state(past, resource, lang)
 
@@ -228,11 +228,11 @@ def _describe_failure_timeout(
 
     expired = [row for row in counts if row.cause == "expired"]
     if expired:
-        # Report the last expiry, preferably one of `resource` itself.
+        # Report the first expiry, preferably one of `resource` itself.
         own = [row for row in expired if row.resource == resource]
-        last = (own or expired)[-1]
-        when = format_time(session.world, round(last.time * 1000))
-        fields = {"resource": last.resource, "nodes": last.node, "seconds": seconds, "when": when}
+        first = (own or expired)[0]
+        when = format_time(session.world, round(first.time * 1000))
+        fields = {"resource": first.resource, "nodes": first.node, "seconds": seconds, "when": when}
         return translate("what_if.why.expired", lang, **fields)
 
     # Nothing has expired yet. If a failure still can, say how to wait for it.

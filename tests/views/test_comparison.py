@@ -252,6 +252,7 @@ def test_scores_are_those_at_time_of_move() -> None:
     cluster.add_location("web", "n1", 100)
     cluster.standby("n1")
     cluster.online("n1")
+    cluster.add_resource("unrelated")
     assert "total score 100, compared with 50 on n2" in cluster.what_if(stickiness=50).explanation
 
 
@@ -260,7 +261,8 @@ def test_detection_is_told_apart_from_waiting() -> None:
     comparison = session.what_if(monitor_interval="2s")
     runs = comparison.original, comparison.alternative
     old, new = (format_duration(each.downtime("httpd")["detection"].sum(), "en") for each in runs)
-    assert f"Detecting failures takes {new} instead of {old}. The cluster waits" in comparison.explanation
+    assert f"Detecting failures takes {new} instead of {old}." in comparison.explanation
+    assert "wait" not in comparison.explanation
 
 
 def test_added_fence_device_is_mentioned() -> None:
