@@ -40,6 +40,7 @@ FAILURE_BAN = CANNOT_START | {"failures", "failed", "failed-policy", "missing-co
 REPAIRABLE = RECOVERING | CANNOT_START | {"restarted", "recovered", "failures", "cli-ban", "preferred"}
 REPAIRABLE |= {"standby-on-fail", "preferred-anyway"}
 CONSTRAINT_BAN = {"location", "location-negative", "cli-ban", "anti-colocation", "anti-colocation-optional"}
+CONSTRAINT_BAN |= {"anti-colocation-promoted"}
 COLOCATION = {"colocation", "colocation-unpromoted", "colocation-elsewhere"}
 EQUAL_SCORES = {"equal", "equal-stays", "equal-balanced", "equal-starts"}
 UNCERTAIN = {"unknown-attribute.stub", "unknown-attribute.no-status", "unknown-ticket"}

@@ -232,7 +232,7 @@ class Explanation:
         statements += [Statement(SITUATION, "reaction.text", {"text": text}) for text in sentences if text]
         # In these situations, the mistake is all that there is to say.
         is_mistake = self.mistake and self.situation in ("config-error", "hazard", "unpromoted.unknown")
-        is_told_by_reaction = is_placed and reaction.decider
+        is_told_by_reaction = is_placed and self.reaction
         if not is_mistake and not is_told_by_reaction:
             statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
         if self.situation.startswith("running") and not self.mistake:

@@ -48,8 +48,8 @@ def summarize_explanation(explanation: Explanation) -> str:
     'The cluster restarted httpd on node1 at ... because httpd was killed on node1. The monitor, ...'
     """
     lang, reaction = explanation.lang, explanation.reaction
-    # A recorded reaction with a known decider already provides both sentences.
-    if reaction and reaction.decider:
+    # A recorded reaction says it all, unless the resource is down for a reason that the reaction does not know.
+    if reaction and (reaction.decider or explanation.situation == "running"):
         return join_sentences([reaction.event, reaction.decider], lang)
     # A situation without a short message of its own is summarized by the start of the full first line.
     key = f"summary.{explanation.situation}"

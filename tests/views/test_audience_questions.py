@@ -101,7 +101,7 @@ def test_remedy_for_a_lone_node_has_no_needless_change() -> None:
 def test_start_without_quorum_is_not_explained_by_later_votes(lang: str) -> None:
     session = create_lone_survivor()
     animate(session, *run_and_settle("crm configure property no-quorum-policy=ignore"))
-    later_votes = translate("reaction.votes.majority", lang, node="node1", total=2, expected=2)
+    later_votes = translate("reaction.past_votes.majority", lang, node="node1", total=2, expected=2)
     explanation = session.why("vip", lang=lang)
     assert explanation.reaction
     assert later_votes[1:] not in explanation.reaction.decider  # Its first letter may be a capital.

@@ -614,7 +614,7 @@ def _blame_colocation(
 def _classify_anti_colocation(colocation: Colocation) -> str:
     """Return the message key for a colocation with a negative score."""
     if colocation.score > -INFINITY:
-        return "anti-colocation-optional"
+        return "anti-colocation-promoted" if colocation.primary_role is Role.PROMOTED else "anti-colocation-optional"
     if max(colocation.dependent_role, colocation.primary_role) >= Role.UNPROMOTED:
         return "anti-colocation-role"
     return "anti-colocation"

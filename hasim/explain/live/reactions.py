@@ -9,6 +9,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Final, NamedTuple
 
 from hasim.core.cib.score import INFINITY
@@ -17,13 +18,16 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, format_names
 from hasim.explain.causes.membership import diagnose_link
-from hasim.explain.causes.resource import explain_resource
+from hasim.explain.causes.resource import ResourceExplainer, explain_resource
 from hasim.explain.explanation import Explanation, Reaction, describe_links
 from hasim.explain.live.history import describe_fencing_reason, find_last_placement, format_time, to_epoch
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.remedies.cib_edits import set_meta_attribute
+from hasim.explain.runtime_facts import NO_FACTS
+from hasim.explain.scheduling.transition_prediction import TransitionPrediction, resolve_primitives
+from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
 from hasim.i18n import has_message, translate
 from hasim.replay.history.effects import Effect
-from hasim.replay.history.episodes import NODE_LOSSES, Episode, Fencing, Outcome
+from hasim.replay.history.episodes import KILLS, NODE_LOSSES, Episode, Fencing, Outcome
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 from hasim.simulator.stack.status import records
@@ -37,7 +41,10 @@ DOWN_SITUATIONS: Final = ("stopped", "waiting", "blocked", "stop-blocked")
 """The situations of a resource that does not come back by itself."""
 _NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shutting-down", "pending"}
 """The causes that only repeat a trigger such as "node1 lost power"."""
-_DEPARTURES: Final = (*NODE_LOSSES, "node.standby.on")
+_LINK_LOSSES: Final = ("fault.unplug", "fault.cut", "interface.down", "contact_lost", "command")
+_RELEASES: Final = ("cleanup", "cleared", "ban_removed", "role.started")
+"""The triggers that remove an obstacle."""
+_HIGH_SCORE: Final = str(INFINITY // 10)
 _TIES: Final = categories.EQUAL_SCORES | {"allowed"}
 _PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
 _PROBE_FINDINGS: Final = ("not-installed", "no-agent")
@@ -48,10 +55,11 @@ _ORIGINAL_WORDING: Final = re.compile(r" ?[\[［][a-z][^]］]*[]］]")
 
 
 class Clause(NamedTuple):
-    """A part of the second sentence, and the Pacemaker option that it is about."""
+    """A part of the second sentence, the Pacemaker option that it is about, and the ids that it rests on."""
 
     text: str
     setting: str = ""
+    elements: tuple[str, ...] = ()
 
 
 def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: World) -> Explanation:
@@ -82,16 +90,6 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
     count = len(trigger.resources or trigger.nodes)
     clause = translate(f"caption.{trigger.kind}", lang, **{"what": what, "node": node, "count": count, **fields})
     return clause.replace("|", "")
-
-
-def is_current(cause: Cause, world: World) -> bool:
-    """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
-    if cause.key != "unreachable":
-        return True
-    hosts = cause.fields["hosts"].split()
-    wired_nodes = [node for node in cause.nodes if hosts and world.machines[node].addresses]
-    reconnected = (node for node in wired_nodes if all(world.network.is_host_reachable(node, host) for host in hosts))
-    return next(reconnected, None) is None
 
 
 def _merge_triggers(triggers: Sequence[Effect]) -> list[Effect]:
@@ -136,6 +134,29 @@ def _find_main_cause(placement: Explanation, hosts: Sequence[str]) -> Cause | No
         if any(node in hosts for node in cause.nodes):
             return cause
     return causes[0] if causes else None
+
+
+def _select_instance_outcome(outcomes: Sequence[Outcome], ran: Sequence[str], running: Sequence[str]) -> Outcome | None:
+    """Return the outcome of a clone that most needs explaining. It was on the nodes `ran`, and is now on `running`."""
+    lost = [each for each in outcomes if each.kind == "stopped" and each.node in ran and each.node not in running]
+    placed = [each for each in outcomes if each.kind not in ("stopped", "demoted") and each.node in running]
+    for kinds in (("promoted",), ("stopped",), ("restarted",), ("started", "moved")):
+        if matching := [each for each in (*lost, *placed) if each.kind in kinds]:
+            return matching[-1]
+    return None
+
+
+def _was_active(episode: Episode, name: str) -> bool:
+    """Return whether a primitive ran at the beginning of an episode, or the cluster tried to start it."""
+    starts = (each for each in episode.select(records.OperationStartRecord) if each.operation == "start")
+    was_started = any(each.resource.partition(":")[0] == name for each in starts)
+    return was_started or bool(find_running(episode.before).get(name))
+
+
+def _is_held_back(present: Explanation) -> bool:
+    """Return whether a resource would move for a preference if it did not already run elsewhere."""
+    keys = [cause.key for cause in present.causes if cause.key not in _PAST_FAILURES]
+    return keys[:2] in (["sticky", "outweighed"], ["sticky", "tied"])
 
 
 def _find_last_failed_start(episode: Episode, outcome: Outcome) -> str:
@@ -191,92 +212,71 @@ class ReactionExplainer:
     def explain_placement(self, present: Explanation) -> Reaction | None:
         """Explain how a running resource came to be where it is, or return None if the episodes do not tell.
 
-        In order of precedence, the reaction is about a clone instance that has just been stopped, a second copy of a
-        resource that must run once, or the outcome that last placed the resource.
+        The reason is that of the decision. The present matters only if that reason is gone or has been challenged.
         """
         running = find_running(self.world).get(present.primitive, [])
-        if reaction := self._explain_lost_instance(present, running):
-            return reaction
         if (placement := self._find_placement(present.primitive, running)) is None:
             return None
         episode, outcome = placement
         is_clone = self._is_clone(outcome)
-        if is_clone and episode is not self._find_last_reaction():
-            return None  # The instances were placed at different times.
-        runs_twice = not is_clone and len(running) > 1
-        if runs_twice:
+        if not is_clone and len(running) > 1:
             return self._explain_duplicate(episode, outcome, running)
-        if present.actual_state or present.hidden_cause or present.symptom:
+        if outcome.kind != "stopped" and (present.actual_state or present.hidden_cause or present.symptom):
             return None  # The cluster's reasons matter less than what it does not know.
-        return self._explain_with_best_reason(present, episode, outcome, is_clone=is_clone)
-
-    def _explain_with_best_reason(
-        self, present: Explanation, episode: Episode, outcome: Outcome, *, is_clone: bool
-    ) -> Reaction:
-        """Explain a placement with the scheduler's reason of that time or, if it may be outdated, the present one."""
+        clauses = self._list_deciders(episode, outcome)
+        changed = self._find_changed_constraint(outcome, clauses)
+        if is_clone:
+            return None if changed else self._tell_outcome(episode, outcome, clauses)
         # The scheduler places a new resource before its probes show where it cannot run.
         was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(_PROBE_FINDINGS)
-        is_up_to_date = episode is self.episodes[-1] and not was_premature
-        if is_clone or is_up_to_date:
-            return self.explain_outcome(episode, outcome)
-        return self._tell_outcome(episode, outcome, self._describe_stay(present))
-
-    def _explain_lost_instance(self, present: Explanation, running: Sequence[str]) -> Reaction | None:
-        """Explain why an instance of a clone was stopped, if that is its latest outcome in the last reaction."""
-        name = present.primitive
-        if (episode := self._find_last_reaction()) is None:
-            return None
-        outcome = next((each for each in reversed(episode.outcomes) if each.resource == name), None)
-        if outcome is None or outcome.kind != "stopped" or not self._is_clone(outcome):
-            return None
-        was_running = outcome.node in find_running(episode.before).get(name, ())
-        if not was_running or outcome.node in running:
-            return None  # No instance was lost, or it is back.
-        causes_on_node = [cause for cause in present.causes if outcome.node in cause.nodes]
-        causes = causes_on_node or present.causes
-        clauses = [self._describe_cause(cause) for cause in causes[:1]]
+        if was_premature or (outcome.kind != "restarted" and _is_held_back(present)):
+            reasons = self.list_reasons_to_stay(present)
+            clauses = [Clause(self._say("stays", reason=self._join(reasons)), reasons[0].setting)]
+        elif changed:
+            clauses = [Clause(self._say("outdated", id=changed, resource=outcome.resource))]
         return self._tell_outcome(episode, outcome, clauses)
 
     def _find_placement(self, name: str, running: Sequence[str]) -> tuple[Episode, Outcome] | None:
-        """Return the outcome that last placed a primitive and its episode, if the primitive still runs there."""
+        """Return the outcome that left a primitive on the nodes `running`, and its episode."""
         for episode in reversed(self.episodes):
-            outcome = find_last_placement(episode.outcomes, name)
-            if outcome is None:
-                continue
-            if outcome.node not in running:
-                return None
-            if outcome.kind == "started" and episode is self._find_last_reaction() and self._is_clone(outcome):
-                # That an instance of a clone was restarted needs explaining more than that another one started.
-                restarts = [each for each in episode.outcomes if each.kind == "restarted" and each.node in running]
-                return episode, find_last_placement(restarts, name) or outcome
-            return episode, outcome
+            ran = find_running(episode.before).get(name, [])
+            outcomes = [each for each in episode.outcomes if each.resource == name]
+            if outcomes and self._is_clone(outcomes[-1]):
+                outcome = _select_instance_outcome(outcomes, ran, running)
+            else:
+                outcome = find_last_placement(outcomes, name)
+            if outcome:
+                return (episode, outcome) if outcome.kind == "stopped" or outcome.node in running else None
+            if len(ran) > len(running) and not outcomes:
+                return None  # An instance was lost with its node, which no earlier outcome explains.
         return None
 
-    def _describe_stay(self, present: Explanation) -> list[Clause]:
-        """Return the reasons why a resource stays on its node as one clause, or no clause if there are none."""
-        reasons = self.list_reasons_to_stay(present)
-        if not reasons:
-            return []
-        return [Clause(self._say("stays", reason=self._join(reasons)), reasons[0].setting)]
+    def _find_changed_constraint(self, outcome: Outcome, clauses: Sequence[Clause]) -> str:
+        """Return a constraint that decided an outcome and has since been changed or removed, or ""."""
+        cib = get_current_cib(self.world)
+        ids = {name for clause in clauses for name in clause.elements}
+        constraints = (each for each in outcome.decision.cib.constraints.children if each.id in ids)
+        return next((each.id for each in constraints if cib and cib.by_id(each.id) != each), "")
 
     def explain_outcome(self, episode: Episode, outcome: Outcome) -> Reaction:
         """Explain an outcome with the reason that the scheduler had for it."""
         return self._tell_outcome(episode, outcome, self._list_deciders(episode, outcome))
 
     def explain_loss(self, present: Explanation) -> Reaction | None:
-        """Say what took a resource down in the last episode, and what keeps it down."""
+        """Say what took a resource down, and what keeps it down."""
         name = present.primitive
-        if not self.episodes or find_running(self.world).get(name):
+        episode = next((each for each in reversed(self.episodes) if _was_active(each, name)), None)
+        if episode is None or not episode.triggers or find_running(self.world).get(name):
             return None
-        episode = self.episodes[-1]
-        if not episode.triggers or not find_running(episode.before).get(name):
-            return None  # No trigger is known, or the resource was already down.
+        if not find_running(episode.before).get(name):
+            return None  # It was already down, and an attempt to start it has failed.
         obstacles = self.list_obstacles(present)
         stops = [outcome for outcome in episode.outcomes if (outcome.resource, outcome.kind) == (name, "stopped")]
         if stops:
             return self._tell_outcome(episode, stops[0], obstacles)
-        # It went down without a stop by the cluster.
-        return self.tell(self._say("event.down", resource=name), episode.triggers, obstacles, about=(name,))
+        # It went down without a stop by the cluster. An episode that is stuck also collects the later actions.
+        faults = [trigger for trigger in episode.triggers if trigger.kind.startswith((*KILLS, *NODE_LOSSES))]
+        return self.tell(self._say("event.down", resource=name), faults or episode.triggers, obstacles, about=(name,))
 
     def explain_fencing(self, node: str) -> Reaction | None:
         """Explain why a node was fenced in the cluster's last reaction, if it was."""
@@ -389,22 +389,23 @@ class ReactionExplainer:
             return text
         return text[0].upper() + text[1:]
 
-    def _describe_cause(self, cause: Cause, *, with_tie: bool = False) -> Clause:
+    def _describe_cause(self, cause: Cause, *, is_past: bool = False) -> Clause:
         """Describe a cause briefly, together with the dependency through which it applies.
 
-        If a tie placed the resource on which this one depends, the tie is only mentioned `with_tie`.
+        With `is_past`, what may have changed without a change of the configuration is put in the past tense.
         """
         text = cause.describe(self.lang)
         # The totals matter if the other node has a score too, or if the total names a larger term.
         can_omit_totals = cause.fields.get("rival") == "0" and _SCORE.fullmatch(cause.fields["score"])
-        if can_omit_totals and has_message(key := f"reaction.cause.{cause.key}"):
+        key = f"reaction.cause.{cause.key}" if can_omit_totals else f"reaction.past.{cause.key}"
+        if (can_omit_totals or is_past) and has_message(key):
             text = translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
-        first_link = describe_links([cause], self.lang)[:1]
-        texts = [*first_link, text]
-        if cause.links and cause.key in _TIES and not with_tie:  # How a tie placed the other resource is a detail.
-            return Clause(texts[0])
+        texts = describe_links([cause], self.lang)[:1]
+        if not (is_past and cause.links and cause.key in _TIES):  # How a tie placed the other resource is a detail.
+            texts.append(text)
         setting = cause.settings[0].name if cause.settings else ""
-        return Clause(translate("why.separator", self.lang).join(texts), setting)
+        elements = (*cause.elements, *(link.id for link in cause.links))
+        return Clause(translate("why.separator", self.lang).join(texts), setting, elements)
 
     # Deciders
 
@@ -414,7 +415,7 @@ class ReactionExplainer:
         reasons = causes[:1]
         if len(causes) > 1 and causes[1].key in ("tied", "outweighed"):
             reasons.append(replace(causes[1], links=()))
-        return [self._describe_cause(cause, with_tie=True) for cause in reasons]
+        return [self._describe_cause(cause) for cause in reasons]
 
     def list_obstacles(self, present: Explanation) -> list[Clause]:
         """Return what keeps a resource down, unless a fault outside the cluster's view explains that better."""
@@ -433,91 +434,88 @@ class ReactionExplainer:
         return any(leaf.in_clone or leaf.bundle for leaf in leaves)
 
     def _list_deciders(self, episode: Episode, outcome: Outcome) -> list[Clause]:
-        """Return what decided an outcome: an event of the episode or, failing that, the scheduler's reason.
+        """Return what decided an outcome, from the records up to it and the scheduler's input. No later state is read.
 
-        Events come first because they are more specific than scores. The first of these that applies is named: a
-        recovery in place, a removed obstacle, a new clone instance, the fencing of the previous node, and a promotion.
+        An event is more specific than scores: a recovery in place, a removed obstacle, or the previous node's fencing.
         """
-        # A monitor found a failure, and the fail count allowed a restart on the same node.
         if outcome.kind == "restarted" and (recovery := self._describe_recovery(episode, outcome)):
-            return [recovery]
-        # A cleanup or a lifted ban has opened the node again.
+            return recovery
+        if outcome.kind == "started" and self._needed_new_quorum(episode, outcome):
+            return self._describe_past_quorum(outcome)
         if outcome.kind in ("started", "moved") and (obstacle := self._describe_former_obstacle(episode, outcome)):
             return [obstacle]
         if outcome.kind == "started" and self._is_clone(outcome):
             return [Clause(self._say("clone", resource=outcome.resource))]
+        if outcome.kind in ("stopped", "demoted"):
+            causes = self._explain_decision(outcome).causes
+            local = [cause for cause in causes if outcome.node in cause.nodes or not cause.nodes]
+            return [self._describe_cause(cause, is_past=True) for cause in local[:1] if cause.key not in _NODE_STATES]
         # The resource had to wait until its previous node was fenced.
         hosts = _find_previous_hosts(episode, outcome)
         for fencing in episode.fencings:
             if fencing.node in hosts and outcome.decision.time <= fencing.time <= outcome.time:
                 return [self._describe_takeover(episode, fencing)]
+        then = self._explain_decision(outcome)
         if outcome.kind == "promoted":
-            return [Clause(self._say("promotion", node=outcome.node))]
-        return self._list_scheduler_deciders(episode, outcome, hosts)
-
-    def _list_scheduler_deciders(self, episode: Episode, outcome: Outcome, hosts: Sequence[str]) -> list[Clause]:
-        """Return the reason that the scheduler had when it planned an outcome. `hosts` are the previous nodes."""
-        decided = to_epoch(self.world, outcome.decision.time)
-        zone = get_timezone(self.world.timezone)
-        then = explain_resource(outcome.decision.cib, decided, outcome.resource, lang=self.lang, zone=zone)
+            return self._describe_promotion(outcome, then)
         if then.situation.startswith("restarts"):
             return [Clause(then.fields["reason"])]
         if then.is_problem or outcome.kind == "restarted":
             return []  # The reasons for a placement would not explain this outcome.
         return self._list_placement_deciders(episode, outcome, then, hosts)
 
+    def _restore_scheduler(self, outcome: Outcome) -> WhatIfScheduler:
+        """Return the scheduler with the input from which it planned an outcome."""
+        decided = to_epoch(self.world, outcome.decision.time)
+        return WhatIfScheduler(outcome.decision.cib, decided, get_timezone(self.world.timezone))
+
+    def _explain_decision(self, outcome: Outcome) -> Explanation:
+        """Explain the plan for the resource of an outcome or, in a clone, for the instance on its node."""
+        rows = (row for row in outcome.decision.actions if outcome.node in (row.origin, row.destination))
+        name = next((row.resource for row in rows if row.resource.startswith(f"{outcome.resource}:")), outcome.resource)
+        return ResourceExplainer(self._restore_scheduler(outcome), name, self.lang, NO_FACTS).explain()
+
+    def _predict_nodes(self, outcome: Outcome, edit: CibEdit) -> list[str]:
+        """Return the nodes on which the scheduler would have placed the resource of an outcome after an edit."""
+        decision = self._restore_scheduler(outcome).schedule(edit)
+        return list(TransitionPrediction(decision).get_state(outcome.resource).planned)
+
     def _list_placement_deciders(
         self, episode: Episode, outcome: Outcome, then: Explanation, hosts: Sequence[str]
     ) -> list[Clause]:
         """Say why a resource went to its node. `then` explains that decision, and `hosts` are its previous nodes."""
         cause = _find_main_cause(then, hosts)
-        if cause and not is_current(cause, self.world):
-            return []  # The cause no longer holds.
-        choice = self._describe_choice(episode, outcome, then, cause)
+        choice = [self._describe_cause(cause, is_past=True)] if cause else []
+        # The scheduler's causes omit a failed start that has not led to a ban.
+        failed_node = _find_last_failed_start(episode, outcome)
+        if failed_node and failed_node != outcome.node and then.cause_keys.isdisjoint(categories.CANNOT_START):
+            choice = [Clause(self._say("tried", resource=outcome.resource, node=failed_node))]
         # A takeover from a node that has left the partition.
         for host in hosts:
             if is_outside_partition(outcome.decision.cib, host):
-                return self._list_takeover_deciders(outcome, host, choice)
-        # Quorum decided if it has just been gained, or if the cluster acted without it.
-        has_gained_quorum = any(trigger.kind == "quorum.gained" for trigger in episode.triggers)
-        was_quorate = self._unpack(outcome.decision).quorate
-        if has_gained_quorum or not was_quorate:
-            ring = self.world.stacks[outcome.node].corosync
-            if ring is None or ring.quorate != was_quorate:
-                return []  # The present votes would contradict those of the decision.
-            return self.describe_quorum(outcome.node)
-        # There was nothing to choose, because the other nodes were unavailable.
+                return self._list_takeover_deciders(episode, outcome, host, choice)
+        if not self._unpack(outcome.decision).quorate:
+            return self._describe_past_quorum(outcome)
         if not choice and then.cause_keys & _NODE_STATES:
-            return self._describe_only_node(episode, outcome, then)
-        # An ordinary choice by scores, which stickiness could have prevented if it was a move.
-        if then.situation == "moves" and cause and self._lacked_stickiness(outcome, cause):
+            return [Clause(self._say("only_node", node=outcome.node))]
+        if cause and not cause.links and outcome.origin in cause.nodes and self._lacked_stickiness(outcome):
             choice.append(Clause(self._say("no_stickiness", node=outcome.origin), "resource-stickiness"))
         return choice
 
-    def _describe_choice(
-        self, episode: Episode, outcome: Outcome, then: Explanation, cause: Cause | None
-    ) -> list[Clause]:
-        """Name a failed start on another node that the scheduler's causes omit, or else the main cause."""
-        failed_node = _find_last_failed_start(episode, outcome)
-        if failed_node and failed_node != outcome.node and then.cause_keys.isdisjoint(categories.CANNOT_START):
-            return [Clause(self._say("tried", resource=outcome.resource, node=failed_node))]
-        return [self._describe_cause(cause)] if cause else []
-
-    def _describe_only_node(self, episode: Episode, outcome: Outcome, then: Explanation) -> list[Clause]:
-        """Say that one node was left, after the state of another one that the triggers do not mention."""
-        only_node = Clause(self._say("only_node", node=outcome.node))
-        departures = [trigger for trigger in episode.triggers if trigger.kind.startswith(_DEPARTURES)]
-        departed = {node for trigger in departures for node in trigger.nodes}
-        for cause in then.causes:
-            if cause.key in _NODE_STATES and departed.isdisjoint(cause.nodes):
-                return [self._describe_cause(cause), only_node]
-        return [only_node]
+    def _describe_promotion(self, outcome: Outcome, then: Explanation) -> list[Clause]:
+        """Say why no other instance was promoted."""
+        cause = _find_main_cause(then, ())
+        if cause is None or then.is_problem:
+            return []
+        if cause.key == "equal":
+            return [Clause(self._say("promotion.tie", node=outcome.node, others=format_names(cause.nodes, self.lang)))]
+        return [self._describe_cause(cause, is_past=True)]
 
     def _describe_former_obstacle(self, episode: Episode, outcome: Outcome) -> Clause | None:
-        """Name the failure or the ban that had kept a resource off its node, if the only trigger has removed one."""
+        """Name the failure, ban, or dependency that had kept a resource off its node, if the only trigger ended it."""
         triggers = episode.find_triggers(outcome)
         cib = get_current_cib(episode.before)
-        if cib is None or len(triggers) != 1 or triggers[0].kind not in ("cleanup", "cleared", "ban_removed"):
+        if cib is None or len(triggers) != 1 or triggers[0].kind not in _RELEASES:
             return None
         if cib.by_id(outcome.resource) is None:
             return None  # The resource did not exist yet.
@@ -527,34 +525,49 @@ class ReactionExplainer:
             if outcome.node in cause.nodes and cause.key in (*categories.FAILURE_BAN, "cli-ban"):
                 obstacle = self._describe_cause(replace(cause, nodes=(outcome.node,)))
                 return Clause(self._say("former_obstacle", obstacle=obstacle.text), obstacle.setting)
+            if cause.key == "target-role" and cause.links:
+                return Clause(cause.links[0].describe(self.lang), elements=(cause.links[0].id,))
         return None
 
-    def _lacked_stickiness(self, outcome: Outcome, cause: Cause) -> bool:
-        """Return whether a resource without stickiness moved for a mere preference."""
-        is_preference = cause.depth is CauseDepth.DETAIL or cause.key == "preferred"
-        is_forced = bool(cause.links) or cause.fields.get("score") == "INFINITY"
+    def _lacked_stickiness(self, outcome: Outcome) -> bool:
+        """Return whether a resource had no stickiness, and would not have moved with a finite one."""
         leaves = resolve_primitives(self._unpack(outcome.decision), outcome.resource)
-        is_sticky = any(member.stickiness for leaf in leaves for member in leaf.top.leaves())
-        return is_preference and not is_forced and not is_sticky
+        if any(member.stickiness for leaf in leaves for member in leaf.top.leaves()):
+            return False
+        edit = partial(set_meta_attribute, resource=outcome.resource, name="resource-stickiness", value=_HIGH_SCORE)
+        return outcome.origin in self._predict_nodes(outcome, edit)
 
-    def _describe_recovery(self, episode: Episode, outcome: Outcome) -> Clause | None:
+    def _needed_new_quorum(self, episode: Episode, outcome: Outcome) -> bool:
+        """Return whether quorum had just been gained, and a resource would have stayed down without it."""
+        changes = [each for each in episode.select(records.QuorumRecord) if each.time <= outcome.decision.time]
+        if not any(each.quorate for each in changes) or find_running(episode.before).get(outcome.resource):
+            return False
+        return not self._predict_nodes(outcome, lambda cib: cib.with_root_attributes({"have-quorum": "0"}))
+
+    def _describe_recovery(self, episode: Episode, outcome: Outcome) -> list[Clause]:
         """Say why a failed resource could restart on its node."""
 
         def is_own(record: records.MonitorFailureRecord | records.FailCountRecord) -> bool:
-            return record.resource.partition(":")[0] == outcome.resource and record.node == outcome.node
+            is_here = record.resource.partition(":")[0] == outcome.resource and record.node == outcome.node
+            return is_here and record.time <= outcome.time
 
         failures = [each for each in episode.select(records.MonitorFailureRecord) if is_own(each)]
         counts = [each for each in episode.select(records.FailCountRecord) if is_own(each) and each.cause == "failure"]
         leaves = resolve_primitives(self._unpack(outcome.decision), outcome.resource)
         if not (failures and counts and leaves):
-            return None
+            return []
         fail_count = counts[-1].value
         threshold = leaves[0].migration_threshold or INFINITY  # 0 means no limit.
         if fail_count >= threshold:
-            return None
+            return []
         key = "recovered" if threshold < INFINITY else "recovered.no_threshold"
         text = self._say(key, seconds=f"{failures[-1].interval / 1000:g}", failures=fail_count, limit=threshold)
-        return Clause(text, "migration-threshold")
+        clauses = [Clause(text, "migration-threshold")]
+        changes = (each for past in self.episodes for each in past.select(records.FailCountRecord) if is_own(each))
+        resets = [each.cause for each in changes if each.cause != "failure"]
+        if threshold < INFINITY and resets[-1:] == ["expired"]:
+            clauses.append(Clause(self._say("recovered.expired"), "failure-timeout"))
+        return clauses
 
     def _describe_takeover(self, episode: Episode, fencing: Fencing) -> Clause:
         """Say how the previous node of a resource was fenced: in a race, by its watchdog, or by a plain request."""
@@ -605,21 +618,22 @@ class ReactionExplainer:
             return Clause(self._say("fenced.race.no_delay", **names))
         return Clause(self._say("fenced.race", **names))
 
-    def _list_takeover_deciders(self, outcome: Outcome, lost: str, choice: list[Clause]) -> list[Clause]:
+    def _list_takeover_deciders(
+        self, episode: Episode, outcome: Outcome, lost: str, choice: list[Clause]
+    ) -> list[Clause]:
         """Say what allowed a takeover from the node `lost`, which was not fenced.
 
         The clauses are about quorum, and then either `choice`, the reason for the new node, or disabled fencing.
         """
-        options = self._unpack(outcome.decision).options
+        options, ring = self._unpack(outcome.decision).options, outcome.decision.ring
         clauses = []
-        ring = self.world.stacks[outcome.node].corosync
-        if ring is not None and lost not in ring.members:
+        if ring is not None:
             # Quorum needs explaining if the lost node lives on, or if the rest has no plain majority.
-            is_partitioned = self.world.machines[lost].on and self.world.stacks[lost].corosync is not None
+            is_partitioned = any(trigger.kind.startswith(_LINK_LOSSES) for trigger in episode.find_triggers(outcome))
             has_majority = 2 * ring.total > ring.expected and not ring.has_device_vote
             is_quorum_irrelevant = ring.quorate and options.no_quorum_policy == "ignore"
             if (is_partitioned or not has_majority) and not is_quorum_irrelevant:
-                clauses += self.describe_quorum(outcome.node)
+                clauses += self._describe_past_quorum(outcome)
         if not choice and not options.fencing_enabled:
             text = self._say("takeover.unfenced", resource=outcome.resource, node=lost)
             clauses.append(Clause(text, "stonith-enabled"))
@@ -653,4 +667,15 @@ class ReactionExplainer:
         policy = unpack_cached(cib, int(self.world.now), self.world.timezone).options.no_quorum_policy
         key = _name_quorum_rule(ring, policy)
         text = self._say(f"votes.{key}", node=node, total=ring.total, expected=ring.expected, needed=ring.quorum)
+        return [Clause(text, "" if ring.quorate else "no-quorum-policy")]
+
+    def _describe_past_quorum(self, outcome: Outcome) -> list[Clause]:
+        """Count the votes with which an outcome was decided, and name the rule that allowed the cluster to act."""
+        ring = outcome.decision.ring
+        if ring is None or not ring.expected:
+            return []
+        key = f"past_votes.{_name_quorum_rule(ring, self._unpack(outcome.decision).options.no_quorum_policy)}"
+        if not has_message(f"reaction.{key}"):
+            return []
+        text = self._say(key, node=outcome.node, total=ring.total, expected=ring.expected)
         return [Clause(text, "" if ring.quorate else "no-quorum-policy")]

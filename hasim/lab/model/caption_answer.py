@@ -165,9 +165,11 @@ class _CaptionExplainer:
         return _explain_outage(self.session, self.lang)
 
     def _explain_failure(self) -> CaptionAnswer | None:
-        """Explain a failed operation of a resource that runs all the same, by what its agent reported."""
+        """Explain a failed operation by what its agent reported, unless the root cause is known."""
         for claim in reversed(self.causes):
             if claim.key.startswith("failed.") and (record := self._get_record(claim)).reason:
+                if (present := self._ask_why(claim.resources[0])) and present.is_problem and present.hidden_cause:
+                    return _summarize(present)
                 event = claim.format(self.narrative.context, self.lang)
                 triggers = [trigger for trigger in self.triggers if trigger.time <= claim.time]
                 error = Clause(translate("reaction.agent_error", self.lang, reason=record.reason.rstrip(".")))

@@ -12,7 +12,6 @@ from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation, describe_links
-from hasim.explain.live.reactions import is_current
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.i18n import format_list, translate
 from hasim.replay.history.episodes import Episode, Outcome
@@ -122,7 +121,12 @@ class Explainer:
         return True
 
     def _is_current(self, cause: Cause) -> bool:
-        return is_current(cause, self.world)
+        """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
+        if cause.key != "unreachable":
+            return True
+        hosts, network = cause.fields["hosts"].split(), self.world.network
+        wired_nodes = [node for node in cause.nodes if hosts and self.world.machines[node].addresses]
+        return not any(all(network.is_host_reachable(node, host) for host in hosts) for node in wired_nodes)
 
     def _select_causes(self, causes: Iterable[Cause], node: str) -> list[Cause]:
         """Return the causes that still hold and that apply to a node. One that names no nodes applies to all."""

@@ -242,7 +242,8 @@ def _decide(sim: Simulation, dc: str) -> None:
     log_decision(sim, dc, decision, number, source)
     if rows or decision.graph.synapses:
         text = f"transition {number}: {format_actions(rows) or 'monitors and probes'}"
-        sim.record(TransitionRecord(sim.time, dc, text, number=number, actions=rows, cib=cib))
+        ring = sim.stacks[dc].corosync
+        sim.record(TransitionRecord(sim.time, dc, text, number=number, actions=rows, cib=cib, ring=ring))
     _record_bans(sim, dc, decision.cluster)
     set_state(sim, dc, "S_TRANSITION_ENGINE")
     plan_recheck(sim, dc, decision.cluster)

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from hasim.core.cib import Cib
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 from hasim.simulator.stack.observation import Observation
 
 
@@ -103,12 +104,16 @@ class NodeLossRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class TransitionRecord(EventRecord):
-    """The DC calculated a transition from ``cib``; ``actions`` are the runnable rows of its summary."""
+    """The DC calculated a transition from ``cib``; ``actions`` are the runnable rows of its summary.
+
+    ``ring`` is the state of the DC's Corosync, which has the votes that the CIB lacks.
+    """
 
     kind = "transition"
     number: int
     actions: tuple[ResourceRow, ...]
     cib: Cib
+    ring: CorosyncState | None = None
 
 
 def format_actions(rows: Iterable[ResourceRow]) -> str:
