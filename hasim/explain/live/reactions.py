@@ -44,6 +44,8 @@ _NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shut
 _LINK_LOSSES: Final = ("fault.unplug", "fault.cut", "interface.down", "contact_lost", "command")
 _RELEASES: Final = ("cleanup", "cleared", "ban_removed", "role.started")
 """The triggers that remove an obstacle."""
+_RETURNS: Final = ("node.standby.off", "fault.power-on", "fault.heal", "fault.plug", "software.started", "cleanup")
+"""The prefixes of the triggers that can make a node eligible again."""
 _HIGH_SCORE: Final = str(INFINITY // 10)
 _TIES: Final = categories.EQUAL_SCORES | {"allowed"}
 _PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
@@ -153,12 +155,6 @@ def _was_active(episode: Episode, name: str) -> bool:
     return was_started or bool(find_running(episode.before).get(name))
 
 
-def _is_held_back(present: Explanation) -> bool:
-    """Return whether a resource would move for a preference if it did not already run elsewhere."""
-    keys = [cause.key for cause in present.causes if cause.key not in _PAST_FAILURES]
-    return keys[:2] in (["sticky", "outweighed"], ["sticky", "tied"])
-
-
 def _find_last_failed_start(episode: Episode, outcome: Outcome) -> str:
     """Return the node on which a resource last failed to start before an outcome, or ""."""
     for record in reversed(episode.select(records.OperationRecord)):
@@ -227,14 +223,26 @@ class ReactionExplainer:
         changed = self._find_changed_constraint(outcome, clauses)
         if is_clone:
             return None if changed else self._tell_outcome(episode, outcome, clauses)
-        # The scheduler places a new resource before its probes show where it cannot run.
-        was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(_PROBE_FINDINGS)
-        if was_premature or (outcome.kind != "restarted" and _is_held_back(present)):
-            reasons = self.list_reasons_to_stay(present)
+        if reasons := self._list_later_reasons(present, episode, outcome):
             clauses = [Clause(self._say("stays", reason=self._join(reasons)), reasons[0].setting)]
         elif changed:
             clauses = [Clause(self._say("outdated", id=changed, resource=outcome.resource))]
         return self._tell_outcome(episode, outcome, clauses)
+
+    def _list_later_reasons(self, present: Explanation, episode: Episode, outcome: Outcome) -> list[Clause]:
+        """Say why a resource stays although it prefers another node, or although its previous node is back."""
+        # The scheduler places a new resource before its probes show where it cannot run.
+        was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(_PROBE_FINDINGS)
+        is_held_back = "sticky" in present.cause_keys and present.cause_keys & {"outweighed", "tied"}
+        if was_premature or (is_held_back and outcome.kind != "restarted"):
+            return self.list_reasons_to_stay(present)
+        later = (each for past in self.episodes for each in past.triggers if each.time > outcome.time)
+        returned = {node for each in later if each.kind.startswith(_RETURNS) for node in each.nodes}
+        for host in _find_previous_hosts(episode, outcome):
+            for cause in present.causes:
+                if host in returned and host in cause.nodes and cause.key in {"sticky", *categories.EQUAL_SCORES}:
+                    return [self._describe_cause(replace(cause, nodes=(host,)))]
+        return []
 
     def _find_placement(self, name: str, running: Sequence[str]) -> tuple[Episode, Outcome] | None:
         """Return the outcome that left a primitive on the nodes `running`, and its episode."""
@@ -457,11 +465,11 @@ class ReactionExplainer:
                 return [self._describe_takeover(episode, fencing)]
         then = self._explain_decision(outcome)
         if outcome.kind == "promoted":
-            return self._describe_promotion(outcome, then)
+            return self._describe_promotion(outcome, then, hosts)
         if then.situation.startswith("restarts"):
             return [Clause(then.fields["reason"])]
-        if then.is_problem or outcome.kind == "restarted":
-            return []  # The reasons for a placement would not explain this outcome.
+        if then.is_problem or outcome.kind == "restarted":  # Of the reasons for a placement, only a dependency applies.
+            return [Clause(link) for link in describe_links(then.causes[:1], self.lang)[:1]]
         return self._list_placement_deciders(episode, outcome, then, hosts)
 
     def _restore_scheduler(self, outcome: Outcome) -> WhatIfScheduler:
@@ -502,10 +510,10 @@ class ReactionExplainer:
             choice.append(Clause(self._say("no_stickiness", node=outcome.origin), "resource-stickiness"))
         return choice
 
-    def _describe_promotion(self, outcome: Outcome, then: Explanation) -> list[Clause]:
-        """Say why no other instance was promoted."""
-        cause = _find_main_cause(then, ())
-        if cause is None or then.is_problem:
+    def _describe_promotion(self, outcome: Outcome, then: Explanation, hosts: Sequence[str]) -> list[Clause]:
+        """Say why no instance on one of the other nodes `hosts` was promoted."""
+        cause = _find_main_cause(then, hosts)
+        if cause is None or then.is_problem or set(hosts).isdisjoint(cause.nodes):
             return []
         if cause.key == "equal":
             return [Clause(self._say("promotion.tie", node=outcome.node, others=format_names(cause.nodes, self.lang)))]

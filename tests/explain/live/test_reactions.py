@@ -76,6 +76,7 @@ OUTCOMES: dict[str, tuple[str, list[Action], str]] = {
     "cleared move": (WEB, [run("crm resource move web fir", "crm resource clear web")], "has since been removed"),
     "partition": (WEB, [lambda cluster: cluster.partition(["ash"])], "had 4 of 5 votes"),
     "healed partition": (WEB, [lambda cluster: cluster.partition(["ash"]), Cluster.heal], "had 4 of 5 votes"),
+    "return": (f"{WEB}rsc_defaults resource-stickiness=1", [STANDBY, ONLINE], "stickiness keeps web"),
     "regained quorum": (
         WEB,
         [*(switch(node, on=False) for node in ("ash", "elm", "fir")), switch("ash", on=True)],

@@ -45,7 +45,7 @@ def click_why(board: Board) -> str:
         (["crm resource stop httpd", "crm node standby node2"], "httpd is disabled (target-role=Stopped)"),
         ([ON_FAIL_STANDBY], "on-fail decides"),
         ([ON_FAIL_STANDBY, KILL], "which has on-fail=standby"),
-        (["crm cluster stop --all", "crm cluster start"], "no-quorum-policy=ignore lets it run resources"),
+        (["crm cluster stop --all", "crm cluster start"], "no-quorum-policy=ignore let it run resources"),
         ([f"{FENCING} no-quorum-policy=stop", "crm cluster stop --all", "crm cluster start"], "wait_for_all"),
         ([FENCING, "stonith_admin --reboot node2"], "because a command requested the fencing of node2"),
         ([FENCING, "crm -F node fence node2"], "because a command requested the fencing of node2"),
@@ -127,7 +127,7 @@ def test_failure_without_a_ban_is_not_the_reason_for_the_chosen_node() -> None:
         "crm configure set slow.stop.timeout 30s",
         "crm resource cleanup slow",
     )
-    assert "node1 is in standby; node2 was the only node left" in click_why(board)
+    assert "node1. node2 was the only node left" in click_why(board)
 
 
 def test_japanese_answer_gives_the_reason_that_it_announces() -> None:
