@@ -20,7 +20,7 @@ from hasim.lab.panels.explanation import render_answer
             "pkill -9 httpd",
             (
                 "The cluster restarted httpd on node1 at 09:00:05 because httpd was killed on node1. The monitor, which"
-                " runs every 10 s, found the failure, and the fail count (1) is below migration-threshold (3)."
+                " runs every 10 s, found the failure, and the fail count (1) was below migration-threshold (3)."
             ),
         ),
         (

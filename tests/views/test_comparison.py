@@ -141,7 +141,7 @@ def test_end_is_explained_by_last_decision_and_by_obstacle_in_original() -> None
     cluster.kill("web")
     cluster.kill("web")
     changed, _, original = cluster.what_if(migration_threshold=3).explanation.partition("Without the change")
-    assert "fail count (2) is below migration-threshold (3)" in changed
+    assert "fail count (2) was below migration-threshold (3)" in changed
     assert "migration threshold on n1 and n2" in original
 
 

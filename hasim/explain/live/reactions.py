@@ -467,15 +467,18 @@ class ReactionExplainer:
         """
         if outcome.kind == "restarted" and (recovery := self._describe_recovery(episode, outcome)):
             return recovery
-        if outcome.kind == "started" and self._needed_new_quorum(episode, outcome):
+        is_placement = outcome.kind in ("started", "moved")
+        if is_placement and self._needed_new_quorum(episode, outcome):
             return self._describe_past_quorum(outcome)
-        if outcome.kind in ("started", "moved") and (obstacle := self._describe_former_obstacle(episode, outcome)):
+        if is_placement and (obstacle := self._describe_former_obstacle(episode, outcome)):
             return [obstacle]
         if outcome.kind == "started" and self._is_clone(outcome):
             return [Clause(self._say("clone", resource=outcome.resource))]
         if outcome.kind in ("stopped", "demoted"):
-            causes = self._explain_decision(outcome).causes
-            local = [cause for cause in causes if outcome.node in cause.nodes or not cause.nodes]
+            then = self._explain_decision(outcome)
+            if then.cause_keys & categories.NO_QUORUM:
+                return self._describe_past_quorum(outcome)
+            local = [cause for cause in then.causes if outcome.node in cause.nodes or not cause.nodes]
             return [self._describe_cause(cause, is_past=True) for cause in local[:1] if cause.key not in _NODE_STATES]
         # The resource had to wait until its previous node was fenced.
         hosts = _find_previous_hosts(episode, outcome)
@@ -483,8 +486,6 @@ class ReactionExplainer:
             if fencing.node in hosts and outcome.decision.time <= fencing.time <= outcome.time:
                 return [self._describe_takeover(episode, fencing)]
         then = self._explain_decision(outcome)
-        if outcome.kind == "promoted":
-            return self._describe_promotion(outcome, then, hosts)
         if then.situation.startswith("restarts"):
             return [Clause(then.fields["reason"])]
         if then.is_problem or outcome.kind == "restarted":  # Of the reasons for a placement, only a dependency applies.
@@ -529,15 +530,6 @@ class ReactionExplainer:
             choice.append(Clause(self._say("no_stickiness", node=outcome.origin), "resource-stickiness"))
         return choice
 
-    def _describe_promotion(self, outcome: Outcome, then: Explanation, hosts: Sequence[str]) -> list[Clause]:
-        """Say why no instance on one of the other nodes `hosts` was promoted."""
-        cause = _find_main_cause(then, hosts)
-        if cause is None or then.is_problem or set(hosts).isdisjoint(cause.nodes):
-            return []
-        if cause.key == "equal":
-            return [Clause(self._say("promotion.tie", node=outcome.node, others=format_names(cause.nodes, self.lang)))]
-        return [self._describe_cause(cause, is_past=True)]
-
     def _describe_former_obstacle(self, episode: Episode, outcome: Outcome) -> Clause | None:
         """Name the failure, ban, or dependency that had kept a resource off its node, if the only trigger ended it."""
         triggers = episode.find_triggers(outcome)
@@ -566,8 +558,8 @@ class ReactionExplainer:
 
     def _needed_new_quorum(self, episode: Episode, outcome: Outcome) -> bool:
         """Return whether quorum had just been gained, and a resource would have stayed down without it."""
-        changes = [each for each in episode.select(records.QuorumRecord) if each.time <= outcome.decision.time]
-        if not any(each.quorate for each in changes) or find_running(episode.before).get(outcome.resource):
+        gains = [each for each in episode.select(records.QuorumRecord) if each.quorate]
+        if not gains or gains[0].time > outcome.decision.time or find_running(episode.before).get(outcome.resource):
             return False
         return not self._predict_nodes(outcome, lambda cib: cib.with_root_attributes({"have-quorum": "0"}))
 
@@ -688,21 +680,18 @@ class ReactionExplainer:
 
     def describe_quorum(self, node: str) -> list[Clause]:
         """Count the present votes of a node's partition, and name the rule that decides its quorum (votequorum(5))."""
-        ring, cib = self.world.stacks[node].corosync, get_current_cib(self.world)
-        if ring is None or not ring.expected or cib is None:
+        if (cib := get_current_cib(self.world)) is None:
             return []
-        policy = unpack_cached(cib, int(self.world.now), self.world.timezone).options.no_quorum_policy
-        key = _name_quorum_rule(ring, policy)
-        text = self._say(f"votes.{key}", node=node, total=ring.total, expected=ring.expected, needed=ring.quorum)
-        return [Clause(text, "" if ring.quorate else "no-quorum-policy")]
+        cluster = unpack_cached(cib, int(self.world.now), self.world.timezone)
+        return self._describe_votes("votes", node, self.world.stacks[node].corosync, cluster)
 
     def _describe_past_quorum(self, outcome: Outcome) -> list[Clause]:
-        """Count the votes with which an outcome was decided, and name the rule that allowed the cluster to act."""
-        ring = outcome.decision.ring
+        """Count the votes with which an outcome was decided."""
+        return self._describe_votes("past_votes", outcome.node, outcome.decision.ring, self._unpack(outcome.decision))
+
+    def _describe_votes(self, prefix: str, node: str, ring: CorosyncState | None, cluster: WorkingSet) -> list[Clause]:
         if ring is None or not ring.expected:
             return []
-        key = f"past_votes.{_name_quorum_rule(ring, self._unpack(outcome.decision).options.no_quorum_policy)}"
-        if not has_message(f"reaction.{key}"):
-            return []
-        text = self._say(key, node=outcome.node, total=ring.total, expected=ring.expected)
+        key = _name_quorum_rule(ring, cluster.options.no_quorum_policy)
+        text = self._say(f"{prefix}.{key}", node=node, total=ring.total, expected=ring.expected, needed=ring.quorum)
         return [Clause(text, "" if ring.quorate else "no-quorum-policy")]

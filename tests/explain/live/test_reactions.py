@@ -63,7 +63,7 @@ def use_other_resource(cluster: Cluster) -> None:
 
 STANDBY, ONLINE = run("crm node standby ash"), run("crm node online ash")
 OUTCOMES: dict[str, tuple[str, list[Action], str]] = {
-    "restart": (f"{WEB}rsc_defaults migration-threshold=3", [kill], "fail count (1) is below"),
+    "restart": (f"{WEB}rsc_defaults migration-threshold=3", [kill], "fail count (1) was below"),
     "threshold": (f"{WEB}rsc_defaults migration-threshold=1", [kill], "reached its migration threshold on ash"),
     "expiry": (
         f"{WEB}rsc_defaults migration-threshold=2 failure-timeout=60",
@@ -90,7 +90,12 @@ OUTCOMES: dict[str, tuple[str, list[Action], str]] = {
     ),
     "clone restart": (CLONE, [kill], "restarted web on ash"),
     "clone ban": (f"{WEB}clone webs web\nlocation never webs -inf: yew", [run("crm resource ban webs ash")], "bans"),
-    "promotion": (PROMOTABLE, [stop_primary], "same promotion score"),
+    "clone partition": (
+        f"{WEB}clone webs web\nlocation never webs -inf: yew",
+        [lambda cluster: cluster.partition(["ash"])],
+        "had only 1 of 5 votes",
+    ),
+    "promotion": (PROMOTABLE, [stop_primary], "broke the tie"),
 }
 """The configuration, the actions, and words of the reason. None of them puts web on yew."""
 BYSTANDERS: dict[str, list[Action]] = {

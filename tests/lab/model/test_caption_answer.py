@@ -35,7 +35,7 @@ def click_why(board: Board) -> str:
 @pytest.mark.parametrize(
     ("lines", "expected"),
     [
-        ([KILL], "fail count (1) is below migration-threshold (3)"),
+        ([KILL], "fail count (1) was below migration-threshold (3)"),
         ([KILL, "crm_mon -1"], "runs every 10 s"),
         ([KILL] * 3, "because httpd was killed on node1. httpd reached its migration threshold on node1"),
         (["crm resource move web node2"], "a tie does not move a running resource"),
