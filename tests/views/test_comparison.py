@@ -150,7 +150,7 @@ def test_first_differing_decision_has_both_reasons(is_followed_by_unrelated_acti
     assert "moves to n2" in original
     assert "fail count 2, migration-threshold 2" in original
     assert "restarts on n1" in alternative
-    assert "fail count (2) is below migration-threshold (3)" in alternative
+    assert "fail count (2) was below migration-threshold (3)" in alternative
 
 
 def test_obstacle_at_end_follows_first_decision() -> None:
@@ -160,7 +160,7 @@ def test_obstacle_at_end_follows_first_decision() -> None:
     cluster.kill("web")
     _, original, alternative = split_sides(cluster.what_if(migration_threshold=3).explanation)
     assert re.search("moves to n2.*In the end.*migration threshold on n1 and n2", original)
-    assert "fail count (1) is below migration-threshold (3)" in alternative
+    assert "fail count (1) was below migration-threshold (3)" in alternative
 
 
 def test_placement_before_first_action_is_first_difference() -> None:
