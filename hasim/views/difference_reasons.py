@@ -26,6 +26,7 @@ from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
+from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.differences import find_longest_interval
 from hasim.views.timeline_series import list_failed
 
@@ -125,6 +126,8 @@ def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: 
     explainer = ReactionExplainer([replace(episode, records=tuple(records))], session.world, lang)
     reaction = explainer.explain_fencing(fencing.node)
     text = translate("what_if.decision.fenced", lang, node=fencing.node)
+    if reaction and fencing.decision and not is_outside_partition(fencing.decision.cib, fencing.node):
+        text = reaction.event  # The node is still a member, so this names the failure that called for fencing.
     return join_sentences([text, reaction.decider if reaction else ""], lang)
 
 

@@ -210,6 +210,12 @@ def test_gain_from_disabling_fencing_names_its_risk(change: dict[str, Any]) -> N
     assert "can corrupt data" in fenced.alternative.what_if(**change).explanation
 
 
+def test_failure_that_calls_for_fencing_is_named() -> None:
+    cluster = create_cluster(fencing=True)
+    cluster.kill("web")
+    assert "has on-fail=fence" in cluster.what_if(command="crm configure op_defaults on-fail=fence").explanation
+
+
 def test_gain_from_ignoring_quorum_names_its_risk() -> None:
     cluster = create_cluster()
     cluster.power("n1", on=False)
