@@ -25,7 +25,7 @@ def test_outage_is_mostly_detection_time(lessons: LessonRunner, edition: str) ->
     notebook = lessons.run(edition, "20-tuning.ipynb")
     ((_, _, detection, recovery),) = read_table(notebook, "events")
     assert recovery < 1 < 44 < detection <= 46
-    assert "the failure is detected sooner" in read_result(notebook, "what-if")
+    assert "for up to 10 s instead of 45 s" in read_result(notebook, "what-if")
     assert re.search(r"\b4[45]\.\d seconds", get_cell_output(notebook, "crash"))
     assert "not running on any node" in get_cell_output(notebook, "two-crashes")
     assert "not running on any node" in get_cell_output(notebook, "no-room")

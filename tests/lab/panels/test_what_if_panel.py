@@ -147,7 +147,8 @@ def test_command_is_combined_with_settings_removed_and_adopted(board: Board, pan
 def test_failing_command_shows_its_error_and_changes_nothing(board: Board, panel: WhatIfPanel) -> None:
     saved = board.session.dumps()
     panel.command.value = "crm configure bogus"
-    request(panel)
+    while panel.model.is_pending:  # The command is tried again after each action.
+        request(panel)
     assert "No such command" in request(panel)["text"]
     assert (panel.adopt.disabled, panel.command.value, board.session.dumps()) == (True, "crm configure bogus", saved)
     panel.command.value = ""
