@@ -194,11 +194,12 @@ class ComparisonWriter:
         branches = find_divergence(builder, [self.primitive]) or find_divergence(builder, members)
         if "downtime" in kinds and self.before.outages == self.after.outages:
             sentences += self._explain_downtime(has_diverged=bool(branches))
+        sentences += self._warn()  # A risk directly follows the gain, because a small panel shows only a few lines.
         if branches and "absent" not in (self.before.state, self.after.state):
             sentences += self._explain_divergence(*branches)
         else:
             sentences += self._explain_same_decisions()
-        sentences += [*self._warn(), self._describe_added_device()]
+        sentences.append(self._describe_added_device())
         if others_with_clients := [name for name in others if name in self._with_clients]:
             sentences.append(self._say("others", names=format_names(others_with_clients, self._lang)))
         return sentences
@@ -206,7 +207,7 @@ class ComparisonWriter:
     def _explain_divergence(self, original: Branch, alternative: Branch) -> list[str]:
         """Say what each session did where they first differ and why, and what is wrong at its end."""
         sentences = [reasons.locate_divergence(original, alternative, self._lang)]
-        sides = ("original", original, alternative, self.before), ("alternative", alternative, original, self.after)
+        sides = ("alternative", alternative, original, self.after), ("original", original, alternative, self.before)
         for side, branch, other, summary in sides:
             text = reasons.explain_branch(branch, other, self.primitive, self._lang)
             problem = "" if summary.is_healthy else reasons.explain_problem(branch.session, self.primitive, self._lang)

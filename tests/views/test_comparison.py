@@ -135,7 +135,8 @@ primitive job Dummy
 
 def split_sides(explanation: str) -> list[str]:
     """Return the lead of an explanation, and what it says about the original and the alternative."""
-    return re.split("With(?:out)? the change: ", explanation)
+    lead, alternative, original = re.split("With(?:out)? the change: ", explanation)
+    return [lead, original, alternative]
 
 
 @pytest.mark.parametrize("is_followed_by_unrelated_action", [False, True])
