@@ -474,20 +474,16 @@ class ReactionExplainer:
             return [obstacle]
         if outcome.kind == "started" and self._is_clone(outcome):
             return [Clause(self._say("clone", resource=outcome.resource))]
-        if outcome.kind in ("stopped", "demoted"):
-            then = self._explain_decision(outcome)
-            if then.cause_keys & categories.NO_QUORUM:
-                return self._describe_past_quorum(outcome)
-            local = [cause for cause in then.causes if outcome.node in cause.nodes or not cause.nodes]
-            return [self._describe_cause(cause, is_past=True) for cause in local[:1] if cause.key not in _NODE_STATES]
         # The resource had to wait until its previous node was fenced.
-        hosts = _find_previous_hosts(episode, outcome)
+        hosts, is_stop = _find_previous_hosts(episode, outcome), outcome.kind in ("stopped", "demoted")
         for fencing in episode.fencings:
-            if fencing.node in hosts and outcome.decision.time <= fencing.time <= outcome.time:
+            if not is_stop and fencing.node in hosts and outcome.decision.time <= fencing.time <= outcome.time:
                 return [self._describe_takeover(episode, fencing)]
         then = self._explain_decision(outcome)
         if then.situation.startswith("restarts"):
             return [Clause(then.fields["reason"])]
+        if is_stop:
+            return self._list_stop_deciders(outcome, then)
         if then.is_problem or outcome.kind == "restarted":  # Of the reasons for a placement, only a dependency applies.
             return [Clause(link) for link in describe_links(then.causes[:1], self.lang)[:1]]
         return self._list_placement_deciders(episode, outcome, then, hosts)
@@ -507,6 +503,13 @@ class ReactionExplainer:
         """Return the nodes on which the scheduler would have placed the resource of an outcome after an edit."""
         decision = self._restore_scheduler(outcome).schedule(edit)
         return list(TransitionPrediction(decision).get_state(outcome.resource).planned)
+
+    def _list_stop_deciders(self, outcome: Outcome, then: Explanation) -> list[Clause]:
+        """Say what kept a resource from staying on its node, unless that is only the state of the node."""
+        if then.cause_keys & categories.NO_QUORUM:
+            return self._describe_past_quorum(outcome)
+        local = [cause for cause in then.causes if outcome.node in cause.nodes or not cause.nodes]
+        return [self._describe_cause(cause, is_past=True) for cause in local[:1] if cause.key not in _NODE_STATES]
 
     def _list_placement_deciders(
         self, episode: Episode, outcome: Outcome, then: Explanation, hosts: Sequence[str]
