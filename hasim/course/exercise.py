@@ -138,11 +138,16 @@ class ExerciseResult:
     misconception : str
         The id of the detected misconception, or ``""``.
     hint : str
-        The hint for that misconception, or else what was observed for an unmet goal. An unsolved task always has one.
+        The hint for that misconception, the learner's change that explains an unmet goal, or else what was observed
+        for that goal. An unsolved task always has one.
     trial : tuple of dict
         The session inputs that reproduce a failed test when applied to a fork of the evaluated session, if any.
     warnings : tuple of str
         The harm that a solved step has done, and the parts of the check that could not run. They do not affect `done`.
+    next_hints : tuple of str
+        What the Hint button of an unsolved step reveals, in order. Hints for what is already done are left out.
+    is_diagnosed : bool
+        Whether `hint` names a change of the learner.
 
     Examples
     --------
@@ -156,6 +161,8 @@ class ExerciseResult:
     hint: str = ""
     trial: Inputs = field(default=(), repr=False, compare=False)
     warnings: tuple[str, ...] = field(default=(), repr=False)
+    next_hints: tuple[str, ...] = field(default=(), repr=False, compare=False)
+    is_diagnosed: bool = field(default=False, repr=False, compare=False)
 
     def __bool__(self) -> bool:
         return bool(self.done)

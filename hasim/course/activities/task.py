@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from itertools import zip_longest
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.course.activities.incidents import Incident
@@ -22,6 +23,7 @@ from hasim.session import Session, SessionError
 from hasim.simulator.stack.world import World
 
 if TYPE_CHECKING:
+    from hasim.course.activities.diagnosis import AttemptDiagnoser
     from hasim.course.harm.rules import Harm
     from hasim.course.harm.survey import Survey
 
@@ -229,9 +231,15 @@ class Task:
         """Whether a goal asks for a command to be run, so that a read-only command can be an attempt."""
         return any(_has_key(goal.condition, "ran") for goal in self.goals)
 
-    def list_hints(self, lang: str) -> list[str]:
-        """Return the hints of a step in the language `lang`."""
-        return list_items(self.variant.get("hints", []), lang, self.text.tools)
+    def list_hints(self, session: Session, lang: str) -> list[str]:
+        """Return the hints of a step in the language `lang`, except those for what `session` has already done."""
+        hints = list_items(self.variant.get("hints", []), lang, self.text.tools)
+        remaining = []
+        for hint, done in zip_longest(hints, self.variant.get("skip_hint_if", ())[: len(hints)]):
+            goal = self.goals[done - 1] if isinstance(done, int) else Goal.from_table(done or {})
+            if not (goal.condition and goal.examine(session, lang).met):
+                remaining.append(hint)
+        return remaining
 
     def list_inputs(self, session: Session, tools: str = "crm") -> list[dict[str, Any]]:
         """Return the commands and faults of a step's solution for `tools` on the nodes of `session`."""
@@ -296,6 +304,58 @@ class Task:
                 return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
         return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
 
+    def add_hints(self, result: ExerciseResult, session: Session, lang: str) -> ExerciseResult:
+        """Adapt the hints in the result of `evaluate` to the learner's attempt. This never changes a grade.
+
+        Parameters
+        ----------
+        result : ExerciseResult
+            The result for `session`.
+        session : Session
+            The attempt. Its history begins with the task. It is not modified.
+        lang : str
+            The language of the hints.
+
+        Returns
+        -------
+        ExerciseResult
+            If a change of the learner explains the first unmet goal, its ``hint`` names that change. An incident and
+            an exam task are not diagnosed.
+        """
+        unmet = [goal for goal, (_, met) in zip(self.goals, result.goals, strict=False) if not met]
+        if not unmet or self.incident or self.is_exam or result.misconception:
+            return result
+        result = replace(result, next_hints=tuple(self.list_hints(session, lang)))
+        if all(is_wait(step.input.to_json()) for step in session.history):
+            return result
+        diagnoser = self._create_diagnoser(unmet[0], result, session, lang)
+        clue = diagnoser.find_clue(unmet[0].examine(session, lang).trial)
+        if clue is None:
+            return result
+        if self.is_step and diagnoser.is_expected(clue):  # The step may want the learner to find this cause.
+            return replace(result, next_hints=(clue.describe(lang), *result.next_hints))
+        return replace(result, hint=clue.describe(lang), is_diagnosed=True)
+
+    def _create_diagnoser(self, goal: Goal, result: ExerciseResult, session: Session, lang: str) -> AttemptDiagnoser:
+        from hasim.course.activities.diagnosis import AttemptDiagnoser  # Not needed for the first cluster view.
+
+        required = [goal, *(each for each, (_, met) in zip(self.goals, result.goals, strict=False) if met)]
+        start = session.fork()
+        start.reset()
+
+        def is_improved(corrected: Session) -> bool:
+            if not _meets_all(required, corrected):
+                return False
+            # Any harmless command restores a goal that was met at the start, so that alone proves nothing.
+            return not _meets_all([goal], start) or self._meets_goals(corrected)
+
+        tools = self._choose_tools(session)
+        solution = self.list_solution(tools, session.nodes)
+        return AttemptDiagnoser(session, goal.condition, is_improved, solution, lang=lang, tools=tools)
+
+    def _choose_tools(self, session: Session) -> str:
+        return session.replay.tools if session.replay.tools in TOOLS else self.text.tools
+
     def _find_first_harm(self, session: Session) -> Harm | None:
         """Return the first harm that a session has done in comparison with the solution, or None."""
         from hasim.course.harm.rules import find_harm  # Not needed for the first cluster view.
@@ -319,7 +379,7 @@ class Task:
         """Return the warnings for an attempt that meets the goals."""
         from hasim.course.harm import advice  # Not needed for the first cluster view.
 
-        tools = session.replay.tools if session.replay.tools in TOOLS else self.text.tools
+        tools = self._choose_tools(session)
         solution = tuple(self.list_inputs(session, tools))
         commands = [data for data in solution if not is_wait(data)]
         inputs = [step.input.to_json() for step in session.history]
@@ -329,9 +389,11 @@ class Task:
         # An applied input matches a command if it has all its items. It may have further ones.
         if is_short_enough and all(command.items() <= given.items() for given, command in pairs):
             return ()  # The attempt is the solution.
-        if not self.is_step:
-            return advice.describe_detours(session, lambda: advice.apply_solution(session, solution), lang)
-        return advice.StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
+        if self.is_step:
+            warnings = advice.StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
+        else:
+            warnings = advice.describe_detours(session, lambda: advice.apply_solution(session, solution), lang)
+        return (*advice.describe_missing_pages(session, lang), *warnings)
 
     def list_remaining_warnings(self, attempt: Session, later: World, lang: str) -> list[str]:
         """Return the warnings of a passed `attempt` at a step that still apply to the cluster `later`, in `lang`."""
@@ -339,13 +401,12 @@ class Task:
 
         if not self._meets_goals(attempt):
             return []
-        tools = attempt.replay.tools if attempt.replay.tools in TOOLS else self.text.tools
+        tools = self._choose_tools(attempt)
         review = StepReview(attempt, tuple(self.list_inputs(attempt, tools)), self._meets_goals, None)
         return review.list_remaining_warnings(later, lang, tools)
 
     def _meets_goals(self, session: Session) -> bool:
-        # The copies leave the attempt's results cached.
-        return all(replace(goal).is_met(session) for goal in self.goals)
+        return _meets_all(self.goals, session)
 
     def evaluate_since(self, session: Session, since: int, checkpoint: World | None = None) -> ExerciseResult:
         """Evaluate a step that began when the history of `session` had the length `since`.
@@ -367,6 +428,11 @@ def list_observations(task: Task, session: Session, result: ExerciseResult, lang
         observations.append("" if is_repeated else text)
     harm_count = len(result.goals) - len(task.goals)  # Harm adds a goal to the result, which its hint describes.
     return observations + [result.hint] * harm_count
+
+
+def _meets_all(goals: Sequence[Goal], session: Session) -> bool:
+    # The copies leave the attempt's results cached.
+    return all(replace(goal).is_met(session) for goal in goals)
 
 
 def _has_key(value: object, key: str) -> bool:

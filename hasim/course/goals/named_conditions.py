@@ -6,6 +6,7 @@ Archived tasks refer to these names and arguments, so add a new check instead of
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
+from itertools import product
 from math import inf
 from typing import Final
 
@@ -17,7 +18,7 @@ from hasim.explain.mistakes.cib_hazards import find_long_fence_delay, read_fence
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
-from hasim.simulator.stack.fencing.devices import read_devices
+from hasim.simulator.stack.fencing.devices import build_call, read_devices
 from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.http_client import OK
@@ -30,6 +31,7 @@ from hasim.simulator.stack.status.records import (
     OperationRecord,
     OperationStartRecord,
 )
+from hasim.simulator.stack.world import Simulation
 
 AGENT: Final = "/usr/lib/ocf/resource.d/local/Worker"
 PID_FILE: Final = "/run/worker.pid"
@@ -252,6 +254,16 @@ def has_unequal_fencing_delays(session: Session) -> bool:
     return len(limits_ms) > 1
 
 
+def can_log_in(session: Session) -> bool:
+    """Return whether the hardware of a fence device answers one of the nodes, and accepts the device's login."""
+    world = session.world
+    for device, node in product(read_devices(get_cib(session), int(world.now)), session.nodes):
+        if device.agent is not None and world.machines[node].on:
+            if not device.agent.find_problem(build_call(Simulation(world), node, device)):
+                return True
+    return False
+
+
 def recovers_in_order(session: Session, first: str, then: str) -> bool:
     """Return whether a failure of `first` stops `then` before it and restarts `then` after it."""
     # An optional order also applies when both resources move, so `first` must recover in place.
@@ -305,6 +317,7 @@ def _normalize(element: Element) -> NormalizedElement:
 CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "one-cluster": is_one_cluster,
     "two-node-quorum": has_two_node_quorum,
+    "fence-login": can_log_in,
     "port-closed": is_port_closed,
     "httpd-interval": has_interval,
     "survives-crash": survives_crash,

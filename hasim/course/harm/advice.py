@@ -15,19 +15,23 @@ from hasim.course.harm.reversals import iter_reversals
 from hasim.course.harm.rules import STEP_RULES, Harm, Rule, find_harm, find_leftovers, find_new_hazards
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs
 from hasim.course.solutions import is_wait
-from hasim.i18n import join_sentences, translate
+from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_seconds
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
+from hasim.simulator.linux.packages.apache_packages import DEFAULT_PAGE
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.http_client import OK, probe_website
-from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, KillRecord, OperationRecord
+from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, KillRecord, MonitorFailureRecord, OperationRecord
 from hasim.simulator.stack.world import Simulation, World
 from hasim.views.service import measure_step_downtime
 
 _SELF_EXPLAINING_KINDS: Final = ("configuration", "deleted", "resource", "two_node", "volume")
 """The kinds of harm whose own message says how to recover."""
+_HOME_PAGE: Final = "/var/www/html/index.html"
+_DOWNTIME_MARGIN_SECONDS: Final = 10
+"""How far the downtime may exceed twice that of the sample solution without a warning, so that a second try is free."""
 _MAX_TRIALS: Final = 12
 """The number of inputs, and of reversals, that are examined for one warning while the learner waits."""
 
@@ -172,14 +176,48 @@ def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) 
     response = probe_website(Simulation(attempt.replay.initial_world))
     was_served = response is not None and response.seen == OK
     has_stopped = was_served and has_event(attempt, OperationRecord, operation="stop")
-    found = dict(_find_detours(attempt, has_stopped))
-    if not found:
+    found = dict(_find_detours(attempt))
+    seconds = _measure_downtime(attempt) if has_stopped else 0
+    if not (found or seconds):
         return ()
-    expected = dict(_find_detours(solve(), "harm.downtime" in found))
+    sample = solve()
+    expected = dict(_find_detours(sample))
     for key, name in found.items():
         if key not in expected:
             return (translate(key, lang, name=name),)
+    needed = _measure_downtime(sample) if seconds else 0
+    if seconds and not needed:
+        return (translate("harm.downtime", lang, name=format_seconds(seconds)),)
+    # The outage of a failure depends on when a monitor notices it, which the learner does not control.
+    is_failure_intended = "harm.crashed" in expected or has_event(sample, MonitorFailureRecord)
+    if seconds > 2 * needed + _DOWNTIME_MARGIN_SECONDS and not is_failure_intended:
+        return (translate("harm.added_downtime", lang, seconds=format_seconds(seconds), needed=format_seconds(needed)),)
     return ()
+
+
+def _measure_downtime(session: Session) -> float:
+    return measure_step_downtime(session.replay.initial_world, session.history) if _is_built(session) else 0
+
+
+def _is_built(session: Session) -> bool:
+    """Return whether a task starts with the cluster software installed. Building a cluster includes testing it."""
+    return all("pacemaker" in session.replay.initial_world.machines[node].packages for node in session.nodes)
+
+
+def describe_missing_pages(attempt: Session, lang: str) -> tuple[str, ...]:
+    """Return a warning if the learner has written a home page, but a node still has the one from the package."""
+    start, world = attempt.replay.initial_world, attempt.world
+    pages = {node: _read_home_page(world, node) for node in attempt.nodes}
+    own = [node for node, page in pages.items() if page not in ("", DEFAULT_PAGE, _read_home_page(start, node))]
+    missing = [node for node, page in pages.items() if page == DEFAULT_PAGE]
+    if not (own and missing):
+        return ()
+    return (translate("warning.default_page", lang, path=_HOME_PAGE, node=own[0], nodes=format_list(missing, lang)),)
+
+
+def _read_home_page(world: World, node: str) -> str:
+    file = world.machines[node].find_file(_HOME_PAGE)
+    return str(file.content) if file else ""
 
 
 def apply_solution(attempt: Session, solution: Inputs) -> Session:
@@ -191,10 +229,10 @@ def apply_solution(attempt: Session, solution: Inputs) -> Session:
     return initial
 
 
-def _find_detours(session: Session, with_downtime: bool) -> Iterator[tuple[str, str]]:
+def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
     """Yield a message key and a value for each harm that only the history shows, the most serious first."""
-    if not all("pacemaker" in session.replay.initial_world.machines[node].packages for node in session.nodes):
-        return  # Building a cluster includes testing it.
+    if not _is_built(session):
+        return
     worlds = (session.replay.initial_world, *(step.world for step in session.history))
     fencing = []
     for world in worlds:
@@ -209,5 +247,3 @@ def _find_detours(session: Session, with_downtime: bool) -> Iterator[tuple[str, 
                 yield "harm.crashed", record.node
             case FenceSuccessRecord():
                 yield "harm.crashed", record.target
-    if with_downtime and (seconds := measure_step_downtime(session.replay.initial_world, session.history)):
-        yield "harm.downtime", format_seconds(seconds)

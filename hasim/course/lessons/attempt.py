@@ -64,9 +64,11 @@ class TaskAttempt:
         Returns
         -------
         ExerciseResult
-            True if every goal is met. Its ``warnings`` describe the harm that a step has done.
+            True if every goal is met. Its ``warnings`` describe the harm that a step has done. Otherwise, its ``hint``
+            and ``next_hints`` are those of the task's card.
         """
-        return self.exercise.evaluate(self.session, lang=self.session.lang)
+        lang = self.session.lang
+        return self.exercise.add_hints(self.exercise.evaluate(self.session, lang=lang), self.session, lang)
 
 
 def load_task(id: str, seed: int = 0, *, lang: str = "en") -> TaskAttempt:

@@ -326,6 +326,8 @@ class ExercisePanel:
         result = self.exercise.evaluate(self.session, self.answer, self.lang)
         if self._is_incident and not all(met for _, met in result.goals[:-1]):
             return replace(result, trial=())  # Watching the failover test would reveal a cause that is still present.
+        if isinstance(self.exercise, Task) and self.feedback is FeedbackLevel.ALL:
+            return self.exercise.add_hints(result, self.session, self.lang)
         return result
 
     @property

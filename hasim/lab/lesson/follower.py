@@ -174,7 +174,7 @@ class LessonFollower:
             self.entry = None if isinstance(entry, Reset) else entry
             self._is_applying = self._cells[index].kind not in CARD_KINDS and not isinstance(entry, Credit)
         session = kernel.CURRENT.session
-        if index and session and self.find_step_start(session, index) is None:
+        if index and session and self._find_mark(session, index) is None:
             self._mark_step(index, session, None)
         return True
 
@@ -186,22 +186,39 @@ class LessonFollower:
         if self._steps:
             self._steps[min(self._steps)].resume_if_unchanged()
 
-    def bind_mark(self) -> Callable[[Session, int | None], None]:
-        """Return a function that saves where the running step starts in the history, or None if it is finished."""
+    def bind_mark(self) -> Callable[[Session, list[int] | None], None]:
+        """Return a function that saves the mark of the running step, or removes it if the step is finished.
+
+        A mark holds the position in the history at which the step starts, and the number of hints that it shows.
+        """
         return partial(self._mark_step, self._running_index)
 
-    def _mark_step(self, index: int | None, session: Session, start: int | None) -> None:
-        mark = None if index is None or start is None or self.is_project else [self._cells[index].id, start]
-        if mark != session.replay.header.get(OPEN_STEP_KEY):
-            session.replay.set_metadata(OPEN_STEP_KEY, mark)
+    def _mark_step(self, index: int | None, session: Session, mark: list[int] | None) -> None:
+        saved = _read_marks(session)
+        marks = dict(saved) if self.is_project else {}  # An earlier cell of a project leaves the later steps open.
+        if index is not None:
+            marks.pop(self._cells[index].id, None)
+            if mark is not None:
+                marks[self._cells[index].id] = mark
+        if marks != saved:
+            session.replay.set_metadata(OPEN_STEP_KEY, marks or None)
+
+    def _find_mark(self, session: Session, index: int | None) -> tuple[int, int] | None:
+        index = index or self._running_index
+        match _read_marks(session).get(self._cells[index].id) if index else None:
+            case [int(start), int(hint_count)] if 0 <= start <= len(session.history):
+                return start, hint_count
+        return None
 
     def find_step_start(self, session: Session, index: int | None = None) -> int | None:
-        """Return where the step of a cell (by default, the running one) started, if it is unfinished."""
-        index = index or self._running_index
-        match session.replay.header.get(OPEN_STEP_KEY):
-            case [cell_id, int(start)] if index and cell_id == self._cells[index].id:
-                return start if 0 <= start < len(session.history) else None
-        return None
+        """Return where the step of a cell (by default, the running one) started, if it is begun and unfinished."""
+        mark = self._find_mark(session, index)
+        return mark[0] if mark and mark[0] < len(session.history) else None
+
+    def count_hints(self, session: Session) -> int:
+        """Return the number of hints that the running step showed when it was last open."""
+        mark = self._find_mark(session, None)
+        return mark[1] if mark else 0
 
     def can_wait(self, question_id: str) -> bool:
         """Return whether a question can stay open, because the running cell is an earlier or an added one."""
@@ -425,6 +442,11 @@ class LessonFollower:
         return any(
             self._get_progress(index).compute_checkpoint() for index, cell in enumerate(self._cells) if cell.header
         )
+
+
+def _read_marks(session: Session) -> dict[str, object]:
+    marks = session.replay.header.get(OPEN_STEP_KEY)
+    return marks if isinstance(marks, dict) else {}
 
 
 def _activate(view: BoardView | None, _: str) -> bool:

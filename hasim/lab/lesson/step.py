@@ -187,7 +187,11 @@ class StepPanel:
         self._solution = step.list_inputs(self._start, view.controller.tools)
         node = next((data["at"] for data in self._solution if "at" in data), "")
         self._has_terminal = step.table.get("terminal", bool(node))
-        self._hint_count, self._feedback, self._verdict, self._is_solving = 0, "", "", False
+        self._feedback, self._verdict, self._is_solving = "", "", False
+        self._hint_count = lesson.count_hints(view.controller.session)
+        self._hints: tuple[str, ...] = ()
+        self._diagnosis = ""
+        """The learner's change that explains the first unmet goal. It is shown without being asked for."""
         self._warnings: tuple[str, ...] = ()
         self._replacement_note = ""
         """What Show me has replaced, and why."""
@@ -221,11 +225,14 @@ class StepPanel:
 
     def _open(self) -> None:
         self._lesson.add_step(self._index, self)
-        self._mark(self._controller.session, len(self._start.history))
+        self._save_mark()
         self.status, self._paused_at = "open", None
         self._warnings, self._replacement_note = (), ""
         self._watch(True)
         self._check()
+
+    def _save_mark(self) -> None:
+        self._mark(self._controller.session, [len(self._start.history), self._hint_count])
 
     def _watch(self, is_on: bool) -> None:
         self._new_start = None
@@ -286,6 +293,7 @@ class StepPanel:
     def show_hint(self) -> None:
         """Reveal one more hint."""
         self._hint_count += 1
+        self._save_mark()
         self._render()
 
     def restart(self) -> None:
@@ -383,6 +391,8 @@ class StepPanel:
         if self.status == "done" and not result.done:  # Work on a warning does not take the pass away.
             return
         attempts = list_attempts(session.history[since:])
+        result = self._step.add_hints(result, hide_history(session, since), lang)
+        self._hints, self._diagnosis = result.next_hints, ""
         self._cancel_trial()
         if self._obstacle and attempts and not result.done:  # The learner may have taken the change back.
             self._obstacle = self._describe_obstacle(session)
@@ -428,8 +438,10 @@ class StepPanel:
         """Set the feedback and the verdict for an attempt that has not met all goals."""
         session, lang, last = self._controller.session, self._controller.lang, attempts[-1]
         observations = list_observations(self._step, hide_history(session, since), result, lang)
-        # The first unmet goal also gets its advice, because the hints of a step do not depend on the attempt.
-        observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
+        if result.is_diagnosed:
+            self._diagnosis = result.hint
+        else:  # The first unmet goal also gets its advice.
+            observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
         tried_attempt, blocker = self._last_trial or (None, "")
         if tried_attempt is last and blocker:
             has_failed = True
@@ -515,7 +527,6 @@ class StepPanel:
 
     def _render(self) -> None:
         session, lang = self._controller.session, self._controller.lang
-        hints = self._step.list_hints(lang)
         progress = self._progress.render(lang)
         instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang), progress)
         if self.status != "open":
@@ -546,17 +557,16 @@ class StepPanel:
         if self._obstacle and self._checkpoint is not None:
             offers = [CardAction("checkpoint", translate("warning.use_checkpoint", lang), self._use_checkpoint)]
         has_changed = session.world is not self._start.world
+        shown, hidden = self._hints[: self._hint_count], self._hints[self._hint_count :]
         self.card.show(
             "open",
             instruction,
             feedback=notice + self._feedback,
-            details="".join(render_hint(hint, lang) for hint in hints[: self._hint_count]),
+            details="".join(render_hint(hint, lang) for hint in (self._diagnosis, *shown) if hint),
             verdict=self._verdict,
             actions=[
                 *offers,
-                CardAction(
-                    "hint", translate("exercise.next_hint", lang), self.show_hint if hints[self._hint_count :] else None
-                ),
+                CardAction("hint", translate("exercise.next_hint", lang), self.show_hint if hidden else None),
                 CardAction("show", translate("exercise.show", lang), self.show_solution),
                 CardAction("restart", translate("exercise.restart", lang), self.restart if has_changed else None),
             ],

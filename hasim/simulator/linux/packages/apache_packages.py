@@ -15,6 +15,9 @@ _MODULES = re.findall(r"(\w+)_module ", read_rootfs("/etc/httpd/conf.modules.d/0
 _DEBIAN_OPTIONAL_MODULES = ("actions", "proxy", "proxy_http", "rewrite", "vhost_alias")
 _STATUS = "<Location /server-status>\n    SetHandler server-status\n    Require local\n</Location>\n"
 
+DEFAULT_PAGE = "<html><body>Apache2 Default Page: It works!</body></html>\n"
+"""The home page that the Debian package installs."""
+
 
 def _render_main_file(os: OsProfile, user: str, error_log: str, modules: str, sites: str) -> str:
     return f"""\
@@ -79,7 +82,7 @@ def build_apache2(os: OsProfile) -> Package:
     programs = "apachectl apache2ctl a2enmod a2dismod"
     if os.family == "debian":
         files, links = _list_debian_files(os)
-        others[f"{layout.document_root}/index.html"] = "<html><body>Apache2 Default Page: It works!</body></html>\n"
+        others[f"{layout.document_root}/index.html"] = DEFAULT_PAGE
         programs += " a2ensite a2dissite a2enconf a2disconf"
         directories: tuple[str, ...] = ()
         user = "www-data:x:33:33:www-data:/var/www:/usr/sbin/nologin"

@@ -1,0 +1,356 @@
+"""Explain an unmet goal by the learner's own changes.
+
+`Session.diagnose` provides the causes, of which only those count that the task did not start with. A command that is
+valid but has the wrong target leaves nothing to diagnose, so corrected versions of it are tried on a copy.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import combinations, islice, permutations
+from typing import Any, Final, NamedTuple
+
+from hasim.core.cib.secrets import mask_text
+from hasim.core.resource import Resource
+from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.course.exercise import Inputs
+from hasim.course.solutions import is_wait
+from hasim.course.variants import Table
+from hasim.explain import categories
+from hasim.explain.explanation import Explanation, select_statements
+from hasim.explain.live.refusals import is_changing_command
+from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
+from hasim.i18n import join_sentences, split_sentences, translate
+from hasim.replay.log.inputs import RunAction
+from hasim.replay.sandbox import Sandbox, simulate
+from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
+from hasim.session import Session, SessionError
+from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.world import World
+
+MAX_COMMANDS: Final = 4
+"""The number of the learner's commands that are corrected or repeated, counted from the newest."""
+MAX_TRIALS: Final = 8
+"""The number of corrections that are tried while the learner waits."""
+
+# The keys of the conditions that each kind of finding can explain.
+_SERVICE_KEYS: Final = {"runs", "served", "failover", "fail_count", "downtime"}
+_FENCING_KEYS: Final = {"can_be_fenced", "fenced", "fencing", "fence-login"}
+_MEMBERSHIP_KEYS: Final = {"node", "quorum", "one-cluster"} | _SERVICE_KEYS | _FENCING_KEYS
+_PLACEMENT_KEYS: Final = {"location", "after", "failover"}
+
+_FENCING_FAULTS: Final = ("unprotected.", "hidden_cause.wrong-victim", "hidden_cause.no-plug")
+_TAKEN_ADDRESS: Final = "check.error.node-address"
+_NAME: Final = re.compile(r"[\w/.-]+")
+
+
+class Clue(NamedTuple):
+    """A cause, and the command that shows it. `key` identifies the cause in different states of a cluster."""
+
+    key: object
+    text: str
+    command: str = ""
+    node: str = ""
+
+    def describe(self, lang: str) -> str:
+        """Return the cause, followed by where to see it."""
+        if not self.command:
+            return self.text
+        key = "clue.evidence.node" if self.node else "clue.evidence"
+        return join_sentences([self.text, translate(key, lang, command=self.command, node=self.node)], lang)
+
+
+class AttemptDiagnoser:
+    """Finds the learner's change that keeps a goal from being met.
+
+    Parameters
+    ----------
+    session : Session
+        The attempt. Its history begins with the task.
+    condition : dict
+        The condition of the unmet goal.
+    is_improved : callable
+        Returns whether a corrected attempt meets that goal without giving up another one.
+    solution : tuple of dict
+        The inputs of the sample solution.
+    lang, tools : str
+        The language of the texts, and the cluster shell of the commands in them.
+    """
+
+    def __init__(
+        self,
+        session: Session,
+        condition: Table,
+        is_improved: Callable[[Session], bool],
+        solution: Inputs,
+        *,
+        lang: str,
+        tools: str,
+    ) -> None:
+        self._session, self._is_improved, self._solution = session, is_improved, solution
+        self._lang, self._tools = lang, tools
+        self._words = set(_list_words(condition))
+        self._show_config = "pcs config" if tools == "pcs" else "crm configure show"
+        actions = enumerate(step.input.action for step in session.history)
+        self._commands = {index: action for index, action in actions if isinstance(action, RunAction)}
+
+    def find_clue(self, trial: Inputs = ()) -> Clue | None:
+        """Return the most telling cause, or None if none is known. `trial` has the inputs of the goal's failed test."""
+        return next(self._iter_clues(trial), None)
+
+    def is_expected(self, clue: Clue) -> bool:
+        """Return whether the sample solution also passes through a cause, which therefore need not be a mistake."""
+        sample = self._rewind(0)
+        with suppress(SessionError):  # An input does not fit the learner's cluster.
+            for data in self._solution:
+                if not is_wait(data):
+                    sample = simulate(sample, data)
+                    if clue.key in self._list_keys(sample):
+                        return True
+        return False
+
+    def _iter_clues(self, trial: Inputs) -> Iterator[Clue]:
+        yield from self._find_uncommitted_change()
+        yield from self._find_wrong_address()
+        yield from self._find_new_clues(self._session)
+        if trial and "can_be_fenced" in self._words:  # The test may have to turn fencing on first.
+            yield from self._find_new_clues(simulate(self._session, *trial, settle=False))
+        yield from self._find_wrong_name()
+        yield from self._find_omitted_node()
+
+    def _rewind(self, position: int) -> Session:
+        earlier = self._session.fork()
+        earlier.replay.seek(position)
+        return earlier.fork()
+
+    # The findings of the diagnosis
+
+    def _find_new_clues(self, session: Session) -> Iterator[Clue]:
+        """Yield the causes that can explain the goal, except those that the task started with."""
+        findings = [finding for finding in session.diagnose(lang=self._lang) if self._can_explain(finding)]
+        # A resource with a node's address appears to run twice, which is only a symptom.
+        findings.sort(key=lambda finding: not _has_statement(finding, _TAKEN_ADDRESS))
+        known = self._list_keys(self._rewind(0)) if findings else []
+        for finding in findings:
+            yield from (clue for clue in self._list_clues(finding, session.world) if clue.key not in known)
+
+    def _list_keys(self, session: Session) -> list[object]:
+        findings = session.diagnose(lang=self._lang)
+        return [clue.key for finding in findings for clue in self._list_clues(finding, session.world)]
+
+    def _can_explain(self, finding: Explanation) -> bool:
+        """Return whether a finding is about something that the goal tests."""
+        if finding.situation == "refused":
+            return self._is_last_change(finding.subject) or self._mentions(*_NAME.findall(finding.subject)[3:])
+        if finding.situation == "hazard":
+            return _has_statement(finding, *_FENCING_FAULTS) and self._mentions(*_FENCING_KEYS)
+        if self._mentions(*(str(item.fields.get("name")) for item in select_statements(finding, MISTAKE))):
+            return True  # It is about an option that the goal asks for.
+        if finding.situation == "ignored-option":
+            return self._mentions("after")
+        if finding.situation == "config-error" and not _has_statement(finding, _TAKEN_ADDRESS):
+            return self._mentions(*_PLACEMENT_KEYS)
+        if finding.subject in self._session.nodes:
+            return not finding.is_requested and self._mentions(*_MEMBERSHIP_KEYS)
+        if _is_fence_device(self._session.world, finding.primitive):
+            return self._mentions(finding.subject, *_FENCING_KEYS)
+        return self._mentions(finding.subject, *_SERVICE_KEYS)
+
+    def _mentions(self, *words: str) -> bool:
+        return not self._words.isdisjoint(words)
+
+    def _is_last_change(self, masked_line: str) -> bool:
+        """Return whether no successful change has followed a refused command, so that the learner has not moved on."""
+        for index, action in reversed(self._commands.items()):
+            if masked_line in mask_text(action.line):
+                return True
+            result = self._session.history[index].result
+            if is_changing_command(action.line) and not (result.exit or result.stderr):
+                return False
+        return False
+
+    def _list_clues(self, finding: Explanation, world: World) -> Iterator[Clue]:
+        """Yield the causes in a finding, the deepest first, without its symptoms and its history."""
+        if finding.situation == "refused":
+            statements = tuple(select_statements(finding, ACTUAL_STATE))
+            yield Clue(finding.subject, replace(finding, statements=statements).cause)
+            return
+        faults = select_statements(finding, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
+        faults += [item for item in finding.statements if item.key == "actual_state.only-cleanup"]
+        for fault in faults:
+            if fault.key != "hidden_cause.not-cleaned" and not fault.key.startswith("situation."):
+                yield self._describe_fault(fault, finding, world)
+        if finding.causes and finding.subject in world.nodes:
+            yield self._describe_node(finding, world)
+        elif finding.causes:
+            yield from self._describe_resource(finding)
+
+    def _describe_fault(self, fault: Statement, finding: Explanation, world: World) -> Clue:
+        text, node = fault.describe(self._lang), str(fault.fields.get("node", ""))
+        if fault.key == "hidden_cause.firewall":
+            return self._describe_firewall(text, text, world, node, str(fault.fields["port"]))
+        if fault.key.startswith("agent-notice."):  # The rest tells how to create another session.
+            return Clue(text, split_sentences(text)[0], self._show_config)
+        if fault.key == "hidden_cause.login":
+            return Clue(text, text, "journalctl -u pacemaker | grep -i login")
+        if fault.role is AGENT_ERROR:
+            return Clue(text, text, f"crm_resource --force-start -r {finding.primitive}", node)
+        return Clue(text, text, self._show_config if fault.role is MISTAKE else "crm_mon -1rf")
+
+    def _describe_resource(self, finding: Explanation) -> Iterator[Clue]:
+        """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
+        if finding.is_problem:
+            stray = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
+            key = stray, [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
+            yield Clue(key, replace(finding, statements=stray, reaction=None).cause, "crm_mon -1rf")
+        for cause in finding.causes:
+            if cause.key in categories.CANNOT_START:
+                text = translate("summary.reason", self._lang, clause=cause.describe(self._lang))
+                yield Clue((cause.key, cause.fields.get("resource")), text, "crm_mon -1rf")
+
+    def _describe_node(self, finding: Explanation, world: World) -> Clue:
+        """Describe the first reason why a node is missing. The others are mostly its consequences."""
+        cause = finding.causes[0]
+        text = replace(finding, causes=(cause,), statements=(), reaction=None).cause
+        node = next(iter(cause.nodes), finding.subject)
+        if cause.key == "join.firewall":
+            return self._describe_firewall(cause.key, text, world, node, cause.fields["port"])
+        machine = world.machines[node]
+        if machine.on and "corosync" in machine.packages and not machine.is_active("corosync.service"):
+            return Clue(cause.key, text, "journalctl -u corosync", node)
+        return Clue(cause.key, text, "crm_mon -1")
+
+    def _describe_firewall(self, key: object, text: str, world: World, node: str, port: str) -> Clue:
+        if "firewalld" not in world.machines[node].packages:
+            return Clue(key, text, "iptables -S", node)
+        sandbox = Sandbox(world)
+        sandbox.run(node, "firewall-cmd --reload")
+        if not sandbox.world.machines[node].is_blocking(port):
+            text = translate("clue.not_reloaded", self._lang, node=node, port=port)
+        return Clue(key, text, "firewall-cmd --list-all", node)
+
+    # The mistakes that leave a healthy cluster
+
+    def _find_uncommitted_change(self) -> Iterator[Clue]:
+        """Yield a change that was entered at the prompt of crm, if it meets the goal once it is committed."""
+        for action in islice(reversed(self._commands.values()), MAX_COMMANDS):
+            lines = list_edits(action.typed or ()) if action.line.split()[:1] == ["crm"] else []
+            script = "\n".join(["crm configure <<'EOF'", *lines, "EOF"])
+            if lines and self._is_cured(self._session, [{"at": action.node, "run": script}]):
+                text = translate("clue.uncommitted", self._lang, command=mask_text(lines[-1]))
+                yield Clue(text, text, self._show_config)
+
+    def _find_wrong_address(self) -> Iterator[Clue]:
+        """Yield an address that the learner has configured, if no resource has the one that the goal requests."""
+        addresses = _read_addresses(self._session.world)
+        wanted = next((word for word in self._words if re.fullmatch(r"\d+(\.\d+){3}", word)), VIRTUAL_ADDRESS)
+        if "served" not in self._words or wanted in addresses.values():
+            return
+        for name, address in sorted(addresses.items() - _read_addresses(self._session.replay.initial_world).items()):
+            text = translate("clue.wrong_address", self._lang, resource=name, address=address, wanted=wanted)
+            yield Clue(text, text, self._show_config)
+
+    def _list_changes(self) -> list[tuple[int, RunAction]]:
+        """List the latest successful commands that may have changed something, with their positions, newest first."""
+        changes = []
+        for index, action in reversed(self._commands.items()):
+            step = self._session.history[index]
+            if not step.result.exit and (step.records or is_changing_command(action.line) or ">" in action.line):
+                changes.append((index, action))
+        return changes[:MAX_COMMANDS]
+
+    def _find_wrong_name(self) -> Iterator[Clue]:
+        """Yield a command with which the attempt meets the goal once two names of nodes or resources are exchanged."""
+        for index, action, pair in islice(self._iter_exchanges(), MAX_TRIALS):
+            exchange = dict(permutations(pair))
+            inputs = [step.input.to_json() for step in self._session.history[index:]]
+            inputs[0] |= {"run": _rename(action.line, exchange)}
+            if self._is_cured(self._rewind(index), inputs):
+                used = [name for name in dict.fromkeys(_NAME.findall(action.line)) if name in pair]
+                kind = "wrong_node" if used[0] in self._session.nodes else "wrong_resource"
+                key = "clue.reversed" if used[1:] else f"clue.{kind}"
+                text = translate(key, self._lang, command=mask_text(action.line), name=used[0], other=used[-1])
+                yield Clue(text, text, self._show_config if used[1:] else "")
+
+    def _iter_exchanges(self) -> Iterator[tuple[int, RunAction, tuple[str, str]]]:
+        """Yield each command with each pair of names of which it has one, and the solution has the other."""
+        expected = {name for data in self._solution for name in _NAME.findall(data.get("run", ""))}
+        for index, action in self._list_changes():
+            used = set(_NAME.findall(action.line))
+            for names in (self._session.nodes, _list_resources(self._session.replay.initial_world)):
+                for first, second in combinations(names, 2):
+                    if (first in used and second in expected) or (second in used and first in expected):
+                        yield index, action, (first, second)
+
+    def _find_omitted_node(self) -> Iterator[Clue]:
+        """Yield the commands that meet the goal when they also run on another node."""
+        typed = {(action.node, action.line) for action in self._commands.values()}
+        local = [action for _, action in reversed(self._list_changes()) if not _is_cluster_wide(action.line)]
+        for node in self._session.nodes:
+            omitted = [action for action in local if (node, action.line) not in typed]
+            inputs = [{"at": node, "run": action.line} for action in omitted]
+            if not inputs or not self._is_cured(self._session, inputs):
+                continue
+            # One command is named if it is enough.
+            needed = next(([data] for data in inputs if self._is_cured(self._session, [data])), inputs)
+            command = mask_text("; ".join(data["run"] for data in needed))
+            text = translate("clue.omitted_node", self._lang, command=command, node=node)
+            yield Clue(text, text)
+
+    def _is_cured(self, start: Session, inputs: Sequence[Mapping[str, Any]]) -> bool:
+        with suppress(SessionError):  # An input does not fit the changed cluster.
+            return self._is_improved(simulate(start, *inputs))
+        return False
+
+
+def list_edits(replies: Iterable[object]) -> list[str]:
+    """List the lines that change the configuration among those entered at the prompt of crm."""
+    lines = (reply.removeprefix("configure ") for reply in replies if isinstance(reply, str))
+    return [line for line in lines if is_changing_command(f"crm configure {line}")]
+
+
+def _list_words(value: object) -> Iterator[str]:
+    """Yield the keys and the strings of a condition, at every level."""
+    if isinstance(value, Mapping):
+        yield from value
+        yield from _list_words(list(value.values()))
+    elif isinstance(value, list | tuple):
+        for item in value:
+            yield from _list_words(item)
+    elif isinstance(value, str):
+        yield value
+
+
+def _has_statement(finding: Explanation, *prefixes: str) -> bool:
+    return any(statement.key.startswith(prefixes) for statement in finding.statements)
+
+
+def _rename(line: str, names: Mapping[str, str]) -> str:
+    return _NAME.sub(lambda match: names.get(match[0], match[0]), line)
+
+
+def _is_cluster_wide(line: str) -> bool:
+    """Return whether a command has the same effect on whichever node it runs."""
+    return line.startswith(("crm", "pcs", "cibadmin"))
+
+
+def _list_tops(world: World) -> list[Resource]:
+    cib = get_current_cib(world)
+    return list(unpack_cached(cib, int(world.now), world.timezone).resources) if cib else []
+
+
+def _list_resources(world: World) -> list[str]:
+    return list(dict.fromkeys(resource.configured_id for top in _list_tops(world) for resource in top.walk()))
+
+
+def _is_fence_device(world: World, name: str) -> bool:
+    return any(leaf.is_fence_device for top in _list_tops(world) for leaf in top.leaves() if leaf.configured_id == name)
+
+
+def _read_addresses(world: World) -> dict[str, str]:
+    """Return the address of each virtual IP resource."""
+    leaves = (leaf for top in _list_tops(world) if not top.removed for leaf in top.leaves())
+    return {leaf.configured_id: get_parameters(leaf).get("ip", "") for leaf in leaves if "IPaddr" in leaf.agent[-1]}
