@@ -10,11 +10,12 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import combinations, islice, permutations
+from difflib import get_close_matches
+from itertools import chain, combinations, islice, permutations
 from typing import Any, Final, NamedTuple
 
 from hasim.core.cib.secrets import mask_text
-from hasim.core.resource import Resource
+from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.course.exercise import Inputs
 from hasim.course.solutions import is_wait
@@ -23,9 +24,9 @@ from hasim.explain import categories
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.refusals import is_changing_command
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
-from hasim.i18n import join_sentences, split_sentences, translate
+from hasim.i18n import format_list, join_sentences, split_sentences, translate
 from hasim.replay.log.inputs import RunAction
-from hasim.replay.sandbox import Sandbox, simulate
+from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session, SessionError
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
@@ -43,6 +44,9 @@ _MEMBERSHIP_KEYS: Final = {"node", "quorum", "one-cluster"} | _SERVICE_KEYS | _F
 _PLACEMENT_KEYS: Final = {"location", "after", "failover"}
 
 _FENCING_FAULTS: Final = ("unprotected.", "hidden_cause.wrong-victim", "hidden_cause.no-plug")
+_HISTORY: Final = ("hidden_cause.not-cleaned", "hidden_cause.loop")
+"""The statements about past failures and fencings, which many tasks ask for."""
+_LOGIN_PARAMETERS: Final = ("username", "login", "password", "passwd")
 _TAKEN_ADDRESS: Final = "check.error.node-address"
 _NAME: Final = re.compile(r"[\w/.-]+")
 
@@ -101,6 +105,10 @@ class AttemptDiagnoser:
         """Return the most telling cause, or None if none is known. `trial` has the inputs of the goal's failed test."""
         return next(self._iter_clues(trial), None)
 
+    def find_slip(self) -> Clue | None:
+        """Return only a cause whose correction has met the goal on a copy, or None."""
+        return next(chain(self._iter_pending_changes(), self._iter_wrong_targets()), None)
+
     def is_expected(self, clue: Clue) -> bool:
         """Return whether the sample solution also passes through a cause, which therefore need not be a mistake."""
         sample = self._rewind(0)
@@ -113,11 +121,19 @@ class AttemptDiagnoser:
         return False
 
     def _iter_clues(self, trial: Inputs) -> Iterator[Clue]:
-        yield from self._find_uncommitted_change()
+        yield from self._iter_pending_changes()
         yield from self._find_wrong_address()
         yield from self._find_new_clues(self._session)
         if trial and "can_be_fenced" in self._words:  # The test may have to turn fencing on first.
             yield from self._find_new_clues(simulate(self._session, *trial, settle=False))
+        yield from self._iter_wrong_targets()
+
+    def _iter_pending_changes(self) -> Iterator[Clue]:
+        yield from self._find_uncommitted_change()
+        yield from self._find_missing_reload()
+
+    def _iter_wrong_targets(self) -> Iterator[Clue]:
+        yield from self._find_misspelled_id()
         yield from self._find_wrong_name()
         yield from self._find_omitted_node()
 
@@ -181,7 +197,7 @@ class AttemptDiagnoser:
         faults = select_statements(finding, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
         faults += [item for item in finding.statements if item.key == "actual_state.only-cleanup"]
         for fault in faults:
-            if fault.key != "hidden_cause.not-cleaned" and not fault.key.startswith("situation."):
+            if fault.key not in _HISTORY and not fault.key.startswith("situation."):
                 yield self._describe_fault(fault, finding, world)
         if finding.causes and finding.subject in world.nodes:
             yield self._describe_node(finding, world)
@@ -191,19 +207,20 @@ class AttemptDiagnoser:
     def _describe_fault(self, fault: Statement, finding: Explanation, world: World) -> Clue:
         text, node = fault.describe(self._lang), str(fault.fields.get("node", ""))
         if fault.key == "hidden_cause.firewall":
-            return self._describe_firewall(text, text, world, node, str(fault.fields["port"]))
+            return Clue(text, text, _choose_firewall_command(world, node), node)
         if fault.key.startswith("agent-notice."):  # The rest tells how to create another session.
             return Clue(text, split_sentences(text)[0], self._show_config)
         if fault.key == "hidden_cause.login":
-            return Clue(text, text, "journalctl -u pacemaker | grep -i login")
-        if fault.role is AGENT_ERROR:
+            return self._describe_login(text, world, str(fault.fields["device"]))
+        if fault.role is AGENT_ERROR and not _is_fence_device(world, finding.primitive):
             return Clue(text, text, f"crm_resource --force-start -r {finding.primitive}", node)
         return Clue(text, text, self._show_config if fault.role is MISTAKE else "crm_mon -1rf")
 
     def _describe_resource(self, finding: Explanation) -> Iterator[Clue]:
         """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
-        if finding.is_problem:
-            stray = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
+        stray = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
+        is_intended = finding.cause_keys <= categories.REQUESTED and not (finding.symptom or stray)
+        if finding.is_problem and not is_intended:
             key = stray, [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
             yield Clue(key, replace(finding, statements=stray, reaction=None).cause, "crm_mon -1rf")
         for cause in finding.causes:
@@ -216,21 +233,18 @@ class AttemptDiagnoser:
         cause = finding.causes[0]
         text = replace(finding, causes=(cause,), statements=(), reaction=None).cause
         node = next(iter(cause.nodes), finding.subject)
-        if cause.key == "join.firewall":
-            return self._describe_firewall(cause.key, text, world, node, cause.fields["port"])
         machine = world.machines[node]
+        if cause.key == "join.firewall":
+            return Clue(cause.key, text, _choose_firewall_command(world, node), node)
         if machine.on and "corosync" in machine.packages and not machine.is_active("corosync.service"):
             return Clue(cause.key, text, "journalctl -u corosync", node)
-        return Clue(cause.key, text, "crm_mon -1")
+        return Clue(cause.key, text)
 
-    def _describe_firewall(self, key: object, text: str, world: World, node: str, port: str) -> Clue:
-        if "firewalld" not in world.machines[node].packages:
-            return Clue(key, text, "iptables -S", node)
-        sandbox = Sandbox(world)
-        sandbox.run(node, "firewall-cmd --reload")
-        if not sandbox.world.machines[node].is_blocking(port):
-            text = translate("clue.not_reloaded", self._lang, node=node, port=port)
-        return Clue(key, text, "firewall-cmd --list-all", node)
+    def _describe_login(self, text: str, world: World, device: str) -> Clue:
+        """Add the commands that print the login of a fence device. The configuration listing masks the password."""
+        leaves = (leaf for leaf in _list_primitives(world) if leaf.configured_id == device)
+        names = [name for leaf in leaves for name in get_parameters(leaf) if name in _LOGIN_PARAMETERS]
+        return Clue(text, text, "; ".join(f"crm_resource -r {device} -g {name}" for name in names))
 
     # The mistakes that leave a healthy cluster
 
@@ -243,31 +257,52 @@ class AttemptDiagnoser:
                 text = translate("clue.uncommitted", self._lang, command=mask_text(lines[-1]))
                 yield Clue(text, text, self._show_config)
 
+    def _find_missing_reload(self) -> Iterator[Clue]:
+        """Yield the nodes whose saved firewall rules meet the goal once they are loaded."""
+        is_pending = {}
+        for action in self._commands.values():
+            if options := re.findall(r"--permanent|--reload", action.line):
+                is_pending[action.node] = options[-1] == "--permanent"
+        nodes = [node for node in self._session.nodes if is_pending.get(node)]
+        if nodes and self._is_cured(self._session, [{"at": node, "run": "firewall-cmd --reload"} for node in nodes]):
+            text = translate("clue.not_reloaded", self._lang, nodes=format_list(nodes, self._lang))
+            yield Clue(text, text, "firewall-cmd --list-all", nodes[0])
+
+    def _find_misspelled_id(self) -> Iterator[Clue]:
+        """Yield a new resource that meets the goal under a similar name, which the goal asks for."""
+        existing = _list_resources(self._session.world)
+        for name in sorted({*existing} - {*_list_resources(self._session.replay.initial_world)} - self._words):
+            for wanted in get_close_matches(name, self._words - {*existing}, n=1, cutoff=0.75):
+                inputs = [_rename(step.input.to_json(), {name: wanted}) for step in self._session.history]
+                if self._is_cured(self._rewind(0), inputs):
+                    text = translate("clue.misspelled_id", self._lang, name=name, wanted=wanted)
+                    yield Clue(text, text, self._show_config)
+
     def _find_wrong_address(self) -> Iterator[Clue]:
         """Yield an address that the learner has configured, if no resource has the one that the goal requests."""
         addresses = _read_addresses(self._session.world)
         wanted = next((word for word in self._words if re.fullmatch(r"\d+(\.\d+){3}", word)), VIRTUAL_ADDRESS)
-        if "served" not in self._words or wanted in addresses.values():
+        is_requested = any(word == "served" or VIRTUAL_ADDRESS in word for word in self._words)
+        if not is_requested or wanted in addresses.values():
             return
         for name, address in sorted(addresses.items() - _read_addresses(self._session.replay.initial_world).items()):
             text = translate("clue.wrong_address", self._lang, resource=name, address=address, wanted=wanted)
             yield Clue(text, text, self._show_config)
 
     def _list_changes(self) -> list[tuple[int, RunAction]]:
-        """List the latest successful commands that may have changed something, with their positions, newest first."""
+        """List the latest commands that were meant to change something, with their positions, newest first."""
         changes = []
         for index, action in reversed(self._commands.items()):
             step = self._session.history[index]
-            if not step.result.exit and (step.records or is_changing_command(action.line) or ">" in action.line):
+            if step.records or step.result.exit or is_changing_command(action.line) or ">" in action.line:
                 changes.append((index, action))
         return changes[:MAX_COMMANDS]
 
     def _find_wrong_name(self) -> Iterator[Clue]:
         """Yield a command with which the attempt meets the goal once two names of nodes or resources are exchanged."""
         for index, action, pair in islice(self._iter_exchanges(), MAX_TRIALS):
-            exchange = dict(permutations(pair))
             inputs = [step.input.to_json() for step in self._session.history[index:]]
-            inputs[0] |= {"run": _rename(action.line, exchange)}
+            inputs[0] = _rename(inputs[0], dict(permutations(pair)))
             if self._is_cured(self._rewind(index), inputs):
                 used = [name for name in dict.fromkeys(_NAME.findall(action.line)) if name in pair]
                 kind = "wrong_node" if used[0] in self._session.nodes else "wrong_resource"
@@ -276,14 +311,15 @@ class AttemptDiagnoser:
                 yield Clue(text, text, self._show_config if used[1:] else "")
 
     def _iter_exchanges(self) -> Iterator[tuple[int, RunAction, tuple[str, str]]]:
-        """Yield each command with each pair of names of which it has one, and the solution has the other."""
+        """Yield each command with each pair of names of which it has one, and it or the solution has the other."""
         expected = {name for data in self._solution for name in _NAME.findall(data.get("run", ""))}
         for index, action in self._list_changes():
             used = set(_NAME.findall(action.line))
-            for names in (self._session.nodes, _list_resources(self._session.replay.initial_world)):
-                for first, second in combinations(names, 2):
-                    if (first in used and second in expected) or (second in used and first in expected):
-                        yield index, action, (first, second)
+            resources = _list_resources(self._rewind(index).world)
+            pairs = [*combinations(self._session.nodes, 2), *combinations(resources, 2)]
+            for pair in sorted(pairs, key=lambda pair: not used.issuperset(pair)):
+                if used.intersection(pair) and (used | expected).issuperset(pair):
+                    yield index, action, pair
 
     def _find_omitted_node(self) -> Iterator[Clue]:
         """Yield the commands that meet the goal when they also run on another node."""
@@ -328,8 +364,15 @@ def _has_statement(finding: Explanation, *prefixes: str) -> bool:
     return any(statement.key.startswith(prefixes) for statement in finding.statements)
 
 
-def _rename(line: str, names: Mapping[str, str]) -> str:
-    return _NAME.sub(lambda match: names.get(match[0], match[0]), line)
+def _rename(data: dict[str, Any], names: Mapping[str, str]) -> dict[str, Any]:
+    """Return an input with names replaced in its command, if it has one."""
+    if "run" not in data:
+        return data
+    return data | {"run": _NAME.sub(lambda match: names.get(match[0], match[0]), data["run"])}
+
+
+def _choose_firewall_command(world: World, node: str) -> str:
+    return "firewall-cmd --list-all" if world.machines[node].is_active("firewalld.service") else "iptables -S"
 
 
 def _is_cluster_wide(line: str) -> bool:
@@ -339,18 +382,23 @@ def _is_cluster_wide(line: str) -> bool:
 
 def _list_tops(world: World) -> list[Resource]:
     cib = get_current_cib(world)
-    return list(unpack_cached(cib, int(world.now), world.timezone).resources) if cib else []
+    tops = unpack_cached(cib, int(world.now), world.timezone).resources if cib else []
+    return [top for top in tops if not top.removed]
 
 
 def _list_resources(world: World) -> list[str]:
     return list(dict.fromkeys(resource.configured_id for top in _list_tops(world) for resource in top.walk()))
 
 
+def _list_primitives(world: World) -> list[Primitive]:
+    return [leaf for top in _list_tops(world) for leaf in top.leaves()]
+
+
 def _is_fence_device(world: World, name: str) -> bool:
-    return any(leaf.is_fence_device for top in _list_tops(world) for leaf in top.leaves() if leaf.configured_id == name)
+    return any(leaf.is_fence_device for leaf in _list_primitives(world) if leaf.configured_id == name)
 
 
 def _read_addresses(world: World) -> dict[str, str]:
     """Return the address of each virtual IP resource."""
-    leaves = (leaf for top in _list_tops(world) if not top.removed for leaf in top.leaves())
-    return {leaf.configured_id: get_parameters(leaf).get("ip", "") for leaf in leaves if "IPaddr" in leaf.agent[-1]}
+    leaves = (leaf for leaf in _list_primitives(world) if leaf.agent[-1] in ("IPaddr", "IPaddr2"))
+    return {leaf.configured_id: get_parameters(leaf).get("ip", "") for leaf in leaves}

@@ -323,13 +323,15 @@ class Task:
             an exam task are not diagnosed.
         """
         unmet = [goal for goal, (_, met) in zip(self.goals, result.goals, strict=False) if not met]
-        if not unmet or self.incident or self.is_exam or result.misconception:
+        if not unmet or self.incident or self.is_exam:
             return result
         result = replace(result, next_hints=tuple(self.list_hints(session, lang)))
         if all(is_wait(step.input.to_json()) for step in session.history):
             return result
         diagnoser = self._create_diagnoser(unmet[0], result, session, lang)
-        clue = diagnoser.find_clue(unmet[0].examine(session, lang).trial)
+        # The author's hint for a misconception is better than a finding, but not better than a proven correction.
+        trial = unmet[0].examine(session, lang).trial
+        clue = diagnoser.find_slip() if result.misconception else diagnoser.find_clue(trial)
         if clue is None:
             return result
         if self.is_step and diagnoser.is_expected(clue):  # The step may want the learner to find this cause.

@@ -23,7 +23,13 @@ from hasim.session import Session, SessionError
 from hasim.simulator.linux.packages.apache_packages import DEFAULT_PAGE
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.http_client import OK, probe_website
-from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, KillRecord, MonitorFailureRecord, OperationRecord
+from hasim.simulator.stack.status.records import (
+    FaultRecord,
+    FenceSuccessRecord,
+    KillRecord,
+    MonitorFailureRecord,
+    OperationRecord,
+)
 from hasim.simulator.stack.world import Simulation, World
 from hasim.views.service import measure_step_downtime
 

@@ -7,6 +7,7 @@ from textwrap import indent
 from typing import Any
 from uuid import uuid4
 
+from hasim.core.cib.secrets import mask_text
 from hasim.course.goals.log_answers import parse_command
 from hasim.i18n import translate
 from hasim.i18n.notices import translate_notices
@@ -15,7 +16,7 @@ from hasim.lab.dock import DOCK
 from hasim.lab.lesson.answer_form import AnswerForm, format_answer, is_answer
 from hasim.lab.panels.terminal import TerminalPane
 from hasim.lab.panels.terminal_messages import TerminalMessage
-from hasim.lab.widgets.card import Card
+from hasim.lab.widgets.card import Card, CardStatus, render_note
 from hasim.replay.log.inputs import SettleAction, WaitAction
 from hasim.replay.log.steps import Step
 from hasim.replay.terminal import RunningMode
@@ -30,6 +31,7 @@ class TaskCard(TerminalPane, Card):
 
     def __init__(self, kind: str, board_view: BoardView, lang: str, node: str = "") -> None:
         self._board_view, controller = board_view, board_view.controller
+        self._details = ""
         self._earlier_texts: dict[str, list[str]] = {}
         """The lines that each node had before this card."""
         for terminal in controller.task_terminals.values():
@@ -74,6 +76,25 @@ class TaskCard(TerminalPane, Card):
         """Bring the task's Board to the front, and handle a request of the terminal."""
         DOCK.activate(self._board_view)
         super().handle_request(message)
+        self._show_uncommitted()
+
+    def show(self, status: CardStatus, instruction: str, **parts: Any) -> None:
+        """Replace the content. See `Card.show`."""
+        super().show(status, instruction, **parts)
+        self._details = parts.get("details", "")
+        self._show_uncommitted()
+
+    def _show_uncommitted(self) -> None:
+        """Start the hints with a change that waits at the prompt of crm. The session does not know about it yet."""
+        if not (self.content and self.content["has_terminal"]):
+            return
+        note = ""
+        if lines := [line for terminal in self._terminals.values() for line in terminal.pending_lines]:
+            from hasim.course.activities.diagnosis import list_edits  # Not needed for the first cluster view.
+
+            if edits := list_edits(lines):
+                note = render_note(translate("clue.uncommitted", self._lang, command=mask_text(edits[-1])))
+        self.content = {**self.content, "details": note + self._details}
 
     def render_transcript(self, steps: Sequence[Step]) -> str:
         """Render commands and faults with their output, which is folded except for the last command."""

@@ -156,6 +156,12 @@ class Terminal:
         return self._state.logins[-1].node if self._state.logins else self.node
 
     @property
+    def pending_lines(self) -> tuple[str, ...]:
+        """The lines that an interactive program has read but not applied, such as uncommitted changes in crm."""
+        checkpoint = self._state.job.checkpoint if self._state.job else None
+        return tuple(reply for reply in checkpoint.replies if isinstance(reply, str)) if checkpoint else ()
+
+    @property
     def mode(self) -> TerminalMode:
         """The current input mode."""
         state = self._state

@@ -70,6 +70,29 @@ def test_solution_that_does_not_fit_keeps_own_cluster_as_branch() -> None:
         assert lesson.board.controller.branches.name == "Experiment 1"
 
 
+def test_open_step_is_the_same_after_a_restart(tmp_path: Path) -> None:
+    cells = read_code_cells("en", "10-final-project")
+    device = (
+        "primitive pdu stonith:fence_apc ip=192.168.0.250 username=apc password=acp 'pcmk_host_map=node1:1;node2:2'"
+    )
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start")
+        open_step(lesson, "cluster").show_solution()
+        panel, start = open_step(lesson, "fencing"), len(lesson.session.history)
+        lesson.run_source("added", f"%%on node1\ncrm configure {device}")
+        panel.card.click("hint")
+        html = panel.card.html
+        assert html.index("rejects the username or password") < html.index("also needs a delay")
+        assert "it needs a fence device" not in html
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start")
+        assert "Warning" not in open_step(lesson, "cluster").card.html
+        panel = open_step(lesson, "fencing")
+        assert panel.card.html == html
+        panel.card.click("restart")
+        assert len(lesson.session.history) == start
+
+
 def open_acceptance_test(lesson: LessonKernel) -> ProjectPanel:
     lesson.run_source("hand-in", f"panel = {lesson.cells['exercise-acceptance']}")
     panel: ProjectPanel = lesson.shell.user_ns["panel"]

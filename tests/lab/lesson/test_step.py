@@ -94,6 +94,17 @@ def test_correct_solution_is_kept_if_lesson_works_on_it(
 
 
 @pytest.mark.slow
+def test_card_mentions_a_change_until_it_is_committed(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    mentions = []
+    for number, line in enumerate(["crm configure", "property batch-limit=5", "show", "commit"]):
+        panel.card.handle_request({"id": str(number), "request": {"type": "submit", "text": line}})
+        assert panel.card.content
+        mentions.append("has not been committed" in panel.card.content["details"])
+    assert mentions == [False, True, True, False]
+
+
+@pytest.mark.slow
 def test_warning_disappears_with_its_cause(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     type_commands(lesson.board, "node1", "systemctl enable httpd", "pkill -9 httpd")

@@ -1,0 +1,166 @@
+"""Tests that the hints of a task respond to the learner's attempt."""
+
+import re
+from functools import cache
+from typing import Any, NamedTuple
+
+import pytest
+
+from hasim.course import TaskAttempt, load_task
+from hasim.course.lessons.registry import list_ids
+from hasim.course.solutions import is_wait
+from hasim.replay.sandbox import simulate
+
+pytestmark = pytest.mark.slow
+
+HOST_MAP = "node1:1;node2:2"
+CORE_TOPICS = (
+    *("failover", "screens", "installation", "resources", "constraints"),
+    *("failures", "quorum", "fencing", "maintenance", "project"),
+)
+
+
+class Slip(NamedTuple):
+    """A task's solution in which `pattern` is replaced, what the hint must say, and what its command must print.
+
+    The pattern is applied to each command in the form ``node1# command``.
+    """
+
+    task: str
+    pattern: str
+    replacement: str
+    cause: str
+    evidence: str = ""
+
+
+SLIPS = {
+    "fence password": Slip("project/fencing", "password=apc", "password=acp", "rejects the username", "acp"),
+    "fence password at the end": Slip("project/acceptance", "password=apc", "password=acp", "rejects the", "acp"),
+    "fence address": Slip("project/fencing", "0.250", "0.25", "a fence device at 192.168.0.25.", "ip=192.168.0.25 "),
+    "crossed outlets": Slip("fencing/device", HOST_MAP, "node1:2;node2:1", "switch node2 when it is", "node1:2"),
+    "node without an outlet": Slip("project/fencing", HOST_MAP, "node1:1", "unable to fence node2", "node1:1"),
+    "refused parameter": Slip("project/fencing", "host_map", "hostmap", '"pcmk_hostmap" is not known'),
+    "virtual address": Slip("project/website", "0.203", "0.230", "192.168.0.230, but", "0.230"),
+    "package on one node": Slip("project/website", "node2# apt.*", "", "unit apache2 not found", "Not installed"),
+    "no reload": Slip("project/website", " && firewall-cmd --reload", "", "only after `firewall-cmd --re", "services"),
+    "firewall on one node": Slip("project/cluster", "node2# firewall.*", "", "firewall on node2 blocks", "services"),
+    "key on one node": Slip("project/cluster", "/etc/corosync/authkey ", "", "cannot start on node2", "authkey"),
+    "misspelled default": Slip("project/kill", "threshold", "treshold", "mean migration-threshold?", "treshold"),
+    "typed on the other node": Slip("installation/firewall", "node2#", "node1#", "not on node2"),
+    "other node named": Slip("screens/standby", "standby node1", "standby node2", "names node2"),
+    "other resource named": Slip("resources/threshold", "meta httpd", "meta vip", "names vip"),
+    "status page": Slip("resources/create-httpd", "server-status", "status", "404 Not Found", "status page"),
+    "file name": Slip("resources/create-httpd", "httpd[.]conf", "http.conf", "http.conf not found", "not found"),
+    "misplaced option": Slip("constraints/stickiness", "rsc_defaults", "property", "as a cluster property", "=200"),
+    "unknown node": Slip("scores/home", ": node1", ": node01", "no node named node01", "node01"),
+    "reversed colocation": Slip("constraints/colocation", "app db", "db app", "wrong way around", "inf: db app"),
+    "reversed order": Slip("constraints/order-mail", "db mail", "mail db", "wrong way around", "mail db"),
+    "misspelled id": Slip("fencing/device", "primitive switch", "primitive swich", "asks for switch", "swich"),
+    "wrong node in an exercise": Slip("installation/silence", "node2# fire", "node1# fire", "not on node2"),
+    "started by hand": Slip("screens/start-httpd", "crm resource", "systemctl", "actually running on node1", "Stopped"),
+}
+
+
+@cache
+def load_start(name: str, lang: str = "en") -> TaskAttempt:
+    return load_task(name, lang=lang)
+
+
+def attempt_task(name: str, *inputs: str | dict[str, Any], lang: str = "en") -> TaskAttempt:
+    """Return an attempt with inputs. A string is a command on node1."""
+    start = load_start(name, lang)
+    entries = ({"at": "node1", "run": data} if isinstance(data, str) else data for data in inputs)
+    return TaskAttempt(start.exercise, simulate(start.session, *entries))
+
+
+def list_solution(name: str, pattern: str = "", replacement: str = "") -> list[dict[str, Any]]:
+    start, inputs = load_start(name), []
+    for data in start.exercise.list_solution("crm", start.session.nodes):
+        if "run" not in data:
+            inputs += [] if is_wait(data) else [dict(data)]
+        elif line := re.sub(pattern, replacement, f"{data['at']}# {data['run']}"):
+            node, _, command = line.partition("# ")
+            inputs.append({"at": node, "run": command})
+    return inputs
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("slip", SLIPS.values(), ids=list(SLIPS))
+def test_hint_names_the_cause_and_its_command_shows_it(slip: Slip) -> None:
+    attempt = attempt_task(slip.task, *list_solution(slip.task, slip.pattern, slip.replacement))
+    result = attempt.check()
+    assert result.is_diagnosed
+    assert slip.cause in result.hint
+    advice = re.search(r"To see this, run `(.+)`(?: on (\w+))?\.$", result.hint)
+    assert bool(advice) == bool(slip.evidence)
+    if advice:
+        output = attempt.session.run(advice[2] or "node1", advice[1])
+        assert slip.evidence in output.stdout + output.stderr
+
+
+def test_right_command_at_the_wrong_time_is_not_blamed_on_its_node() -> None:
+    assert (
+        "node1 and node2 are in standby"
+        in attempt_task("maintenance/rolling-reboot", "crm node standby node2").check().hint
+    )
+
+
+def test_uncommitted_change_is_named() -> None:
+    typed = ["property stonith-enabled=false", "quit", "n"]
+    result = attempt_task("installation/valid", {"at": "node1", "run": "crm configure", "typed": typed}).check()
+    assert "`property stonith-enabled=false` has not been committed" in result.hint
+
+
+def test_rejected_password_meets_no_goal_about_the_login_and_skips_the_hints_to_create_a_device() -> None:
+    assert len(attempt_task("project/fencing").check().next_hints) == 3
+    result = attempt_task("project/fencing", *list_solution("project/fencing", "password=apc", "password=acp")).check()
+    assert [met for text, met in result.goals if re.search("log ?in|password", text)] == [False]
+    assert not [hint for hint in result.next_hints if re.search("needs a fence device|Create", hint)]
+
+
+def test_cause_that_the_step_leads_to_waits_for_the_hint_button() -> None:
+    result = attempt_task("resources/fix-typo", list_solution("resources/fix-typo")[0]).check()
+    assert "not found" not in result.hint
+    assert "shop.conf not found" in result.next_hints[0]
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("name", "commands"),
+    [
+        ("installation/silence", ["touch /root/notes"]),  # The task started with the cause.
+        ("resources/threshold", ["crm configure property batch-limt=5"]),  # No goal is about this typo.
+        ("project/website", ["apt-get install -y apache", "apt-get install -y apache2"]),  # It has been corrected.
+        ("exam/protect", ["crm resource start nothing"]),
+        ("no-failover", ["crm resource start nothing"]),
+    ],
+)
+def test_attempt_is_not_diagnosed(name: str, commands: list[str]) -> None:
+    node = load_start(name).session.nodes[0]
+    result = attempt_task(name, *({"at": node, "run": line} for line in commands)).check()
+    assert (result.done, result.is_diagnosed) == (False, False), result.hint
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("name", [name for name in list_ids("step") if name.partition("/")[0] in CORE_TOPICS])
+def test_unfinished_solution_is_not_called_a_mistake(name: str) -> None:
+    inputs = list_solution(name)
+    for count in range(1, len(inputs)):
+        result = attempt_task(name, *inputs[:count]).check()
+        assert not result.is_diagnosed or re.search("but not on|only after", result.hint), (count, result.hint)
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("name", ["project/website", "project/acceptance"])
+def test_home_page_on_one_node_passes_with_a_warning(name: str) -> None:
+    result = attempt_task(name, *list_solution(name, r"(node2# .*)hostname > \S+", r"\1true")).check()
+    assert result.done
+    assert "default page on node2" in result.warnings[0]
+
+
+@pytest.mark.parametrize(("seconds", "is_mentioned"), [(0, False), (600, True)])
+def test_downtime_far_beyond_that_of_the_solution_is_mentioned(seconds: int, is_mentioned: bool) -> None:
+    commands = (f"move web node1 force; sleep {seconds}", "cleanup httpd", "clear web")
+    result = attempt_task("failover/bring-back", *(f"crm resource {command}" for command in commands)).check()
+    assert result.done
+    assert any("was down for 6" in warning for warning in result.warnings) == is_mentioned == bool(result.warnings)
