@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from difflib import get_close_matches
-from itertools import chain, combinations, islice, permutations
+from itertools import chain, combinations, islice
 from typing import Any, Final, NamedTuple
 
 from hasim.core.cib.secrets import mask_text
@@ -302,7 +302,7 @@ class AttemptDiagnoser:
         """Yield a command with which the attempt meets the goal once two names of nodes or resources are exchanged."""
         for index, action, pair in islice(self._iter_exchanges(), MAX_TRIALS):
             inputs = [step.input.to_json() for step in self._session.history[index:]]
-            inputs[0] = _rename(inputs[0], dict(permutations(pair)))
+            inputs[0] = _rename(inputs[0], {pair[0]: pair[1], pair[1]: pair[0]})
             if self._is_cured(self._rewind(index), inputs):
                 used = [name for name in dict.fromkeys(_NAME.findall(action.line)) if name in pair]
                 kind = "wrong_node" if used[0] in self._session.nodes else "wrong_resource"
