@@ -72,12 +72,13 @@ def test_solution_that_does_not_fit_keeps_own_cluster_as_branch() -> None:
 
 def test_open_step_is_the_same_after_a_restart(tmp_path: Path) -> None:
     cells = read_code_cells("en", "10-final-project")
-    device = (
-        "primitive pdu stonith:fence_apc ip=192.168.0.250 username=apc password=acp 'pcmk_host_map=node1:1;node2:2'"
-    )
+    device = "primitive switch stonith:fence_apc ip=192.168.0.250 username=apc password=acp"
     with open_kernel(cells, autosave=tmp_path) as lesson:
         lesson.run("start")
-        open_step(lesson, "cluster").show_solution()
+        first = open_step(lesson, "cluster")
+        lesson.session.run("node1", "firewall-cmd --permanent --add-port=3306/tcp")
+        first.show_solution()
+        assert "Warning" in first.card.html
         panel, start = open_step(lesson, "fencing"), len(lesson.session.history)
         lesson.run_source("added", f"%%on node1\ncrm configure {device}")
         panel.card.click("hint")
@@ -86,7 +87,7 @@ def test_open_step_is_the_same_after_a_restart(tmp_path: Path) -> None:
         assert "it needs a fence device" not in html
     with open_kernel(cells, autosave=tmp_path) as lesson:
         lesson.run("start")
-        assert "Warning" not in open_step(lesson, "cluster").card.html
+        open_step(lesson, "cluster")
         panel = open_step(lesson, "fencing")
         assert panel.card.html == html
         panel.card.click("restart")
