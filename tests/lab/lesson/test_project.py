@@ -11,7 +11,7 @@ from hasim.course.activities.acceptance import find_improvement, list_cases, sum
 from hasim.course.activities.factory import build_activity
 from hasim.course.goals.queries import measure_downtime
 from hasim.course.lessons.project import build_sample_project
-from hasim.course.lessons.registry import get_table
+from hasim.course.lessons.registry import get_table, load_step
 from hasim.lab.lesson.exercise_panel import identify_attempt
 from hasim.lab.lesson.project_panel import ProjectPanel
 from hasim.lab.lesson.step import StepPanel
@@ -77,7 +77,9 @@ def test_open_step_is_the_same_after_a_restart(tmp_path: Path) -> None:
         lesson.run("start")
         first = open_step(lesson, "cluster")
         lesson.session.run("node1", "firewall-cmd --permanent --add-port=3306/tcp")
-        first.show_solution()
+        for data in load_step("project/cluster").list_solution(nodes=lesson.session.nodes):
+            lesson.session.apply(data)
+        lesson.board.controller.refresh()
         assert "Warning" in first.card.html
         panel, start = open_step(lesson, "fencing"), len(lesson.session.history)
         lesson.run_source("added", f"%%on node1\ncrm configure {device}")
