@@ -324,7 +324,7 @@ def test_failed_trial_plays_on_a_temporary_branch() -> None:
     assert "return" not in panel.card.actions
 
     panel.watch_trial()
-    assert "no monitor" in panel.check().hint
+    assert "No recurring monitor" in panel.check().hint
     assert panel.session is session
 
 
