@@ -11,7 +11,7 @@ from hasim.course.activities.acceptance import find_improvement, list_cases, sum
 from hasim.course.activities.factory import build_activity
 from hasim.course.goals.queries import measure_downtime
 from hasim.course.lessons.project import build_sample_project
-from hasim.course.lessons.registry import get_table
+from hasim.course.lessons.registry import get_table, load_step
 from hasim.lab.lesson.exercise_panel import identify_attempt
 from hasim.lab.lesson.project_panel import ProjectPanel
 from hasim.lab.lesson.step import StepPanel
@@ -68,6 +68,32 @@ def test_solution_that_does_not_fit_keeps_own_cluster_as_branch() -> None:
         assert lesson.session.run("node1", "cat /root/notes").stdout == "mine\n"
         open_step(lesson, "website")
         assert lesson.board.controller.branches.name == "Experiment 1"
+
+
+def test_open_step_is_the_same_after_a_restart(tmp_path: Path) -> None:
+    cells = read_code_cells("en", "10-final-project")
+    device = "primitive switch stonith:fence_apc ip=192.168.0.250 username=apc password=acp"
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start")
+        first = open_step(lesson, "cluster")
+        lesson.session.run("node1", "firewall-cmd --permanent --add-port=3306/tcp")
+        for data in load_step("project/cluster").list_solution(nodes=lesson.session.nodes):
+            lesson.session.apply(data)
+        lesson.board.controller.refresh()
+        assert "Warning" in first.card.html
+        panel, start = open_step(lesson, "fencing"), len(lesson.session.history)
+        lesson.run_source("added", f"%%on node1\ncrm configure {device}")
+        panel.card.click("hint")
+        html = panel.card.html
+        assert html.index("rejects the username or password") < html.index("also needs a delay")
+        assert "it needs a fence device" not in html
+    with open_kernel(cells, autosave=tmp_path) as lesson:
+        lesson.run("start")
+        open_step(lesson, "cluster")
+        panel = open_step(lesson, "fencing")
+        assert panel.card.html == html
+        panel.card.click("restart")
+        assert len(lesson.session.history) == start
 
 
 def open_acceptance_test(lesson: LessonKernel) -> ProjectPanel:
