@@ -161,13 +161,20 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
     for service in timeline.configuration.services:
         service_of |= dict.fromkeys((service, *members[service]), service)
 
+    def is_typical(name: str) -> bool:
+        """Return whether a resource has the outages of its whole service, which the plot shows."""
+        for own, whole in zip(summaries[name], summaries[service_of.get(name, name)], strict=True):
+            if own.outages != whole.outages or abs(own.downtime - whole.downtime) > TOLERANCE_SECONDS:
+                return False
+        return True
+
     largest: dict[str, Difference] = {}  # The largest difference of each candidate.
     for name, (before, after) in summaries.items():
         has_clients = name in service_of or name not in members  # The latter is a service that a command created.
         if has_clients and (differences := list_differences(before, after)):
             largest[name] = differences[0]
     if not largest:
-        return preferred
+        return preferred if is_typical(preferred) else service_of[preferred]
     top = max(largest.values())
 
     def rank(name: str) -> tuple[bool, ...]:
@@ -175,12 +182,9 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         difference = largest[name]
         is_largest = difference.severity == top.severity and difference.seconds >= top.seconds - TOLERANCE_SECONDS
         is_primitive = members.get(name, (name,)) == (name,)
-        # The plot shows the outages of the whole service, so the figures should be the same as those.
-        pairs = zip(summaries[name], summaries[service_of.get(name, name)], strict=True)
-        is_typical = all(abs(own.downtime - whole.downtime) <= TOLERANCE_SECONDS for own, whole in pairs)
         is_moved_instance = difference.kind == "placement" and name in timeline.cloned
         is_promoted_twice = any(each.state == "duplicated" and each.promoted for each in summaries[name])
-        return is_largest, is_typical, is_primitive, is_promoted_twice, not is_moved_instance, name == preferred
+        return is_largest, is_typical(name), is_primitive, is_promoted_twice, not is_moved_instance, name == preferred
 
     return max(reversed(largest), key=rank)  # Of equally ranked resources, the last one wins.
 

@@ -277,3 +277,12 @@ def test_added_fence_device_is_mentioned() -> None:
     cluster.add_resource("web")
     cluster.partition(["n1"])
     assert "added a fence device, with a delay" in cluster.what_if(fencing=True).explanation
+
+
+def test_unchanged_result_reports_the_outage_that_clients_saw() -> None:
+    session = Session("tutorial")
+    session.partition(["node1"], ["node2"])
+    session.wait(60)
+    session.heal()
+    seconds = format_duration(session.downtime()["seconds"].sum(), "en")
+    assert f"down for {seconds}" in str(session.what_if(no_quorum_policy="stop"))

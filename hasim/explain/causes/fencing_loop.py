@@ -11,7 +11,7 @@ from hasim.explain.remedies import Remedy, changes
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
-from hasim.simulator.stack.status.records import FenceSuccessRecord, OperationRecord
+from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, OperationRecord
 from hasim.simulator.stack.world import World
 
 CONTROLLERS = ("pacemaker-controld", "crmd")
@@ -36,7 +36,10 @@ def find_fencing_loop(context: Context) -> FencingLoop | None:
     records, view = context.records, context.viewpoint
     fencings = [record for record in records if isinstance(record, FenceSuccessRecord) and record.action != "on"]
     # Two nodes fence each other in turn.
-    pair = _find_alternating_targets(fencings, context.world.time)
+    # Fencings that each follow a new fault are no loop.
+    fault_times = [each.time for each in records if isinstance(each, FaultRecord) and each.fault != "power-on"]
+    unprovoked = [each for each in fencings if each.time > max(fault_times, default=-1)]
+    pair = _find_alternating_targets(unprovoked, context.world.time)
     if pair and not all(node in view.members for node in pair):
         is_ignored = context.cluster.options.no_quorum_policy == "ignore"
         return FencingLoop("loop.ignore" if is_ignored else "loop", pair)

@@ -227,7 +227,10 @@ class ReactionExplainer:
         if is_clone:
             return None if changed else self._tell_outcome(episode, outcome, clauses)
         if reasons := self._list_later_reasons(present, episode, outcome):
-            clauses = [Clause(self._say("stays", reason=self._join(reasons)), reasons[0].setting)]
+            # A failure that drove the resource away still explains the move after it has been cleaned up.
+            past = [clause for clause in clauses if clause.setting == "migration-threshold" and outcome.origin]
+            stay = self._say("stays", node=outcome.node, reason=self._join(reasons))
+            clauses = [*past[:1], Clause(stay, reasons[0].setting)]
         elif changed:
             clauses = [Clause(self._say("outdated", id=changed, resource=outcome.resource))]
         return self._tell_outcome(episode, outcome, clauses)

@@ -140,7 +140,7 @@ def test_why_explains_state_at_earlier_time() -> None:
     session.settle()
     assert "vip runs on node1" in session.why("vip", moment=0).cause
     assert "to node2 at 09:00:02 because node1 was put in standby" in session.why("vip", moment=2).cause
-    assert "node1 was put in standby mode. It stays there: stickiness" in session.why("vip").cause
+    assert "node1 was put in standby mode. It stays on node2: stickiness" in session.why("vip").cause
 
 
 def test_actual_placement_is_reported_during_split_brain() -> None:

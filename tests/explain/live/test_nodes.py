@@ -68,3 +68,21 @@ def test_member_that_escapes_the_maintenance_of_its_group_is_named():
     assert "still managed" not in str(session.why("vip"))
     session.run("node1", "crm resource maintenance httpd off")
     assert "httpd is still managed" in str(session.why("vip"))
+
+
+def test_fencings_that_follow_separate_faults_are_no_loop():
+    cluster = build_cluster(2, fencing=True)
+    for node in ("node2", "node1"):
+        cluster.power(node, on=False)
+        cluster.power(node, on=True)
+    cluster.power("node2", on=False)
+    assert list(cluster.events().query("kind == 'fenced'").node) == ["node2", "node1", "node2"]
+    assert "fencing each other" not in str(cluster.why("node2"))
+
+
+def test_cleanup_keeps_the_reason_for_a_failover():
+    session = Session("tutorial")
+    for _ in range(3):
+        session.kill("httpd")
+    session.cleanup("httpd")
+    assert "migration threshold" in session.why("httpd").cause

@@ -100,7 +100,7 @@ def test_earlier_placement_is_followed_by_the_present_reason() -> None:
     board.session.standby("node1")
     board.session.online("node1")
     board.controller.refresh()
-    assert "node1 was put in standby mode. It stays there: stickiness" in click_why(board)
+    assert "node1 was put in standby mode. It stays on node2: stickiness" in click_why(board)
 
 
 def test_event_of_an_earlier_day_has_a_date() -> None:
