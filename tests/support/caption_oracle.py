@@ -32,7 +32,7 @@ def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     assert times == sorted(times), events
     headline = compose_headline(build_narrative(before, steps), lang)
     assert headline.text in ("", animation.summary)
-    assert len(SENTENCE_END.findall(headline.text)) <= 2, headline.text
+    assert len(SENTENCE_END.findall(headline.text.removesuffix(headline.reason))) <= 2, headline.text
     for sentence in (headline.causes, headline.results):
         assert list(sentence) == sorted(sentence, key=lambda caption: caption.time), headline.text
     Evidence(before, steps).check(animation, headline)

@@ -20,7 +20,8 @@ from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status import records
-from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_statuses
+from hasim.simulator.stack.status.viewpoint import is_outside_partition
 
 RecordT = TypeVar("RecordT", bound=EventRecord)
 
@@ -165,6 +166,41 @@ class Episode:
         unhandled = [trigger for trigger in known if trigger.time > handled_at]
         return unhandled or known
 
+    def is_failover(self, outcome: Outcome) -> bool:
+        """Return whether a start replaced an instance on a node that was lost, or where it or its group had failed."""
+        hosts = self._find_previous_hosts(outcome) - {outcome.node}
+        if any(self._was_lost(host, outcome) for host in hosts):
+            return True
+        related = {outcome.resource}
+        for group in outcome.decision.cib.resources.walk():
+            members = {child.id for child in group.children}
+            if group.tag == "group" and outcome.resource in members:
+                related = members
+        operations = [each for each in self.select(records.OperationRecord) if each.operation != "monitor"]
+        for result in (*self.select(records.MonitorFailureRecord), *operations):
+            if result.failed and result.resource in related and result.node in hosts and result.time < outcome.time:
+                return True
+        return False
+
+    def _was_lost(self, host: str, start: Outcome) -> bool:
+        """Return whether a node left the partition of a start before that partition had stopped the primitive there."""
+        for stop in self.outcomes:
+            if (stop.resource, stop.kind, stop.node) == (start.resource, "stopped", host) and stop.time < start.time:
+                if not is_outside_partition(stop.decision.cib, start.node):
+                    return False
+        was_fenced = any(fencing.node == host and fencing.time <= start.time for fencing in self.fencings)
+        return was_fenced or is_outside_partition(start.decision.cib, host)
+
+    def _find_previous_hosts(self, outcome: Outcome) -> set[str]:
+        """Return the nodes on which the cluster last knew a primitive to run. A plan omits a node that has left."""
+        if outcome.origin:
+            return {outcome.origin}
+        for earlier in reversed(self.outcomes):
+            if earlier.resource == outcome.resource and earlier.time < outcome.time:
+                return {earlier.node}
+        statuses = read_statuses(self.before).values()
+        return {node for status in statuses for node in status.resources.get(outcome.resource, ())}
+
 
 class _Plan(NamedTuple):
     """The first transition that planned an operation, and the row of its summary."""
@@ -204,9 +240,9 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
             yield Outcome(name, _OUTCOME_KINDS[operation], record.node, record.time, plan.decision)
             continue
         # Find where it ran before: according to the plan, or else where it was last stopped.
-        origin = plan.row.origin
+        origin, last_stop = plan.row.origin, stopped_on.pop(name, "")
         if not origin and ":" not in plan.row.resource:  # Another instance of a clone may have been stopped.
-            origin = stopped_on.get(name, "")
+            origin = last_stop
         if (name, origin) in failed_starts:  # It has only been tried there.
             origin = ""
         yield _describe_start(name, record, plan.decision, origin)

@@ -103,6 +103,12 @@ def mention_fence_delay(claim: Claim, view: ClusterView | None) -> Claim:
     return claim
 
 
+def mention_duplicate(claim: Claim, view: ClusterView) -> Claim:
+    """Reword a failover if the view shows that the previous instance is still running."""
+    hosts = {node for resource in view.resources if resource.id in claim.resources for node in resource.running}
+    return replace(claim, key="also_started") if claim.key == "failed_over" and hosts - set(claim.nodes) else claim
+
+
 def caption_client_records(narrative: Narrative) -> Iterator[Claim]:
     """Caption each change in the response that the client gets."""
     # The last request may be older than the view.

@@ -20,6 +20,7 @@ from hasim.views.animation.events import (
     caption_client_records,
     find_token_loss,
     list_messages,
+    mention_duplicate,
     mention_fence_delay,
     merge_events,
 )
@@ -97,7 +98,7 @@ class ClusterAnimation:
     frames : tuple of AnimationFrame
         The last frame shows the state after the last step.
     summary : str
-        The headline: the cause and the result in at most two sentences, or "" if nothing notable happened.
+        The headline: the cause, the result and its reason in two lines, or "" if nothing notable happened.
     """
 
     frames: tuple[AnimationFrame, ...]
@@ -293,7 +294,8 @@ def _add_events(
     frame_times = [keyframe.time for keyframe in keyframes[:-1]]  # The last frame takes all later events.
     events_by_frame = defaultdict(list)
     for claim, view in events:
-        stated = mention_fence_delay(claim, view)
+        index = bisect_left(frame_times, claim.time)
+        stated = mention_duplicate(mention_fence_delay(claim, view), view or frames[index].view)
         event = AnimationEvent(
             time=claim.time,
             clock=format_clock(world, claim.time),
@@ -303,7 +305,7 @@ def _add_events(
             messages=tuple(list_messages([claim])),
             claim=stated,
         )
-        events_by_frame[bisect_left(frame_times, claim.time)].append(event)
+        events_by_frame[index].append(event)
     return [replace(frame, events=tuple(events_by_frame[index])) for index, frame in enumerate(frames)]
 
 
@@ -350,7 +352,7 @@ def _build_frames(
         claims: list[Claim] = []
         for claim in keyframe.claims:
             if claim.key:
-                claims += [drop_outdated_count(part, new) for part in _reconcile(claim, locations)]
+                claims += [mention_duplicate(drop_outdated_count(part, new), new) for part in _reconcile(claim, locations)]
         changes = [replace(item, time=keyframe.time) for item in _caption_view_changes(old, new, keyframe, narrative)]
         gap = 0 if previous_time is None else keyframe.time - previous_time
         text, stated = _format_frame_text([*claims, *changes], gap, narrative.context, lang)
@@ -370,11 +372,8 @@ def _reconcile(claim: Claim, locations: Mapping[str, frozenset[str]]) -> Iterato
         shown_on = locations.get(name, frozenset())
         still_running = tuple(node for node in claim.nodes if node in shown_on)
         already_stopped = tuple(node for node in claim.nodes if node not in shown_on)
-        key = claim.key
-        if key == "also_started" and shown_on.issubset(still_running):
-            key = "failed_over"  # The frame no longer shows the other instance.
         if still_running:
-            groups.setdefault((key, still_running), []).append(name)
+            groups.setdefault((claim.key, still_running), []).append(name)
         if already_stopped:
             groups.setdefault(("ran_briefly", already_stopped), []).append(name)
     for (key, nodes), names in groups.items():

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 from hasim.core.cib import INFINITY
 from hasim.replay.history.effects import classify_reset
+from hasim.replay.history.episodes import Episode
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.storage.drbd import SplitBrainRecord
 from hasim.simulator.stack import World
@@ -21,14 +22,6 @@ Partitions = frozenset[frozenset[str]]
 """The groups of nodes that can reach each other."""
 SAME_CHANGE_MS = 100
 """The time window within which membership events belong to the same change."""
-
-
-class _LostInstance(NamedTuple):
-    """A resource that ran on `node` when the node `observer` lost contact with it."""
-
-    resource: str
-    node: str
-    observer: str
 
 
 class MembershipTracker:
@@ -105,21 +98,13 @@ def _classify_join(before: Partitions, ring: frozenset[str]) -> tuple[str, froze
 class EventCaptioner:
     """Converts a chronological stream of events to claims."""
 
-    def __init__(self, before: World, context: CaptionContext, view: ClusterView) -> None:
+    def __init__(self, before: World, context: CaptionContext, view: ClusterView, episodes: Sequence[Episode]) -> None:
         self.context = context
+        self.episodes = episodes
         self.membership = MembershipTracker(before)
-        self.nodes = [node.name for node in view.nodes]
         self.has_dc = any(node.dc for node in view.nodes)
         self.thresholds: Mapping[str, int | None] = {}
         """The migration thresholds that are known to apply during the current step."""
-        self.running: dict[str, set[str]] = {}
-        """The nodes on which each resource runs."""
-        self.last_nodes: dict[str, set[str]] = {}
-        """The nodes on which each resource last ran, even if it has since stopped or died."""
-        self.failures: set[tuple[str, str]] = set()
-        """The (resource, node) pairs whose failure the cluster is recovering from."""
-        self.lost: set[_LostInstance] = set()
-        """The instances that a node has lost contact with, until their resource starts again or the contact is back."""
         self.last_kill: tuple[int, str, str] | None = None
         """The time, node and process of the last kill that was captioned."""
         self.leaving: set[str] = set()  # Nodes that have announced a shutdown.
@@ -127,21 +112,6 @@ class EventCaptioner:
         self.rebooting: set[str] = set()  # Nodes that were reset or fenced and have not been seen since.
         self.operations = {(item.id, node) for item in view.resources for node in item.pending}
         """The (resource, node) pairs with an operation in progress."""
-        self._track_initial_instances(view)
-
-    def _track_initial_instances(self, view: ClusterView) -> None:
-        """Record where the resources run, have failed or are out of reach before the first event."""
-        for instance in view.instances:
-            name, node = instance.resource.id, instance.node
-            self.last_nodes.setdefault(name, set()).add(node.name)
-            self.running.setdefault(name, set())
-            if instance.state != "dead":
-                self.running[name].add(node.name)
-            if instance.state in ("dead", "failed"):
-                self.failures.add((name, node.name))
-            for observer in view.nodes:
-                if node.state in ("off", "booting", "unclean") or node.partition != observer.partition:
-                    self.lost.add(_LostInstance(name, node.name, observer.name))
 
     def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Claim]:
         """Caption the events of one step."""
@@ -177,8 +147,6 @@ class EventCaptioner:
     def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Claim | None:
         """Track and caption one change of membership."""
         key, nodes, partitions = self.membership.classify_change(events, self.leaving)
-        for record in events:
-            self._track_lost_instances(record)
         if not key:
             return None
         if key == "split":
@@ -200,14 +168,6 @@ class EventCaptioner:
         if key in ("joined", "cluster_formed"):
             self.rebooting -= set(nodes)
         return Claim(key, HINT if key == "node_left" else STEP, nodes=nodes, values=values)
-
-    def _track_lost_instances(self, record: records.MembershipRecord) -> None:
-        """Update the instances that the reporting node has lost contact with."""
-        observer = record.node
-        self.lost -= {item for item in self.lost if item.observer == observer and item.node in record.members}
-        for name, nodes in self.running.items():
-            for node in nodes.intersection(record.left):
-                self.lost.add(_LostInstance(name, node, observer))
 
     def on_killed(self, record: records.KillRecord) -> Claim | None:
         """Caption a killed process, unless an agent may have killed it during an operation."""
@@ -246,7 +206,6 @@ class EventCaptioner:
         count, name = record.value, record.resource
         if record.cause != "failure" or not 0 < count < INFINITY:
             return None
-        self.failures.add((name, record.node))
         limit = self.thresholds.get(name)
         if not limit:
             key = "detected.no_threshold"
@@ -317,71 +276,34 @@ class EventCaptioner:
         name, task = record.resource, record.operation
         self.operations.discard((name, record.node))
         if record.failed:
-            return self._caption_failed_operation(record)
-        if task == "stop":
-            self.running.get(name, set()).discard(record.node)
-        elif task == "promote":
+            return _caption_failed_operation(record)
+        if task == "promote":
             return Claim("promoted", RESULT, resources=(name,), nodes=(record.node,))
-        elif task in ("start", "migrate_from"):
-            key = self._classify_start(name, record.node)  # This also tracks the start of a migrated resource.
-            if task == "migrate_from":
-                key = "migrated"
-            priority = HINT if self.context.is_background(name) else RESULT
-            return Claim(key, priority, resources=(name,), nodes=(record.node,))
-        return None
+        if task not in ("start", "migrate_from"):
+            return None
+        key = "migrated" if task == "migrate_from" else self._name_start(record)
+        priority = HINT if self.context.is_background(name) else RESULT
+        return Claim(key, priority, resources=(name,), nodes=(record.node,))
 
-    def _caption_failed_operation(self, record: records.OperationRecord) -> Claim | None:
-        """Track a failure, and caption it if it is one of the `REPORTED_OPERATIONS`."""
-        name, task = record.resource, record.operation
-        is_healthy = task == "monitor" and record.rc in PROBE_STATES
-        if not is_healthy:
-            self.failures.add((name, record.node))
-        if task in ("start", "stop"):
-            return Claim(f"failed.{task}", RESULT, resources=(name,), nodes=(record.node,))
-        if task in REPORTED_OPERATIONS:
-            return Claim("failed.other", RESULT, resources=(name,), nodes=(record.node,), values={"task": task})
-        return None
-
-    def _classify_start(self, name: str, node: str) -> str:
-        """Track a start and return its message key.
-
-        A move is a failover only if the previous node was lost, or if the resource or its group failed there.
-        """
-        # Read the state before the start.
-        still_running_on = self.running.get(name, set()) - {node}
-        previous_nodes = self.last_nodes.get(name, set())
-        is_lost = any(_LostInstance(name, old, observer=node) in self.lost for old in previous_nodes)
-
-        # Track the start.
-        self.running.setdefault(name, set()).add(node)
-        self.last_nodes[name] = {node}
-        self.lost = {item for item in self.lost if item.resource != name}
-        self.failures.discard((name, node))
-
-        if node in previous_nodes:
-            return "restarted"
-        if not previous_nodes or self.context.is_background(name):
-            return "started"
-        if still_running_on:
-            return "also_started" if is_lost else "started"
-        has_failed = any(
-            failed_node in previous_nodes and self.context.is_same_group(name, failed_resource)
-            for failed_resource, failed_node in self.failures
-        )
-        return "failed_over" if is_lost or has_failed else "moved"
+    def _name_start(self, start: records.OperationRecord) -> str:
+        """Return the message key for the outcome of a start. One that was planned before the first step has none."""
+        for episode in self.episodes:
+            for outcome in episode.outcomes:
+                if (outcome.resource, outcome.node, outcome.time) != (start.resource, start.node, start.time):
+                    continue
+                if outcome.kind == "restarted":
+                    return outcome.kind
+                if outcome.kind in ("started", "moved") and not self.context.is_background(start.resource):
+                    return "failed_over" if episode.is_failover(outcome) else outcome.kind
+        return "started"
 
     def _mark_off(self, node: str) -> None:
-        """Record that a node no longer runs any resources."""
+        """Record that a node no longer runs any operations."""
         self.membership.remove(node)
         self.operations = {(name, host) for name, host in self.operations if host != node}
-        for name, nodes in self.running.items():
-            if node in nodes:
-                nodes.remove(node)
-                self.lost.update(_LostInstance(name, node, observer) for observer in self.nodes)
 
     def on_cleanup(self, record: records.CleanupRecord) -> Claim:
         """Caption a cleanup or a refresh, both of which delete the history of a resource."""
-        self.failures.discard((record.resource, record.node))
         return Claim("cleanup", CAUSE, resources=(record.resource,), nodes=(record.node,))
 
     def on_double_mount(self, record: records.DoubleMountRecord) -> Claim:
@@ -391,6 +313,16 @@ class EventCaptioner:
     def on_split_brain(self, record: SplitBrainRecord) -> Claim:
         """Caption replicated data that has diverged."""
         return Claim("data_diverged", RESULT, resources=(record.resource,), nodes=tuple(sorted(record.nodes)))
+
+
+def _caption_failed_operation(record: records.OperationRecord) -> Claim | None:
+    """Caption a failure if it is one of the `REPORTED_OPERATIONS`."""
+    name, task = record.resource, record.operation
+    if task in ("start", "stop"):
+        return Claim(f"failed.{task}", RESULT, resources=(name,), nodes=(record.node,))
+    if task in REPORTED_OPERATIONS:
+        return Claim("failed.other", RESULT, resources=(name,), nodes=(record.node,), values={"task": task})
+    return None
 
 
 def drop_outdated_count(claim: Claim, view: ClusterView) -> Claim:
@@ -424,9 +356,6 @@ def _caption_split(partitions: Sequence[tuple[str, ...]]) -> Claim:
 
 REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to", "migrate_from")
 """The operations whose failure is captioned. Failed probes and monitors appear as fail counts."""
-
-PROBE_STATES: Final = (0, 7, 8)
-"""The OCF exit codes with which a probe reports a healthy state, even if the cluster expected another one."""
 
 _HANDLERS: Mapping[type[EventRecord], Callable[[EventCaptioner, Any], Claim | None]] = {
     records.KillRecord: EventCaptioner.on_killed,

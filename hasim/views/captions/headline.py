@@ -1,8 +1,8 @@
-"""Compose a headline for a sequence of steps, with one sentence for the cause and one for the result.
+"""Compose a headline for a sequence of steps, with a sentence each for the cause, the result and the reason.
 
 A headline tells only the last episode, and says so if there were others. The first sentence selects from its events
-and keeps their order. The second describes the final state. Claims are added by priority for as long as the headline
-fits into two lines.
+and keeps their order. The second describes the final state. A short third one may say what decided it. Claims are added
+by priority for as long as the headline fits into two lines.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from functools import partial
 from itertools import product
 from typing import Final, NamedTuple
 
-from hasim.i18n import join_sentences
+from hasim.i18n import has_message, join_sentences
 from hasim.i18n.display import measure_width
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import Simulation, World
@@ -22,6 +22,7 @@ from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, 
 from hasim.views.captions.context import MAX_NAMES, CaptionContext
 from hasim.views.captions.event_captions import drop_outdated_count
 from hasim.views.captions.narrative import Narrative, build_narrative, find_last_episode
+from hasim.views.captions.reasons import find_reason
 from hasim.views.captions.results import (
     DOWN_KEYS,
     find_client_impact,
@@ -76,14 +77,15 @@ class _Flaws(NamedTuple):
     counts_all_names: bool
     omitted_resources: int
     omitted_causes: int
+    omits_reason: bool
 
 
 @dataclass(frozen=True, slots=True)
 class Headline:
-    """The text of a headline, and the claims in each of its two sentences.
+    """The text of a headline, and the claims in its first two sentences.
 
     `impact` is the closing remark about the website. `is_abridged` is true if
-    the text says that it leaves out earlier episodes.
+    the text says that it leaves out earlier episodes. `reason` is the last sentence, if there is one.
     """
 
     text: str
@@ -91,6 +93,7 @@ class Headline:
     results: Sequence[Claim]
     impact: Claim | None = None
     is_abridged: bool = False
+    reason: str = ""
 
 
 def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
@@ -108,7 +111,7 @@ def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
     Returns
     -------
     str
-        At most two sentences, or "" if nothing notable happened.
+        At most three sentences, or "" if nothing notable happened.
 
     Examples
     --------
@@ -141,22 +144,25 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     if impact and impact.key == "impact.down" and not results and not was_served:
         impact = None  # Next to the causes alone, an older outage would read as their result.
     full = Headline(text="", causes=causes, results=results, impact=impact, is_abridged=is_abridged)
-    return _choose_layout(full, episode, lang)
+    reason = find_reason(episode, _rank_claims(full), lang)
+    return _choose_layout(replace(full, reason=reason), episode, lang)
 
 
 def _choose_layout(full: Headline, episode: Narrative, lang: str) -> Headline:
     """Fit the claims of `full` in each wording and layout, and return the first headline with the least flaws."""
     starts = [claim for claim in episode.claims if claim.key in START_KEYS]
     candidates: dict[_Flaws, Headline] = {}
-    for results, layout in product((full.results, unify_moves(full.results)), _LAYOUTS):
+    reasons = dict.fromkeys((full.reason, ""))
+    for results, layout, reason in product((full.results, unify_moves(full.results)), _LAYOUTS, reasons):
         merged = merge_results(results, across_nodes=layout.across_nodes)
         context = replace(episode.context, max_names=layout.max_names)
-        headline = _fit_headline(replace(full, results=merged), starts, context, lang)
+        headline = _fit_headline(replace(full, results=merged, reason=reason), starts, context, lang)
         flaws = _Flaws(
             is_too_long=measure_width(headline.text) > MAX_WIDTH,
             counts_all_names=layout.max_names == 1,
             omitted_resources=sum(len(result.resources) for result in merged if result not in headline.results),
             omitted_causes=len(_select_essential(full.causes)) - len(_select_essential(headline.causes)),
+            omits_reason=not reason,
         )
         candidates.setdefault(flaws, headline)
     return candidates[min(candidates)]
@@ -183,11 +189,14 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
         if with_rejoin:
             omitted = [result for result in full.results if result not in selected]
             worded = [_mention_rejoin(cause, omitted) for cause in causes]
-        # The remark ends the last sentence.
+        if full.reason:
+            worded = [_shorten(cause) for cause in worded]
+        # The remark ends the last of these sentences.
         first = format_sentence(worded, context, lang, "" if results else remark, is_abridged=full.is_abridged)
         second = format_sentence(results, context, lang, remark)
         impact = full.impact if remark else None
-        return Headline(join_sentences([first, second], lang), causes, results, impact, full.is_abridged)
+        text = join_sentences([first, second, full.reason], lang)
+        return replace(full, text=text, causes=causes, results=results, impact=impact)
 
     def fits(selected: Sequence[Claim], remark: str = "") -> bool:
         """Return whether the headline of the selected claims has few enough clauses and is short enough."""
@@ -214,6 +223,11 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     if measure_width(longer.text) <= MAX_WIDTH:
         return longer
     return compose(selected, remark)
+
+
+def _shorten(cause: Claim) -> Claim:
+    """Reword a cause to make room for the reason, leaving out what the diagram shows."""
+    return replace(cause, key=f"{cause.key}.brief") if has_message(f"caption.{cause.key}.brief") else cause
 
 
 def _rank_claims(full: Headline) -> list[Claim]:

@@ -39,7 +39,8 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     context = build_caption_context(before, steps[-1].world)
     first = build_cluster_view(before)
     last = build_cluster_view(steps[-1].world)
-    captioner = EventCaptioner(before, context, first)
+    episodes = list_episodes(before, steps)
+    captioner = EventCaptioner(before, context, first, episodes)
     claims: list[Claim] = []
     world = before  # The state before the current step.
     for number, (step, effects) in enumerate(zip(steps, list_effects(before, steps), strict=True)):
@@ -48,8 +49,6 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
             claims.append(cause)
             if cause.key in SHUTDOWN_KEYS:
                 captioner.leaving.update(cause.nodes)
-            if cause.time == world.time and not cause.key.startswith(("fault", "killed")):
-                captioner.failures.clear()  # The command may be the reason for the next move.
 
         # What the cluster did. Only the caption of a fail count needs the thresholds, and so the views.
         if any(isinstance(record, FailCountRecord) for record in step.records):
@@ -65,7 +64,6 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     shutdowns = list(_list_shutdowns(steps))
     claims = [_move_to_shutdown(claim, shutdowns) for claim in claims]
     claims.sort(key=lambda claim: claim.time)
-    episodes = list_episodes(before, steps)
     return Narrative(before, steps, claims, first=first, last=last, context=context, episodes=episodes)
 
 

@@ -1,6 +1,6 @@
 """Describe how the state after a sequence of steps differs from the state before it.
 
-Every statement is read from the final state. Events affect only the wording, such as "moved" and "failed over".
+Every statement is read from the final state. The outcomes of the episodes decide the wording of a start.
 """
 
 from __future__ import annotations
@@ -243,17 +243,16 @@ def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus,
         return "result.single" if has_ended else "result.running"
 
     # It runs now, and did not run twice at the beginning.
-    is_same_node = new.nodes == old.nodes
-    if is_same_node and _was_duplicated(narrative, starts, new.nodes):
-        return "result.single"
-    if is_same_node and not starts:
-        return ""
-    if old.key == "result.inactive":
-        return "started"
-    key = _name_start(starts, is_same_node)
-    if key == "restarted" and old.key == "running" and not is_same_node:
-        return "started"  # "Restarted" would suggest that it is still on its old node.
-    return key
+    if new.nodes == old.nodes:
+        if _was_duplicated(narrative, starts, new.nodes):
+            return "result.single"
+        if any(start.nodes != new.nodes for start in starts):
+            return "result.returned"
+    # The first of its last starts on the final node brought it there. Any others only restarted it.
+    arrivals = list(takewhile(lambda start: start.nodes == new.nodes, reversed(starts)))
+    if not arrivals:
+        return "" if new.nodes == old.nodes else "started"
+    return "started" if old.key == "result.inactive" else arrivals[-1].key
 
 
 def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[str, ...]) -> bool:
@@ -270,22 +269,6 @@ def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[s
             if is_stop or claim.key.startswith(DOWN_KEYS):
                 return False
     return True
-
-
-def _name_start(starts: Sequence[Claim], is_same_node: bool) -> str:
-    """Return the message key for a resource that is running after these starts."""
-    if is_same_node:
-        has_stayed = all(start.key in ("restarted", "started") for start in starts)
-        return "restarted" if has_stayed else "result.returned"
-    # Only the starts on the final node count, because an earlier failover may have led to another one.
-    latest = takewhile(lambda start: start.nodes == starts[-1].nodes, reversed(starts))
-    keys = {start.key for start in latest}
-    if "also_started" in keys:
-        return "failed_over"
-    for key in ("failed_over", "moved", "migrated", "restarted"):
-        if key in keys:
-            return key
-    return "started"
 
 
 def _list_promotions(narrative: Narrative) -> Iterator[Claim]:

@@ -1,0 +1,63 @@
+"""The deciding reason of a headline. It is the reason that "Why?" gives, in fewer words."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
+from typing import Final
+
+from hasim.explain.cause import Cause
+from hasim.explain.live.reactions import Clause, ReactionExplainer
+from hasim.i18n import has_message, translate
+from hasim.views.captions.claims import START_KEYS, Claim
+from hasim.views.captions.narrative import Narrative
+
+INSTRUCTION_KEYS: Final = ("move_requested", "ban", "constraint.added")
+"""The causes that are themselves the reason for a placement."""
+
+
+class _BriefText(str):
+    """A clause in the wording of the message ``caption.reason.<key>``."""
+
+
+class _BriefExplainer(ReactionExplainer):
+    """Keeps only the deciders that have a brief wording. The others repeat the headline, or need more room."""
+
+    def _say(self, key: str, **fields: object) -> str:
+        if has_message(f"caption.reason.{key}"):
+            return _BriefText(translate(f"caption.reason.{key}", self.lang, **fields))
+        return super()._say(key, **fields)
+
+    def _describe_cause(self, cause: Cause, **options: bool) -> Clause:
+        if has_message(f"caption.reason.{cause.key}"):
+            return Clause(self._say(cause.key, **cause.fields))
+        return super()._describe_cause(cause, **options)
+
+    def format_sentence(self, clauses: Sequence[Clause]) -> str:
+        """Join the leading clauses that have a brief wording."""
+        return super().format_sentence(list(takewhile(lambda clause: isinstance(clause.text, _BriefText), clauses)))
+
+
+def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:
+    """Return a short sentence on what decided the first of the claims for which one exists, or ""."""
+    if any(claim.key in INSTRUCTION_KEYS for claim in claims):
+        return ""
+    explainer = _BriefExplainer(narrative.episodes, narrative.steps[-1].world, lang)
+    return next((reason for claim in claims for reason in _list_reasons(explainer, claim) if reason), "")
+
+
+def _list_reasons(explainer: _BriefExplainer, claim: Claim) -> Iterator[str]:
+    """Yield the reason for a fencing, a lack of quorum, or the last start of the claim's first resource."""
+    reaction = None
+    if claim.key == "fenced":
+        reaction = explainer.explain_fencing(claim.nodes[0])
+    elif claim.key in ("quorum.lost", "result.quorum"):
+        yield explainer.format_sentence(explainer.describe_quorum(claim.nodes[0]))
+    elif claim.key in (*START_KEYS, "result.split_brain"):
+        if placement := explainer._find_placement(claim.resources[0], claim.nodes):
+            if claim.key in START_KEYS:
+                reaction = explainer.explain_outcome(*placement)
+            else:
+                reaction = explainer._explain_duplicate(*placement, claim.nodes)
+    if reaction:
+        yield reaction.decider
