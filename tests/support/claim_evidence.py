@@ -302,10 +302,12 @@ class Evidence:
         origins = {*find_running(self.before).get(name, ())}
         origins |= {node for view in status for node in (*view.resources.get(name, ()), *view.failcounts.get(name, ()))}
         origins |= {node for view in status for other, node in view.changing if other == name}
+        stops = self.select("operation", node=node, resource=name, operation="stop", failed=False)
+        previous_start = 0
         for start in self.list_starts(name, until):
             others = origins - {node}
             checks = {
-                "restarted": node in origins,
+                "restarted": node in origins or any(previous_start < stop.time <= start.time for stop in stops),
                 "moved": others,
                 "also_started": others,
                 "migrated": start.operation == "migrate_from",
@@ -314,6 +316,7 @@ class Evidence:
             if start.node == node and checks.get(key, True):
                 return True
             origins = {*origins, start.node} if name in self.cloned else {start.node}
+            previous_start = start.time
         return False
 
     def _has_failed_on(self, origin: str, name: str, start: Any) -> bool:

@@ -16,7 +16,7 @@ from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.moves import BAN_PREFIX, is_clearable
 from hasim.data import load_table, split_toml
 from hasim.replay.history.state_sampling import StateSampler
-from hasim.replay.log.inputs import FaultAction, RunAction
+from hasim.replay.log.inputs import HOST_FAULTS, FaultAction, RunAction
 from hasim.replay.log.partitions import Sides, find_partition_changes
 from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.linux.events import ShutdownCheckDue
@@ -355,12 +355,17 @@ def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
     return old is not None and new is not None and old.members == new.members and new.quorate and not old.quorate
 
 
+def _is_quorum_device(world: World, host: str) -> bool:
+    devices = (stack.corosync.conf.device for stack in world.stacks.values() if stack.corosync)
+    return any(device and device.host == host for device in devices)
+
+
 def _describe_fault(before: World, fault: FaultAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
     """Describe a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that.
 
-    The kind is "fault.KIND", with the suffix ".gateway" if the host is a gateway, ".link" for one of two links, or
-    ".masked" for a repair that restores nothing. Nothing is yielded if a host becomes reachable or unreachable for a
-    node that is off, or becomes unreachable when it already was.
+    The kind is "fault.KIND", with the suffix ".gateway" or ".qdevice" for such a host, ".link" for one of two links,
+    or ".masked" for a repair that restores nothing. Nothing is yielded if a host becomes reachable or unreachable for
+    a node that is off, or becomes unreachable when it already was.
     """
     where, key = fault.where, f"fault.{fault.kind}"
     nodes = (where["node"],) if "node" in where else tuple(where.get("between", ()))
@@ -370,6 +375,8 @@ def _describe_fault(before: World, fault: FaultAction, after: World, make: Calla
         values["host"] = where["host"]
         if any(machine.gateway == where["host"] for machine in after.machines.values()):
             key += ".gateway"
+        elif fault.kind in HOST_FAULTS and _is_quorum_device(after, where["host"]):
+            key += ".qdevice"
     elif fault.kind in ("cut", "heal", "unplug", "plug") and before.network.second is not None:
         values["link"] = link
         key += ".link"

@@ -186,7 +186,7 @@ class Episode:
         """Return whether a node left the partition of a start before that partition had stopped the primitive there."""
         for stop in self.outcomes:
             if (stop.resource, stop.kind, stop.node) == (start.resource, "stopped", host) and stop.time < start.time:
-                if not is_outside_partition(stop.decision.cib, start.node):
+                if not any(is_outside_partition(stop.decision.cib, node) for node in (host, start.node)):
                     return False
         was_fenced = any(fencing.node == host and fencing.time <= start.time for fencing in self.fencings)
         return was_fenced or is_outside_partition(start.decision.cib, host)

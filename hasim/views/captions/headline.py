@@ -227,7 +227,8 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
 
 def _shorten(cause: Claim) -> Claim:
     """Reword a cause to make room for the reason, leaving out what the diagram shows."""
-    return replace(cause, key=f"{cause.key}.brief") if has_message(f"caption.{cause.key}.brief") else cause
+    key = f"{cause.key}.brief"
+    return replace(cause, key=key) if cause.priority > MINOR and has_message(f"caption.{key}") else cause
 
 
 def _rank_claims(full: Headline) -> list[Claim]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import takewhile
 from typing import Final
 
 from hasim.explain.cause import Cause
@@ -34,8 +33,8 @@ class _BriefExplainer(ReactionExplainer):
         return super()._describe_cause(cause, **options)
 
     def format_sentence(self, clauses: Sequence[Clause]) -> str:
-        """Join the leading clauses that have a brief wording."""
-        return super().format_sentence(list(takewhile(lambda clause: isinstance(clause.text, _BriefText), clauses)))
+        """Join the clauses that have a brief wording."""
+        return super().format_sentence([clause for clause in clauses if isinstance(clause.text, _BriefText)])
 
 
 def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:

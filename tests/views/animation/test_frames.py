@@ -148,7 +148,7 @@ def test_read_only_command_gives_single_frame() -> None:
         ),
         (
             ({"fault": "cut", "between": ["node1", "node2"]}, {"settle": True}),
-            "from node2. vip and httpd are running on node1 and node2 at once (split brain).",
+            "The network split. vip and httpd are running on node1 and node2 at once (split brain).",
         ),
         (
             ({"fault": "power-off", "node": "node1"}, {"settle": True}),

@@ -1,0 +1,78 @@
+"""Tests that a headline names the deciding reason, in every language and within two lines."""
+
+import pytest
+
+from hasim.i18n import LANGUAGES, translate
+from hasim.i18n.display import measure_width
+from hasim.session import Session
+from hasim.views.animation import build_headline
+from hasim.views.animation.frames import build_first_frame
+from hasim.views.captions import headline
+from hasim.views.captions.sentences import MAX_WIDTH
+from tests.support.input_strategies import Data
+from tests.views.animation.helpers import animate, run_and_settle
+from tests.views.animation.test_fencing import CUT, create_session
+
+pytestmark = pytest.mark.slow
+
+UNPLUG = ({"fault": "unplug", "node": "node3"}, {"settle": True})
+PLUG = ({"fault": "plug", "node": "node3"}, {"settle": True})
+
+
+def check_reason(session: Session, inputs: tuple[Data, ...], key: str, **fields: object) -> str:
+    """Assert that the headline of some inputs gives a reason in every language, and return the English one."""
+    before, start = session.world, len(session.history)
+    summary = animate(session, *inputs).summary
+    for lang in LANGUAGES:
+        text = build_headline(before, session.history[start:], lang)
+        assert translate(f"caption.reason.{key}", lang, **fields).lower() in text.lower()
+        assert measure_width(text) <= MAX_WIDTH
+    return summary
+
+
+def create_three_nodes(configure: str = "") -> Session:
+    """Return a cluster without fencing in which db prefers node3."""
+    base = "property stonith-enabled=false\nprimitive db ocf:pacemaker:Dummy\nlocation home db 100: node3\n"
+    return Session("two-servers", nodes=["node1", "node2", "node3"], configure=base + configure)
+
+
+@pytest.mark.parametrize("host", ["node1", "node2"])
+@pytest.mark.parametrize(("delay", "key"), [("0", "fenced.race.no_delay"), ("node1:5;node2:0", "fenced.delayed")])
+def test_fence_race_names_what_decided_it(host: str, delay: str, key: str) -> None:
+    session = create_session()
+    animate(session, *run_and_settle(f"crm resource param switch set pcmk_delay_base '{delay}'"))
+    animate(session, *run_and_settle(f"crm resource move web {host}"))
+    assert "was fenced" in check_reason(session, CUT, key)
+
+
+def test_fencing_without_a_rival_is_no_race() -> None:
+    summary = animate(create_session(), {"fault": "power-off", "node": "node1"}, {"settle": True}).summary
+    assert "failed over" in summary
+    assert "race" not in summary
+
+
+def test_takeover_after_a_partition_gives_the_votes() -> None:
+    check_reason(create_three_nodes(), UNPLUG, "votes.majority", node="node1", total=2, expected=3)
+
+
+def test_split_brain_names_the_policy() -> None:
+    check_reason(create_three_nodes("property no-quorum-policy=ignore"), UNPLUG, "votes.ignore")
+
+
+def test_failback_names_the_preference() -> None:
+    session = create_three_nodes()
+    animate(session, *UNPLUG)
+    check_reason(session, PLUG, "preferred", resource="db", host="node3")
+
+
+def test_requested_fencing_leads_to_a_failover() -> None:
+    summary = animate(create_session(), *run_and_settle("crm -F node fence node1", "node2")).summary
+    assert "vip and httpd failed over to node2" in summary
+
+
+def test_first_frame_does_not_wait_for_the_reason(monkeypatch: pytest.MonkeyPatch) -> None:
+    session = create_session()
+    before, start = session.world, len(session.history)
+    animate(session, *CUT)
+    monkeypatch.delattr(headline, "find_reason")
+    assert build_first_frame(before, session.history[start:], "en").text
