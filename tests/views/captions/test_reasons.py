@@ -30,10 +30,11 @@ def check_reason(session: Session, inputs: tuple[Data, ...], key: str, **fields:
     return summary
 
 
-def create_three_nodes(configure: str = "") -> Session:
+def create_three_nodes(policy: str = "stop") -> Session:
     """Return a cluster without fencing in which db prefers node3."""
-    base = "property stonith-enabled=false\nprimitive db ocf:pacemaker:Dummy\nlocation home db 100: node3\n"
-    return Session("two-servers", nodes=["node1", "node2", "node3"], configure=base + configure)
+    configure = f"property stonith-enabled=false no-quorum-policy={policy}\n"
+    configure += "primitive db ocf:pacemaker:Dummy\nlocation home db 100: node3"
+    return Session("two-servers", nodes=["node1", "node2", "node3"], configure=configure)
 
 
 @pytest.mark.parametrize("host", ["node1", "node2"])
@@ -56,7 +57,7 @@ def test_takeover_after_a_partition_gives_the_votes() -> None:
 
 
 def test_split_brain_names_the_policy() -> None:
-    check_reason(create_three_nodes("property no-quorum-policy=ignore"), UNPLUG, "votes.ignore")
+    check_reason(create_three_nodes("ignore"), UNPLUG, "votes.ignore")
 
 
 def test_failback_names_the_preference() -> None:
