@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from hasim.explain.cause import Cause
@@ -22,19 +22,33 @@ class _BriefText(str):
 class _BriefExplainer(ReactionExplainer):
     """Keeps only the deciders that have a brief wording. The others repeat the headline, or need more room."""
 
-    def _say(self, key: str, **fields: object) -> str:
-        if has_message(f"caption.reason.{key}"):
-            return _BriefText(translate(f"caption.reason.{key}", self.lang, **fields))
-        return super()._say(key, **fields)
-
-    def _describe_cause(self, cause: Cause, **options: bool) -> Clause:
-        if has_message(f"caption.reason.{cause.key}"):
-            return Clause(self._say(cause.key, **cause.fields))
-        return super()._describe_cause(cause, **options)
+    def describe_claim(self, claim: Claim) -> str:
+        """Return the reason for a fencing, a lack of quorum, or the last start of a claim's first resource, or ""."""
+        if claim.key in ("quorum.lost", "result.quorum"):
+            return self.format_sentence(self.describe_quorum(claim.nodes[0]))
+        reaction = None
+        if claim.key == "fenced":
+            reaction = self.explain_fencing(claim.nodes[0])
+        elif claim.key in START_KEYS and (placement := self._find_placement(claim.resources[0], claim.nodes)):
+            reaction = self.explain_outcome(*placement)
+        elif claim.key == "result.split_brain" and (placement := self._find_placement(claim.resources[0], claim.nodes)):
+            reaction = self._explain_duplicate(*placement, claim.nodes)
+        return reaction.decider if reaction else ""
 
     def format_sentence(self, clauses: Sequence[Clause]) -> str:
         """Join the clauses that have a brief wording."""
         return super().format_sentence([clause for clause in clauses if isinstance(clause.text, _BriefText)])
+
+    def _say(self, key: str, **fields: object) -> str:
+        brief_key = f"caption.reason.{key.removeprefix('past_')}"  # One wording serves both tenses.
+        if has_message(brief_key):
+            return _BriefText(translate(brief_key, self.lang, **fields))
+        return super()._say(key, **fields)
+
+    def _describe_cause(self, cause: Cause, *, is_past: bool = False) -> Clause:
+        if has_message(f"caption.reason.{cause.key}"):
+            return Clause(self._say(cause.key, **cause.fields))
+        return super()._describe_cause(cause, is_past=is_past)
 
 
 def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:
@@ -42,21 +56,4 @@ def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str
     if any(claim.key in INSTRUCTION_KEYS for claim in claims):
         return ""
     explainer = _BriefExplainer(narrative.episodes, narrative.steps[-1].world, lang)
-    return next((reason for claim in claims for reason in _list_reasons(explainer, claim) if reason), "")
-
-
-def _list_reasons(explainer: _BriefExplainer, claim: Claim) -> Iterator[str]:
-    """Yield the reason for a fencing, a lack of quorum, or the last start of the claim's first resource."""
-    reaction = None
-    if claim.key == "fenced":
-        reaction = explainer.explain_fencing(claim.nodes[0])
-    elif claim.key in ("quorum.lost", "result.quorum"):
-        yield explainer.format_sentence(explainer.describe_quorum(claim.nodes[0]))
-    elif claim.key in (*START_KEYS, "result.split_brain"):
-        if placement := explainer._find_placement(claim.resources[0], claim.nodes):
-            if claim.key in START_KEYS:
-                reaction = explainer.explain_outcome(*placement)
-            else:
-                reaction = explainer._explain_duplicate(*placement, claim.nodes)
-    if reaction:
-        yield reaction.decider
+    return next(filter(None, map(explainer.describe_claim, claims)), "")

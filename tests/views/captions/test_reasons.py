@@ -10,6 +10,7 @@ from hasim.views.animation.frames import build_first_frame
 from hasim.views.captions import headline
 from hasim.views.captions.sentences import MAX_WIDTH
 from tests.support.input_strategies import Data
+from tests.support.lesson_cards import list_cards
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import CUT, create_session
 
@@ -69,6 +70,13 @@ def test_failback_names_the_preference() -> None:
 def test_requested_fencing_leads_to_a_failover() -> None:
     summary = animate(create_session(), *run_and_settle("crm -F node fence node1", "node2")).summary
     assert "vip and httpd failed over to node2" in summary
+
+
+def test_lost_quorum_device_is_named() -> None:
+    (card,) = (each for each in list_cards("07-quorum") if each.name.endswith("/device-cut"))
+    host = card.session.world.stacks["node1"].corosync.conf.device.host  # type: ignore[union-attr]
+    summary = animate(card.session, {"fault": "host-down", "host": host}, {"settle": True}).summary
+    assert summary.startswith(f"The quorum device {host} went down")
 
 
 def test_first_frame_does_not_wait_for_the_reason(monkeypatch: pytest.MonkeyPatch) -> None:
