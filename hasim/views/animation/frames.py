@@ -352,7 +352,8 @@ def _build_frames(
         claims: list[Claim] = []
         for claim in keyframe.claims:
             if claim.key:
-                claims += [mention_duplicate(drop_outdated_count(part, new), new) for part in _reconcile(claim, locations)]
+                parts = (mention_duplicate(part, new) for part in _reconcile(claim, locations))
+                claims += [drop_outdated_count(part, new) for part in parts]
         changes = [replace(item, time=keyframe.time) for item in _caption_view_changes(old, new, keyframe, narrative)]
         gap = 0 if previous_time is None else keyframe.time - previous_time
         text, stated = _format_frame_text([*claims, *changes], gap, narrative.context, lang)
