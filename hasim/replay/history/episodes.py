@@ -188,8 +188,9 @@ class Episode:
             if (stop.resource, stop.kind, stop.node) == (start.resource, "stopped", host) and stop.time < start.time:
                 if not any(is_outside_partition(stop.decision.cib, node) for node in (host, start.node)):
                     return False
-        was_fenced = any(fencing.node == host and fencing.time <= start.time for fencing in self.fencings)
-        return was_fenced or is_outside_partition(start.decision.cib, host)
+        resets = (*self.fencings, *self.select(records.PanicRecord, records.WatchdogRecord))
+        was_reset = any(each.node == host and each.time <= start.time for each in resets)
+        return was_reset or is_outside_partition(start.decision.cib, host)
 
     def _find_previous_hosts(self, outcome: Outcome) -> set[str]:
         """Return the nodes on which the cluster last knew a primitive to run. A plan omits a node that has left."""

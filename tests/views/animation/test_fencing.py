@@ -39,7 +39,7 @@ def test_captions_report_power_off_then_rejoin_of_fenced_node(lang: str, off: st
     assert list_states(animation, "node2")[-2:] == ["booting", "online"]
     assert off in animation.frames[-2].text
     assert up in animation.frames[-1].text
-    assert animation.summary.index(off) < animation.summary.index(up)
+    assert up not in animation.summary[: animation.summary.index(off)]  # The reason may displace the reboot.
 
 
 def test_captions_report_manual_fencing_then_rejoin() -> None:
