@@ -2,45 +2,38 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from collections.abc import Sequence
-from typing import Any, Final, NamedTuple
+from dataclasses import replace
+from itertools import takewhile
+from typing import Any, Final
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
 from hasim.explain.causes.resource import explain_resource
-from hasim.explain.explanation import Explanation, describe_links
+from hasim.explain.explanation import Explanation
 from hasim.explain.live.forecast import PLANS
 from hasim.explain.live.history import format_time, to_epoch
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction, describe_triggers
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
-from hasim.explain.statement import SITUATION
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.editing.divergence import Branch
 from hasim.replay.editing.settings import read_setting
-from hasim.replay.history.episodes import Episode, Outcome
+from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
+from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.differences import find_longest_interval
 from hasim.views.timeline_series import list_failed
 
 FAILURE_SETTINGS: Final = list_topic("failures")
 """The settings that are about the failures of resources."""
-_LONG_OUTAGE_SECONDS: Final = 30
-"""From this length, an outage is more than a failover, and the decisions before it do not explain it."""
 _JOIN_SECONDS: Final = 10
 """A node that has just booted has no quorum for up to this long, until it meets the others."""
-
-
-class _OutcomeKey(NamedTuple):
-    """What must match for two sessions to have the same outcome."""
-
-    earlier_actions: int
-    kind: str
-    node: str
 
 
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
@@ -54,131 +47,116 @@ def _explain_present(session: Replay, resource: str, lang: str) -> Explanation |
     return explanation
 
 
-def explain_problem(session: Replay, resource: str, changes: Sequence[SettingChange], lang: str) -> str:
-    """Say what keeps a resource down, starting with a changed setting, or why it runs twice. "" means unknown."""
+def explain_problem(session: Replay, resource: str, lang: str) -> str:
+    """Say what keeps a resource down, or why it runs twice. "" means unknown."""
     present = _explain_present(session, resource, lang)
     if present is None:
         return ""
     if present.situation == "running":
-        return add_reaction(present, session.replay.timeline().episodes, session.world).cause
-    changed_options = {change.name.replace("_", "-") for change in changes}
-    from_changes = [
-        cause for cause in present.causes if any(setting.name in changed_options for setting in cause.settings)
-    ]
-    if present.situation != "stopped" or not from_changes:
-        return present.cause
-
-    # Rebuild the sentence, so that the causes that involve a changed setting come first.
-    other_causes = [cause for cause in present.causes if cause not in from_changes]
-    causes = from_changes + other_causes
-    clauses = [cause.describe(lang) for cause in causes]
-    clauses += describe_links(causes, lang)
-    return translate("situation.stopped", lang, subject=resource, causes=translate("why.separator", lang).join(clauses))
+        reaction = add_reaction(present, session.replay.timeline().episodes, session.world).reaction
+        if reaction or len(session.running().get(resource, ())) > 1:  # Its place would not explain a second copy.
+            return reaction.decider if reaction else ""
+    return present.cause
 
 
-def explain_place(session: Replay, resource: str, lang: str) -> str:
-    """Say which preference last moved a running resource or, if none did, what keeps it on its node."""
+def explain_state(session: Replay, resource: str, lang: str) -> str:
+    """Say what keeps a resource on its node, or else what is wrong with it. "" means unknown."""
     present = _explain_present(session, resource, lang)
-    if present is None or present.situation != "running" or len(present.nodes) != 1:
-        return ""
-    outcomes = _list_outcomes(session, resource)
-    placements = [(episode, outcome) for episode, outcome in outcomes if outcome.kind != "restarted"]
-    if placements:
-        episode, outcome = placements[-1]
-        # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
-        was_moved_by_preference = bool(_compare_scores(session, outcome, lang))
-        if was_moved_by_preference:
-            return _explain_outcome(session, episode, outcome, lang)
-    sentences = [statement.describe(lang) for statement in present.headline if statement.role is SITUATION]
+    running = session.running().get(resource, [])
+    if present is None or present.situation != "running" or len(running) != 1:
+        return explain_problem(session, resource, lang)
+    explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
+    reasons = explainer.format_sentence(explainer.list_reasons_to_stay(present))
+    return join_sentences(
+        [translate("what_if.decision.stays", lang, resource=resource, node=running[0]), reasons], lang
+    )
+
+
+def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
+    """Say when two sessions first differ and after which event, by the clock of the one that decided first."""
+    decisions = [branch.decision for branch in (original, alternative) if branch.decision]
+    if not decisions:
+        return translate("what_if.first.start", lang)
+    _, time, episode, event = min(decisions, key=lambda decision: decision.time)
+    if isinstance(event, Outcome):
+        triggers = episode.find_triggers(event)
+    else:
+        triggers = [trigger for trigger in episode.triggers if trigger.time <= time]
+    trigger = describe_triggers(triggers, lang)
+    key = "what_if.first.trigger" if trigger else "what_if.first.time"
+    return translate(key, lang, when=format_time(original.session.world, time), trigger=trigger)
+
+
+def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> str:
+    """Say what a session did where it first differs from the other, and why. `resource` is the subject by default."""
+    session, timeline = branch.session, branch.session.replay.timeline()
+    if branch.decision is None:
+        return _explain_omission(branch, other.decision.event if other.decision else None, resource, lang)
+    event, episode = branch.decision.event, branch.decision.episode
+    if isinstance(event, Outcome):
+        reason = ReactionExplainer(timeline.episodes, session.world, lang).explain_outcome(episode, event).decider
+        text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
+        return join_sentences([text, reason], lang)
+    if isinstance(event, Fencing):
+        return _explain_fencing(session, episode, event, lang)
+    return _explain_failed_start(timeline, episode, event, lang)
+
+
+def _explain_omission(
+    branch: Branch, omitted: Outcome | Fencing | OperationRecord | None, resource: str, lang: str
+) -> str:
+    """Say what became of a resource or node in a session that did not do what the other one did."""
+    past = branch.session.fork()
+    past.replay.seek(branch.end)
+    timeline = past.replay.timeline()
+    if isinstance(omitted, Outcome | OperationRecord):
+        resource = omitted.resource.partition(":")[0]
+    elif omitted and all(each.node != omitted.node for each in timeline.fencings):
+        return translate("what_if.decision.not_fenced", lang, node=omitted.node)
+    if isinstance(omitted, Outcome) and omitted.kind == "stopped" and omitted.node in list_inquorate(timeline):
+        runs_twice = resource not in timeline.cloned and len(past.running().get(resource, ())) > 1
+        if not runs_twice:  # The explanation of a second copy names the policy itself.
+            return _describe_policy(past, lang)
+    return explain_state(past, resource, lang)
+
+
+def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: str) -> str:
+    """Say that a node is fenced and why, regardless of the later rounds of a fence loop."""
+    records = takewhile(lambda each: each.time <= fencing.time or each.kind != FenceRequestRecord.kind, episode.records)
+    explainer = ReactionExplainer([replace(episode, records=tuple(records))], session.world, lang)
+    reaction = explainer.explain_fencing(fencing.node)
+    text = translate("what_if.decision.fenced", lang, node=fencing.node)
+    if reaction and fencing.decision and not is_outside_partition(fencing.decision.cib, fencing.node):
+        text = reaction.event  # The node is still a member, so this names the failure that called for fencing.
+    return join_sentences([text, reaction.decider if reaction else ""], lang)
+
+
+def _explain_failed_start(timeline: Timeline, episode: Episode, start: OperationRecord, lang: str) -> str:
+    """Say how often a start failed on a node in an episode, and which fail count allowed the attempt `start`."""
+    name, node = start.resource.partition(":")[0], start.node
+    starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
+    attempts = sum((each.resource, each.node) == (start.resource, node) for each in starts)
+    sentences = [translate("what_if.decision.failed", lang, resource=name, node=node, count=attempts)]
+    counts = [row for row in timeline.fail_counts if (row.resource, row.node) == (name, node)]
+    earlier = [row.fail_count for row in counts if row.time < start.time / 1000]
+    if earlier and earlier[-1]:
+        sentences.append(translate("what_if.why.retry", lang, failures=earlier[-1]))
     return join_sentences(sentences, lang)
 
 
-def _compare_scores(session: Replay, outcome: Outcome, lang: str) -> str:
-    """Return the scores at the time of a move that a preference decided, or "" for any other outcome."""
-    if outcome.kind != "moved":
-        return ""
-    decided_at = to_epoch(session.world, outcome.decision.time)
-    zone = get_timezone(session.world.timezone)
-    explanation = explain_resource(outcome.decision.cib, decided_at, outcome.resource, lang=lang, zone=zone)
-    if not explanation.causes:
-        return ""
-    cause = explanation.causes[0]
-    if cause.key == "preferred" and outcome.origin in cause.nodes:
-        return translate("what_if.why.scores", lang, cause=cause.describe(lang))
-    return ""
+def is_unprotected(session: Replay, other: Replay) -> bool:
+    """Return whether `session` has fencing disabled, and has fenced no node although `other` has."""
+    has_omitted_fencing = other.replay.timeline().fencings and not session.replay.timeline().fencings
+    return bool(has_omitted_fencing) and not read_setting(session.world, "fencing").get("")
 
 
-def _explain_outcome(session: Replay, episode: Episode, outcome: Outcome, lang: str) -> str:
-    """Say what happened, followed by the scores or whatever else decided it."""
-    explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
-    reaction = explainer.explain_outcome(episode, outcome)
-    return join_sentences([reaction.event, _compare_scores(session, outcome, lang) or reaction.decider], lang)
-
-
-def explain_longest_outage(session: Replay, resource: str, seconds: float, lang: str) -> str:
-    """Name the trigger of a finished outage that accounts for most of `seconds` of added downtime, if there is one."""
-    timeline = session.replay.timeline()
-    outages = [outage for outage in timeline.select_outages([resource]) if outage.end is not None]
-    if len(outages) < 2 or seconds < _LONG_OUTAGE_SECONDS:
-        return ""
-    longest = max(outages, key=lambda outage: timeline.resolve_end(outage.end) - outage.start)
-    length = timeline.resolve_end(longest.end) - longest.start
-    trigger = describe_triggers(timeline.split_outage(resource, longest.start, longest.end).triggers, lang)
-    matches_added_downtime = seconds / 2 < length < 2 * seconds
-    if not trigger or not matches_added_downtime:
-        return ""
-    return translate("what_if.why.longest", lang, time=format_duration(length, lang), trigger=trigger)
-
-
-def explain_last_decision(
-    builder: AlternativeBuilder[Any], resource: str, lang: str, *, must_be_final: bool = False
-) -> str:
-    """Explain the last placement that only the alternative has, or return "" if there is none.
-
-    With `must_be_final`, the result is also "" if a later action of the user had an outcome only in the original.
-    """
-    original_times = [action.original.time for action in builder.actions]
-    alternative_times = [action.alternative.time for action in builder.actions]
-    original = _index_outcomes(builder.original, resource, original_times)
-    alternative = _index_outcomes(builder.alternative, resource, alternative_times)
-    new_placements = [key for key in alternative if key not in original and key.kind not in ("stopped", "demoted")]
-    if not new_placements:
-        return ""
-    last = new_placements[-1]
-    only_in_original = original.keys() - alternative.keys()
-    if must_be_final and any(key.earlier_actions > last.earlier_actions for key in only_in_original):
-        return ""
-    episode, outcome = alternative[last]
-    return _explain_outcome(builder.alternative, episode, outcome, lang)
-
-
-def _list_outcomes(session: Replay, resource: str) -> list[tuple[Episode, Outcome]]:
-    episodes = session.replay.timeline().episodes
-    return [(episode, outcome) for episode in episodes for outcome in episode.outcomes if outcome.resource == resource]
-
-
-def _index_outcomes(
-    session: Replay, resource: str, action_times_ms: Sequence[int]
-) -> dict[_OutcomeKey, tuple[Episode, Outcome]]:
-    """Return the outcomes of a resource, keyed so that they can be compared with those of another session."""
-    outcomes = {}
-    for episode, outcome in _list_outcomes(session, resource):
-        kind = "started" if outcome.kind == "moved" else outcome.kind  # Only the destination matters.
-        node = "" if kind == "restarted" else outcome.node  # A restart does not choose a node.
-        earlier_actions = bisect_right(action_times_ms, outcome.decision.time)
-        outcomes[_OutcomeKey(earlier_actions, kind, node)] = episode, outcome
-    return outcomes
-
-
-def explain_added_fencing(builder: AlternativeBuilder[Any], lang: str) -> str:
-    """Say why the alternative fences the last node that the original does not."""
-    fenced_in_original = {event.node for event in builder.original.replay.timeline().fencings}
-    for episode in reversed(builder.alternative.replay.timeline().episodes):
-        for fencing in episode.fencings:
-            if fencing.node not in fenced_in_original:
-                reaction = ReactionExplainer([episode], builder.alternative.world, lang).explain_fencing(fencing.node)
-                return reaction.decider if reaction else ""
-    return ""
+def list_acting_without_quorum(session: Replay) -> list[str]:
+    """Return the nodes that decided without quorum to take over a resource or to fence another node."""
+    decisions = []
+    for episode in session.replay.timeline().episodes:
+        decisions += [each.decision for each in episode.outcomes if each.kind in ("started", "moved", "promoted")]
+        decisions += [each.decision for each in episode.fencings if each.decision and each.decision.node != each.node]
+    return sorted({each.node for each in decisions if each.cib.root.get("have-quorum") == "0"})
 
 
 def describe_setting(
@@ -194,7 +172,9 @@ def describe_setting(
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "stickiness" | "preferred_node":
-            return explain_place(session, resource, lang)
+            place = "" if resource in alternative.cloned else _explain_place(session, resource, lang)
+            rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" else ""
+            return join_sentences([rule, place], lang)
         case "fencing" if not original.fencings and not alternative.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
@@ -205,8 +185,24 @@ def describe_setting(
         case "failure_timeout":
             return _describe_failure_timeout(builder, change, counts, resource, lang, is_on_board)
         case "monitor_interval":
-            return _describe_intervals(original, alternative, lang)
+            return describe_intervals(original, alternative, lang)
     return ""
+
+
+def _explain_place(session: Replay, resource: str, lang: str) -> str:
+    """Say which preference last moved a resource or, if none did, what keeps it on its node."""
+    outcomes = [each for episode in session.replay.timeline().episodes for each in episode.outcomes]
+    own = [each for each in outcomes if each.resource == resource and each.kind != "restarted"]
+    if own and own[-1].kind == "moved":
+        # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
+        move, world = own[-1], session.world
+        decided_at, zone = to_epoch(world, move.decision.time), get_timezone(world.timezone)
+        for cause in explain_resource(move.decision.cib, decided_at, resource, lang=lang, zone=zone).causes[:1]:
+            if cause.key == "preferred" and move.origin in cause.nodes:
+                return translate(
+                    "what_if.why.scores", lang, resource=resource, node=move.node, cause=cause.describe(lang)
+                )
+    return explain_state(session, resource, lang)
 
 
 def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang: str) -> str:
@@ -235,11 +231,11 @@ def _describe_failure_timeout(
 
     expired = [row for row in counts if row.cause == "expired"]
     if expired:
-        # Report the last expiry, preferably one of `resource` itself.
+        # Report the first expiry, preferably one of `resource` itself.
         own = [row for row in expired if row.resource == resource]
-        last = (own or expired)[-1]
-        when = format_time(session.world, round(last.time * 1000))
-        fields = {"resource": last.resource, "nodes": last.node, "seconds": seconds, "when": when}
+        first = (own or expired)[0]
+        when = format_time(session.world, round(first.time * 1000))
+        fields = {"resource": first.resource, "nodes": first.node, "seconds": seconds, "when": when}
         return translate("what_if.why.expired", lang, **fields)
 
     # Nothing has expired yet. If a failure still can, say how to wait for it.
@@ -251,7 +247,7 @@ def _describe_failure_timeout(
     return join_sentences(sentences, lang)
 
 
-def _describe_intervals(first: Timeline, second: Timeline, lang: str) -> str:
+def describe_intervals(first: Timeline, second: Timeline, lang: str) -> str:
     """Give the intervals of the monitors that found failures in the two sessions, or return "" unless they differ."""
     old, new = find_longest_interval(first), find_longest_interval(second)
     if not old or not new or old == new:
@@ -273,16 +269,21 @@ def list_inquorate(timeline: Timeline) -> list[str]:
     return sorted(lost)
 
 
+def _describe_policy(session: Replay, lang: str) -> str:
+    """Say which nodes lost quorum, and what no-quorum-policy made of that."""
+    timeline, policy = session.replay.timeline(), read_setting(session.world, "no_quorum_policy").get("")
+    key = policy if policy in ("ignore", "freeze", "stop") else "other"
+    if policy == "ignore" and timeline.fencings:
+        key = "ignore.fencing"
+    nodes = format_list(list_inquorate(timeline), lang)
+    return translate(f"what_if.why.quorum.{key}", lang, nodes=nodes, policy=policy)
+
+
 def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
     """Say which nodes of the alternative lost quorum and what the policy did, or why none lost it."""
     world, timeline = builder.alternative.world, builder.alternative.replay.timeline()
-    inquorate = list_inquorate(timeline)
-    if inquorate:
-        policy = read_setting(world, "no_quorum_policy").get("")
-        key = policy if policy in ("ignore", "freeze", "stop") else "other"
-        if policy == "ignore" and timeline.fencings:
-            key = "ignore.fencing"
-        return translate(f"what_if.why.quorum.{key}", lang, nodes=format_list(inquorate, lang), policy=policy)
+    if list_inquorate(timeline):
+        return _describe_policy(builder.alternative, lang)
 
     # No node of the alternative lost quorum.
     has_two_node = any(stack.corosync and stack.corosync.two_node for stack in world.stacks.values())

@@ -252,6 +252,8 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
 def _update_plans(plans: _Plans, transition: records.TransitionRecord) -> _Plans:
     """Return the plans after a transition. An operation that is planned again keeps its earlier plan."""
     planned = {key: _Plan(transition, row) for row in transition.actions for key in _list_planned_operations(row)}
+    # A node outside the partition follows the plans of its own DC.
+    planned = {key: plan for key, plan in planned.items() if not is_outside_partition(transition.cib, key[1])}
     # Each partition has its own DC. What this one no longer plans has been dropped.
     kept = {key: plan for key, plan in plans.items() if key in planned or plan.decision.node != transition.node}
     return planned | kept
