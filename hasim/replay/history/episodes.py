@@ -188,7 +188,8 @@ class Episode:
             if (stop.resource, stop.kind, stop.node) == (start.resource, "stopped", host) and stop.time < start.time:
                 if not any(is_outside_partition(stop.decision.cib, node) for node in (host, start.node)):
                     return False
-        resets = (*self.fencings, *self.select(records.PanicRecord, records.WatchdogRecord))
+        resets: list[Fencing | EventRecord] = [*self.fencings]
+        resets += self.select(records.PanicRecord, records.WatchdogRecord)
         was_reset = any(each.node == host and each.time <= start.time for each in resets)
         return was_reset or is_outside_partition(start.decision.cib, host)
 
