@@ -227,11 +227,12 @@ class BoardView:
         if self._lecture_rows.children or note or controller.lecture.scenes or controller.hidden or controller.large:
             self._note.value = render_lecture_note(note)
             self._lecture_rows.children = (self._note, self._lecture_bar.widget)
+            self._on_mode_change(None)
         previous = self.cluster_widget.number
         self.animator.second_language = controller.lecture.second_language
         try:
             if controller.hidden:
-                self.animator.show_question(translate("lecture.placeholder", lang))
+                self.animator.show_question(controller.session, translate("lecture.placeholder", lang))
             elif not controller.investigating:
                 with self.cluster_widget.hold_sync():
                     if controller.clock_running:
@@ -281,5 +282,6 @@ class BoardView:
         modes = {"large": controller.large, "investigating": controller.investigating}
         modes |= {"terminal-open": controller.terminal_open, "what-if-open": controller.what_if_open}
         modes |= {"project": controller.is_project, "nothing-to-plot": self.has_nothing_to_plot}
+        modes |= {"scripted": bool(controller.lecture.scenes), "bilingual": controller.lecture.bilingual}
         for name, is_on in modes.items():
             (self.widget.add_class if is_on else self.widget.remove_class)(f"hasim-{name}")

@@ -242,9 +242,11 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
         if corosync is None or not corosync.expected:
             continue
         has_majority = 2 * corosync.total > corosync.expected
-        rule = ""  # The option that explains why quorum does not follow from the votes.
-        if corosync.quorate and not has_majority:
-            rule = "two_node" if corosync.two_node else "auto_tie_breaker"
+        rule = ""  # The option that explains why quorum does not follow from a majority.
+        if corosync.quorate and corosync.two_node:
+            rule = "two_node"
+        elif corosync.quorate and not has_majority:
+            rule = "auto_tie_breaker"
         elif corosync.is_quorum_withheld:
             rule = "wait_for_all"
         policy = ""

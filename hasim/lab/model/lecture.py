@@ -26,6 +26,7 @@ from hasim.lab.model.user_actions import StepOutcome
 from hasim.replay.files.autosave_journal import has_same_start
 from hasim.replay.log.inputs import FaultAction, SettleAction, WaitAction, parse_input, parse_session_file
 from hasim.session import Session
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 
 SCENE_KEYS = ("note", "hide")
 START_KEYS = (
@@ -204,7 +205,11 @@ class Lecture:
             # The animation already shows settling and faults.
             if not isinstance(step.input.action, SettleAction | FaultAction):
                 state.outcome.add_command(describe_input(step, before, state.lang))
-            state.outcome.printed += translate_notices(step.result.stdout + step.result.stderr, state.lang)
+            # The diagram shows what a change did. Its output stays in the list of commands, unless the script expects it.
+            is_change = get_current_cib(step.world) != get_current_cib(before)
+            is_routine = is_change and not step.result.exit and "prints" not in data
+            output = step.result.stderr if is_routine else step.result.stdout + step.result.stderr
+            state.outcome.printed += translate_notices(output, state.lang)
         self._checkpoints[position + 1 :] = [state.session.fork()]
         self._outcomes[position + 1] = state.outcome
 

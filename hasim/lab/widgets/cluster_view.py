@@ -22,6 +22,7 @@ from hasim.views.animation.frames import build_first_frame
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.data import AnimationData, FrameData, PresentData, ScoreOverlayData
+from hasim.views.diagram.mechanism_labels import add_deciding_facts
 from hasim.views.diagram.serialize import describe_outage, serialize_view, translate_labels
 from hasim.views.timeline_series import Moment
 
@@ -130,9 +131,11 @@ class ClusterAnimator:
             sys.stderr.flush()  # Wait for the kernel's I/O thread, which would otherwise be starved during the step.
             wait_for_delivery()
 
-    def show_question(self, question: str) -> None:
+    def show_question(self, session: Session, question: str) -> None:
         """Freeze the diagram under a question. Steps taken meanwhile become part of the next animation."""
         if self._widget is not None and (shown := self._widget.view_data):
+            frames = self._serialize([replace(self._frames[-1], events=())])
+            add_deciding_facts(frames[0], self._frames[-1].view, build_cluster_view(session.world), self.lang)
             self._widget.view_data = {
                 **shown,
                 "number": next(self._numbers),
@@ -140,8 +143,9 @@ class ClusterAnimator:
                 "summary": "",
                 "translation": "",
                 "moved": {},
+                "rebooted": [],
                 "question": question,
-                "frames": self._serialize([replace(self._frames[-1], events=())]),
+                "frames": frames,
                 "revision": self.revision,
                 "position": None,
                 "has_earlier": False,
@@ -279,7 +283,6 @@ class ClusterAnimator:
         self._number = self._number or next(self._numbers)
         self.animation = animation
         self._start = self._seek_start = self._start if keep_events else len(session.history) - len(new)
-        moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if new else {}
         also = build_headline(before, new, self.second_language) if new and self.second_language else ""
         view = animation.frames[-1].view
         if keep_events and self._caption and self._caption[0] == view:  # The previous caption is still true.
@@ -288,7 +291,8 @@ class ClusterAnimator:
             end = len(session.history)
             self.captioned_steps = range(end - len(new) if animation.summary else end, end)
         self._caption = view, animation.summary, also
-        self._send(session, name, animation, at_rest=at_rest, moved=moved, also=also, keep_events=keep_events)
+        origin = before if new else None
+        self._send(session, name, animation, at_rest=at_rest, before=origin, also=also, keep_events=keep_events)
         self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
 
     def _mark_shown(self, session: Session, *, may_continue: bool) -> None:
@@ -339,7 +343,7 @@ class ClusterAnimator:
         veil: str = "",
         more: bool = False,
         at_rest: bool = False,
-        moved: dict[str, str] | None = None,
+        before: World | None = None,
         also: str = "",
         keep_events: bool = False,
     ) -> None:
@@ -352,6 +356,7 @@ class ClusterAnimator:
         self._frames = (*self._steppable, *animation.frames) if keep_events else animation.frames
         if not (keep_events or more):
             self._steppable = animation.frames if any(frame.events for frame in animation.frames) else ()
+        moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if before else {}
         self._widget.present = None
         self._widget.view_data = {
             "number": self._number,
@@ -369,7 +374,8 @@ class ClusterAnimator:
             "incomplete": more,
             "placeholder": veil,
             "question": "",
-            "moved": moved or {},
+            "moved": moved,
+            "rebooted": list_rebooted_nodes(before, session.world) if before else [],
             "translation": also,
             "labels": translate_labels(self.lang, hint),
         }
@@ -401,6 +407,16 @@ def _count_events_until(frames: Sequence[AnimationFrame], time: float) -> int:
 
 def _count_events(steps: tuple[Step, ...]) -> int:
     return sum(len(step.records) for step in steps)
+
+
+def list_rebooted_nodes(before: World, after: World) -> list[str]:
+    """Return the nodes that are running in both states, but have booted in between."""
+    running = {name: machine for name, machine in before.machines.items() if machine.on}
+    return [
+        name
+        for name, machine in after.machines.items()
+        if machine.on and name in running and machine.booted_at != running[name].booted_at
+    ]
 
 
 def find_moved_instances(before: ClusterView, after: ClusterView) -> dict[str, str]:

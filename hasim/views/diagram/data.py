@@ -11,7 +11,7 @@ class CountdownData(TypedDict):
 
 
 class InstanceData(TypedDict):
-    """A resource on a node. `position` is its index in the configuration."""
+    """A resource on a node. `position` is its index in the configuration. A helper is drawn without detail."""
 
     id: str
     key: str
@@ -21,6 +21,7 @@ class InstanceData(TypedDict):
     role: str
     css_class: str
     untracked: bool
+    is_helper: bool
     note: str
     selection: str
     position: int
@@ -110,7 +111,7 @@ class FactData(TypedDict):
 
 
 class DeviceData(TypedDict):
-    """A host or shared disk. `wires` holds the state of its connection to each node."""
+    """A host or shared disk. `wires` holds the state of each connection that is drawn."""
 
     name: str
     icon: str
@@ -123,12 +124,11 @@ class DeviceData(TypedDict):
 
 
 class FencingData(TypedDict):
-    """A fencing operation. `via` names the host that performs it, if any."""
+    """A fencing operation."""
 
     origin: str
     target: str
     phase: str
-    via: str
     request: str
 
 
@@ -154,11 +154,20 @@ class MechanismsData(TypedDict):
     monitors: dict[str, CountdownData | None]
 
 
+class InventoryData(TypedDict):
+    """The configured resources, for which the cards reserve room. `resources` leaves out the helpers."""
+
+    resources: list[str]
+    group_count: int
+    has_helpers: bool
+
+
 class SceneData(MechanismsData):
-    """The state of the cluster at `time`, in milliseconds."""
+    """The state of the cluster at `time`, in milliseconds. `inventory` is None while no node runs the cluster."""
 
     time: int
     clock: str
+    inventory: InventoryData | None
     nodes: list[NodeData]
     client: ClientData | None
     inactive: list[InactiveData]
@@ -204,7 +213,6 @@ class DiagramLabels(TypedDict):
     """The translated labels of the cluster view."""
 
     region: str
-    network: str
     split: str
     hint: str
     client: str
@@ -215,6 +223,7 @@ class DiagramLabels(TypedDict):
     up: str
     link: str
     why: str
+    rebooted: str
 
 
 class AnimationData(TypedDict):
@@ -222,7 +231,7 @@ class AnimationData(TypedDict):
 
     `number` stays the same while frames are added to an `incomplete` animation. With `skip_animation`, the last frame
     is shown immediately. `placeholder` replaces the diagram, and `question` replaces the caption. `moved` maps instance
-    keys to their previous node.
+    keys to their previous node, and `rebooted` lists the nodes that have restarted.
 
     `revision` changes with every message. The answer to a seek has the `position` of the event to show. If it holds the
     frames of an earlier step, `later_time` is when that step ended, and the last frame is still the current state.
@@ -244,6 +253,7 @@ class AnimationData(TypedDict):
     placeholder: str
     question: str
     moved: dict[str, str]
+    rebooted: list[str]
     translation: str
     labels: DiagramLabels
 

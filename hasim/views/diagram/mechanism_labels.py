@@ -33,30 +33,50 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
     groups = group_nodes(view)
     devices = [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
     devices += [_serialize_host(view, host, lang) for host in view.hosts]
-    # If the row wraps, the devices whose wires matter most must stay next to the nodes.
     devices.sort(key=lambda device: device["icon"] in ("gateway", "other"))
     facts = {node.name: list(_list_facts(view, node, lang)) for node in view.nodes}
     # An arrow would suggest that a manual confirmation powers the node off.
-    arrows = [_serialize_fencing(view, item, lang) for item in mechanisms.fencing if item.method != "manual"]
+    arrows = [_serialize_fencing(item, lang) for item in mechanisms.fencing if item.method != "manual"]
     return {
         "links": [sorted(map(sorted, cuts)) for cuts in mechanisms.links],
-        "partitions": _serialize_partitions(view, groups, lang),
+        "partitions": _serialize_partitions(view, lang, with_votes=_is_membership_disturbed(view)),
         "broken_links": _serialize_broken_links(view, groups, lang),
         "facts": {name: lines for name, lines in facts.items() if lines},
         "devices": devices,
         "fencing": arrows,
-        "settings": serialize_settings(view, lang),
+        "settings": serialize_settings(view, lang) if _uses_settings(view) else [],
         "monitors": _serialize_monitors(view, lang),
     }
 
 
-def _serialize_fencing(view: ClusterView, fencing: FencingView, lang: str) -> FencingData:
+def _is_membership_disturbed(view: ClusterView) -> bool:
+    """Return whether a node or a link is lost, which brings quorum and fencing into play."""
+    is_any_node_out = any(node.display_state not in MEMBER_STATES or node.quorate is False for node in view.nodes)
+    is_split = any(node.partition for node in view.nodes)
+    return is_any_node_out or is_split or any(view.mechanisms.links) or bool(view.mechanisms.frozen)
+
+
+def _uses_settings(view: ClusterView) -> bool:
+    """Return whether fencing and quorum matter. They do not in an intact cluster that has turned both off."""
+    mechanisms = view.mechanisms
+    are_both_off = not mechanisms.fencing_enabled and mechanisms.quorum_policy == "ignore"
+    return not are_both_off or len(view.nodes) > 2 or _is_membership_disturbed(view)
+
+
+def add_deciding_facts(scene: MechanismsData, shown: ClusterView, hidden: ClusterView, lang: str) -> None:
+    """Add to the `scene` of a question the settings and the votes that decide its `hidden` result."""
+    if _uses_settings(hidden):  # The hidden steps may have changed them.
+        scene["settings"] = serialize_settings(hidden, lang)
+    if _is_membership_disturbed(hidden):
+        scene["partitions"] = _serialize_partitions(shown, lang, with_votes=True)
+
+
+def _serialize_fencing(fencing: FencingView, lang: str) -> FencingData:
     is_pending = fencing.phase == "pending"
     return {
         "origin": fencing.origin,
         "target": fencing.target,
         "phase": fencing.phase,
-        "via": _find_address(view, fencing),
         "request": translate("diagram.message.fence", lang, node=fencing.target) if is_pending else "",
     }
 
@@ -107,16 +127,14 @@ def serialize_countdown(countdown: Countdown | None, lang: str) -> CountdownData
     return {"text": text, "fraction": round(fraction, 2)}
 
 
-def _serialize_partitions(view: ClusterView, groups: Sequence[list[str]], lang: str) -> list[PartitionData] | None:
+def _serialize_partitions(view: ClusterView, lang: str, *, with_votes: bool) -> list[PartitionData] | None:
     """Serialize the groups of nodes, or return None if the view does not describe the network."""
     if not view.has_network:
         return None
-    voting_groups = [group for group in groups if any(name in view.mechanisms.votes for name in group)]
-    is_split = len(voting_groups) > 1
-    return [_serialize_partition(view, group, is_split, lang) for group in groups]
+    return [_serialize_partition(view, group, with_votes, lang) for group in group_nodes(view)]
 
 
-def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, lang: str) -> PartitionData:
+def _serialize_partition(view: ClusterView, names: list[str], with_votes: bool, lang: str) -> PartitionData:
     """Serialize a group of nodes, with the votes and the timer of the first one that has them."""
     mechanisms = view.mechanisms
     # A frozen Corosync counts neither votes nor time.
@@ -125,7 +143,7 @@ def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, la
     if members:
         votes = mechanisms.votes[members[0]]
         # Votes are irrelevant in a healthy two-node cluster without a quorum device.
-        if is_split or any(mechanisms.links) or votes.expected > 2 or not votes.quorate:
+        if with_votes or votes.expected > 2 or not votes.quorate:
             shown_votes = _serialize_votes(votes, mechanisms.quorum_policy, lang)
     timer = next((mechanisms.membership[name] for name in names if name in mechanisms.membership), None)
     return {"nodes": names, "members": members, "votes": shown_votes, "countdown": serialize_countdown(timer, lang)}
@@ -211,9 +229,12 @@ def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator
     """Yield a line for each other partition that sees the node in another state than its card shows."""
     # Narrow cards have space only for short, important notes.
     has_wide_cards = len(view.nodes) <= 3
+    inquorate = {each.name for each in view.nodes if each.quorate is False}
     is_fencing_target = any(fencing.target == node.name for fencing in view.mechanisms.fencing)
     for observer, belief in view.mechanisms.beliefs.get(node.name, {}).items():
         if belief == "unclean" and node.state != "unclean":
+            if not has_wide_cards and observer in inquorate:
+                continue
             key = "diagram.peer_view.unclean" if has_wide_cards else "diagram.peer_view.unclean.short"
             tone = "error"
         elif belief in MEMBER_STATES and node.state in ("off", "booting"):
@@ -252,20 +273,12 @@ def _list_storage_facts(view: ClusterView, node: str, lang: str) -> Iterator[Fac
             yield _create_fact("cut", "error", translate("diagram.disk.lost", lang, disk=disk.path))
 
 
-def _find_address(view: ClusterView, fencing: FencingView) -> str:
-    """Return the host through which a node is fenced, or "" if there is none."""
-    hosts = [host for host in view.hosts if host.kind == "fence"]
-    if fencing.phase == "failed":  # A failed operation does not record its devices.
-        return hosts[0].name if len(hosts) == 1 else ""
-    return next((host.name for host in hosts if fencing.device in host.devices), "")
-
-
 def _list_running(view: ClusterView) -> list[str]:
     return [node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")]
 
 
 def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
-    """Serialize a host outside the cluster, with a wire to each running node."""
+    """Serialize a host outside the cluster. It has wires if it votes or if a node has lost it."""
     running = _list_running(view)
     lost = [name for name in running if host.down or name in host.unreachable_from]
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
@@ -282,16 +295,21 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
         if 0 < len(voted) < len(view.mechanisms.votes):
             note = translate("diagram.host.votes", lang, nodes=format_list(voted, lang))
             tone = tone or "accent"
+    elif not lost or len(view.nodes) > 2:
+        wires = {}  # The note says enough.
+    # The address is needed only to tell hosts apart.
+    is_ambiguous = host.kind == "other" or sum(other.kind == host.kind for other in view.hosts) > 1
+    label = host.name if is_ambiguous else ", ".join(host.devices)
     title = translate(f"diagram.host.{host.kind}", lang)
     return {
         "name": host.name,
         "icon": host.kind,
-        "title": f"{title} {', '.join(host.devices)}".strip(),
+        "title": f"{title} {label}".strip(),
         "note": note,
         "tone": tone,
         "wires": wires,
         "selection": str(Selection("host", (host.name,))),
-        "is_needed": host.is_needed,
+        "is_needed": host.kind != "gateway" or bool(lost),
     }
 
 
@@ -314,7 +332,7 @@ def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> DeviceData:
     return {
         "name": disk.path,
         "icon": "disk",
-        "title": translate("diagram.disk", lang),
+        "title": f"{translate('diagram.disk', lang)} {disk.path}",
         "note": note,
         "tone": tone,
         "wires": wires,

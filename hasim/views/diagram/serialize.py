@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Final
 
 from hasim.i18n import format_list, join_sentences, translate
@@ -15,6 +16,7 @@ from hasim.views.diagram.data import (
     DiagramLabels,
     InactiveData,
     InstanceData,
+    InventoryData,
     NodeData,
     RestrictionData,
     SceneData,
@@ -99,10 +101,19 @@ def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[clust
     return {
         "time": view.time,
         "clock": view.clock,
+        "inventory": _serialize_inventory(view) if view.has_status else None,
         "nodes": [_serialize_node(view, node, stopped, lang) for node in view.nodes],
         **serialize_mechanisms(view, lang),
         "client": _serialize_client(view.client, lang) if view.client else None,
         "inactive": [_serialize_inactive(resource, lang) for resource in view.inactive],
+    }
+
+
+def _serialize_inventory(view: cluster.ClusterView) -> InventoryData:
+    return {
+        "resources": [resource.id for resource in view.resources if not resource.is_helper],
+        "group_count": len({resource.group for resource in view.resources if resource.group}),
+        "has_helpers": any(resource.is_helper for resource in view.resources),
     }
 
 
@@ -115,9 +126,13 @@ def _serialize_node(
     for instance in stopped:
         if instance.node.name == node.name:
             resources.append({**_serialize_instance(instance, positions, lang), "css_class": "stopped", "note": ""})
-    # The short label is the most important one, without the detail after a colon or a Japanese parenthesis.
-    main_label = list_node_labels(node, lang)[-1]
-    short_label = main_label.partition(":")[0].partition("（")[0]
+    # A fence device that is drawn as a host appears on a card only if its resource has a problem.
+    drawn_devices = {device for host in view.hosts for device in host.devices}
+    resources = [item for item in resources if not (item["is_helper"] and item["id"] in drawn_devices)]
+    # The frame of a partition tells whether it has quorum.
+    short_label = list_node_labels(replace(node, quorate=None) if view.has_network else node, lang)[-1]
+    if node.fencing:  # Drop the detail after a colon or a Japanese parenthesis.
+        short_label = short_label.partition(":")[0].partition("（")[0]
     return {
         "name": node.name,
         "state": node.display_state,
@@ -160,10 +175,18 @@ def _serialize_instance(instance: cluster.InstanceView, positions: dict[str, int
         "role": label_role(instance),
         "css_class": _CSS_CLASSES[instance.state],
         "untracked": instance.state == "untracked",
+        "is_helper": instance.resource.is_helper and not _needs_attention(instance),
         "note": label_instance(instance, lang),
         "selection": str(cluster.Selection("resource", (instance.resource.id, instance.node.name))),
         "position": positions.get(instance.resource.id, 0),
     }
+
+
+def _needs_attention(instance: cluster.InstanceView) -> bool:
+    """Return whether an instance has a problem other than the loss of its node."""
+    resource, node = instance.resource, instance.node
+    has_failed = instance.state not in ("running", "pending") or node.name in resource.fail_counts
+    return has_failed and node.display_state in cluster.MEMBER_STATES
 
 
 def _serialize_inactive(resource: cluster.ResourceView, lang: str) -> InactiveData:
@@ -189,7 +212,6 @@ def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
     """Return the labels of the cluster view. `hint` replaces the default caption."""
     return {
         "region": translate("diagram.region", lang),
-        "network": translate("diagram.network", lang),
         "hint": hint or translate("diagram.hint", lang),
         "client": translate("diagram.client", lang),
         "inactive": translate("diagram.inactive", lang),
@@ -200,4 +222,5 @@ def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
         "up": translate("diagram.up", lang),
         "link": translate("diagram.link", lang, number="#"),
         "why": translate("panel.why", lang),
+        "rebooted": translate("diagram.rebooted", lang),
     }

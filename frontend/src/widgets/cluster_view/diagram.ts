@@ -2,7 +2,7 @@
 // Selectable elements have `data-hasim-selection`, and containers that forward clicks to one have
 // `data-hasim-default-selection`. input_listener.ts handles their mouse and keyboard events.
 
-import { createBox, createElement, createText } from "../../dom";
+import { type Child, createBox, createElement, createText } from "../../dom";
 import type {
   CountdownData,
   DeviceData,
@@ -18,17 +18,18 @@ import type {
   ScoreData,
   ScoreOverlayData,
   SettingData,
-  VotesData,
 } from "../../generated/messages";
 import { createIcon } from "./icons";
-import { findPartition, listTopLevelNodes, usesGrid } from "./layout";
-import { fillSlots, needsFenceArrow, type Slots } from "./steps";
+import { findPartition, isSplit, type Layout, listRuns, listTopLevelNodes, usesGrid } from "./layout";
+import { fillSlots, type Slots } from "./steps";
 
 export interface RenderContext {
   frame: SceneData & Partial<FrameData & EventData>;
   labels: DiagramLabels;
   /** The previous node of each resource instance that has moved. */
   moved: Record<string, string>;
+  /** The nodes that have rebooted. */
+  rebooted: string[];
   /** The space to reserve for other frames of the animation. */
   slots: Slots | null;
   scores: ScoreOverlayData | null;
@@ -67,22 +68,24 @@ const findMessage = (frame: RenderContext["frame"], kind: string, node: string, 
     ?.text;
 
 /** Create an invisible element that has the size of a resource. */
-const createVacancy = ({ id, kind, clone }: InstanceData) =>
-  createBox(`hasim-vacancy ${clone ? "clone" : ""}`, createIcon(kind), createText("", id));
+const createVacancy = ({ id, kind, clone, is_helper: isHelper }: InstanceData) =>
+  createBox(`hasim-vacancy ${clone ? "clone" : ""} ${isHelper ? "helper" : ""}`, createIcon(kind), createText("", id));
 
 function createResource(
-  { id, key, kind, role, note, clone, selection, css_class: cssClass }: InstanceData,
+  { id, key, kind, role, note, clone, selection, css_class: cssClass, is_helper: isHelper }: InstanceData,
   node: string,
   context: RenderContext,
 ) {
   const origin = context.moved[key];
   const isPromoted = ["Promoted", "Master"].includes(role);
   const monitor = context.frame.monitors[selection];
+  const isSelected = context.scores?.members.includes(id);
   const flags: Record<string, unknown> = {
+    helper: isHelper && !isSelected,
     clone,
     promoted: isPromoted,
     moved: origin,
-    selected: context.scores?.members.includes(id),
+    selected: isSelected,
   };
   const element = createBox(
     ["hasim-resource", cssClass, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
@@ -149,8 +152,9 @@ function createScore({ total, negative, chosen, terms }: ScoreData, context: Ren
   );
 }
 
-function createVotes(votes: VotesData | null | undefined) {
-  if (!votes) return null;
+/** Create the votes of a partition. While its membership is about to change, a countdown replaces their numbers. */
+function createVotes({ votes, countdown }: PartitionData) {
+  if (!votes) return createCountdown(countdown);
   const kinds =
     votes.own + votes.device + votes.missing > MAX_VOTE_MARKS ? [] : (["own", "device", "missing"] as const);
   const marks = kinds.flatMap((kind) => Array.from({ length: votes[kind] }, () => createElement("i", kind)));
@@ -158,15 +162,13 @@ function createVotes(votes: VotesData | null | undefined) {
     `hasim-votes ${votes.quorate ? "quorate" : "inquorate"}`,
     marks.length && createBox("hasim-vote-marks", ...marks),
     createElement("b", "", votes.verdict),
-    createText("", votes.text),
     votes.note && addTooltip(createElement("span", "hasim-votes-note", votes.note), votes.help),
+    createCountdown(countdown) ?? createText("", votes.text),
   );
 }
 
-function createPartitionLabel(frame: SceneData, index: number) {
-  if (index < 0 || !frame.partitions || frame.partitions.length < 2) return null;
-  return createElement("b", `hasim-partition-label series-${index % 4}`, String.fromCharCode(65 + index));
-}
+const createPartitionLabel = (index: number) =>
+  index >= 0 && createElement("b", "hasim-partition-label", String.fromCharCode(65 + index));
 
 /** Create the labels of the token that a node is missing and of the fencing that it has requested. */
 function createNodeMessages({ name }: NodeData, { frame }: RenderContext) {
@@ -178,33 +180,30 @@ function createNodeMessages({ name }: NodeData, { frame }: RenderContext) {
   return messages.some(Boolean) && createBox("hasim-node-messages", ...messages);
 }
 
-function createNode(node: NodeData, context: RenderContext): HTMLElement {
-  const { frame } = context;
-  const isGrid = usesGrid(frame);
-  const index = findPartition(frame, node.name);
-  const partition = isGrid ? null : frame.partitions?.find(({ members }) => members.includes(node.name));
+function createNode(node: NodeData, context: RenderContext, hasLetter = false): HTMLElement {
+  const { frame, labels } = context;
   const score = context.scores?.nodes[node.name];
-  const state = isGrid && ["online", "fencing"].includes(node.state) ? node.short_label : node.label;
   const header = createBox(
     "hasim-node-header",
-    (isGrid && createPartitionLabel(frame, index)) || createIcon("server"),
+    (hasLetter && createPartitionLabel(findPartition(frame, node.name))) || createIcon("server"),
     createElement("b", "hasim-node-name", node.name),
-    node.dc && createElement("abbr", "hasim-dc", "DC"),
-    createText("hasim-node-state", state),
+    node.dc && createElement("abbr", `hasim-dc ${frame.settings.length ? "" : "receded"}`, "DC"),
+    createText("hasim-node-state", node.short_label),
   );
-  const footer = createBox(
-    "hasim-node-footer",
-    ...(frame.facts[node.name] || []).map(createFact),
-    createCountdown(partition?.countdown),
-    createVotes(partition?.votes),
-    score && createScore(score, context),
-  );
+  const facts = [...(frame.facts[node.name] || [])];
+  const isFenced = facts.some(({ icon }) => icon === "fence");
+  if (context.rebooted.includes(node.name) && !isFenced)
+    facts.push({ icon: "reboot", tone: "warning", text: labels.rebooted, countdown: null });
+  const footer = createBox("hasim-node-footer", ...facts.map(createFact), score && createScore(score, context));
   const card = createBox(
     `hasim-node ${node.state} ${node.kind} ${node.quorate === false ? "inquorate" : ""}`,
     makeSelectable(header, node.selection, `${node.name}: ${node.label}`),
-    createResources(node, context),
-    ...node.restrictions.map(createRestriction),
-    ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, context)),
+    createBox(
+      "hasim-node-body",
+      createResources(node, context),
+      ...node.restrictions.map(createRestriction),
+      ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, context)),
+    ),
     footer,
     createNodeMessages(node, context),
   );
@@ -238,61 +237,62 @@ function createPairLinks({ frame, labels }: RenderContext, a: string, b: string)
   return makeSelectable(box, `link:${a}|${b}`, `${a} – ${b}`, ...names);
 }
 
-/** Create the gap between two partitions, which has a cut cable if no link connects them. */
-function createGap({ frame }: RenderContext, one: string[], other: string[]) {
-  const isSevered = frame.links.every((cuts) => one.every((a) => other.every((b) => isCut(cuts, a, b))));
-  if (!isSevered) return createBox("hasim-link");
-  return createBox("hasim-link cut", createBox("hasim-link-line cut", createBox("hasim-cable", createIcon("cut"))));
-}
-
 const createSplitButton = ({ split }: DiagramLabels) =>
   makeSelectable(createBox("hasim-split", createIcon("cut"), split), NETWORK_SELECTION, split);
 
-/** Create the connectivity overview: one box per partition with its votes, and the cut links in between. */
-function createNetwork(context: RenderContext, partitions: PartitionData[]) {
-  const { frame, labels } = context;
-  const network = createBox("hasim-network");
-  network.setAttribute("role", "group");
-  network.setAttribute("aria-label", labels.network);
-  network.dataset.hasimDefaultSelection = NETWORK_SELECTION;
-  partitions.forEach(({ nodes, votes, countdown }, index) => {
-    if (index) network.append(createGap(context, partitions[index - 1].nodes, nodes));
-    const members = nodes.map((name) => createText("", name));
-    network.append(
-      createBox(
-        `hasim-partition ${partitions.length > 1 ? `series-${index % 4}` : ""}`,
-        createBox("hasim-partition-members", createPartitionLabel(frame, index), ...members),
-        createVotes(votes),
-        createCountdown(countdown),
-      ),
-    );
-  });
-  for (const { text, selection } of frame.broken_links)
-    network.append(makeSelectable(createElement("span", "hasim-broken-link", text), selection, text));
-  return network;
+function createPartition(frame: SceneData, partition: PartitionData, ...content: Child[]) {
+  const state = partition.votes?.quorate === false ? "inquorate" : "";
+  const box = createBox(`hasim-partition ${isSplit(frame) ? "framed" : ""} ${state}`, ...content);
+  if (usesGrid(frame)) box.dataset.hasimDefaultSelection = NETWORK_SELECTION;
+  return box;
 }
 
-function createNodes(context: RenderContext) {
-  const { frame } = context;
-  const isGrid = usesGrid(frame);
-  const nodes = listTopLevelNodes(frame);
-  const container = createBox(`hasim-nodes ${isGrid ? "grid" : ""} ${nodes.length > 5 ? "dense" : ""}`);
-  nodes.forEach((node, index) => {
-    if (index && !isGrid) container.append(createPairLinks(context, nodes[index - 1].name, node.name));
-    container.append(createNode(node, context));
+/** Create a frame around the adjacent cards of each partition. The widest frame of a partition has its votes. */
+function createFrames(frame: SceneData, hasLetters: boolean) {
+  return (frame.partitions ?? []).flatMap((partition, index) => {
+    let runs = listRuns(frame, isSplit(frame) ? partition.nodes : partition.members);
+    if (!isSplit(frame) && runs.length) runs = [[runs[0][0], runs[runs.length - 1][1]]];
+    runs.sort((a, b) => b[1] - b[0] - (a[1] - a[0]));
+    return runs.map(([first, last], rank) => {
+      const votes = rank === 0 && createVotes(partition);
+      const box = createPartition(frame, partition, hasLetters && createPartitionLabel(index), votes);
+      box.style.gridArea = `1 / ${first + 1} / 3 / ${last + 2}`;
+      return box;
+    });
   });
+}
+
+/** Create the votes below several rows of cards, which frames cannot enclose. */
+function createPartitionList(frame: SceneData) {
+  const boxes = (frame.partitions ?? []).map((partition, index) =>
+    createPartition(frame, partition, isSplit(frame) && createPartitionLabel(index), createVotes(partition)),
+  );
+  return createBox("hasim-partition-list", ...boxes);
+}
+
+function createNodes(context: RenderContext, { columns }: Layout) {
+  const { frame } = context;
+  const nodes = listTopLevelNodes(frame);
+  const hasOneRow = nodes.length <= columns;
+  const isScattered = frame.partitions?.some((partition) => listRuns(frame, partition.nodes).length > 1);
+  const hasLetters = isSplit(frame) && (!hasOneRow || Boolean(isScattered));
+  const container = createBox(`hasim-nodes ${usesGrid(frame) ? "grid" : ""} ${nodes.length > 5 ? "dense" : ""}`);
+  container.append(...(hasOneRow ? createFrames(frame, hasLetters) : [createPartitionList(frame)]));
+  nodes.forEach((node, index) => {
+    if (index && !usesGrid(frame)) container.append(createPairLinks(context, nodes[0].name, node.name));
+    const card = container.appendChild(createNode(node, context, hasLetters));
+    card.style.gridArea = `${Math.floor(index / columns) + 1} / ${(index % columns) + 1}`;
+  });
+  container.style.setProperty("--hasim-columns", String(columns));
+  container.style.setProperty("--hasim-rows", String(Math.ceil(nodes.length / columns) || 1));
   return container;
 }
 
 function createDevice({ name, icon, title, note, tone, selection, is_needed: isNeeded }: DeviceData) {
-  const text = createBox(
-    "",
-    createBox("", createText("hasim-device-title", `${title} `), createText("hasim-device-name", name)),
-    createText("hasim-device-note", note),
-  );
+  const text = createBox("", createText("hasim-device-title", title), createText("hasim-device-note", note));
   const element = createBox(`hasim-device ${icon} ${tone} ${isNeeded ? "" : "unneeded"}`, createIcon(icon), text);
-  element.dataset.device = name;
-  return selection ? makeSelectable(element, selection, `${title} ${name}`, note) : element;
+  element.dataset.device = element.title = name;
+  return selection ? makeSelectable(element, selection, title, name, note) : element;
 }
 
 const createSetting = ({ label, value, option, tone }: SettingData) =>
@@ -314,8 +314,8 @@ function createInactive({ frame, labels, scores }: RenderContext) {
   return items.length && createBox("hasim-inactive", createText("", labels.inactive), ...items);
 }
 
-/** Create the diagram of one frame. */
-export function createDiagram(context: RenderContext): HTMLElement {
+/** Create the diagram of one frame. Its rows have fixed heights, so that their content never moves the cards. */
+export function createDiagram(context: RenderContext, layout: Layout): HTMLElement {
   const { frame, labels } = context;
   const client =
     frame.client &&
@@ -325,25 +325,19 @@ export function createDiagram(context: RenderContext): HTMLElement {
       createElement("b", "", labels.client),
       createText("", frame.client.label),
     );
-  const settings = frame.settings.length && createBox("hasim-settings", ...frame.settings.map(createSetting));
-  const devices = frame.devices.map(createDevice);
-  const hasFenceArrow = context.slots?.hasFenceArrow || needsFenceArrow(frame);
-  const deviceList = devices.length && createBox(`hasim-devices ${devices.length > 4 ? "dense" : ""}`, ...devices);
-  const footer =
-    usesGrid(frame) && frame.partitions
-      ? createBox(
-          "hasim-diagram-footer",
-          createNetwork(context, frame.partitions),
-          createSplitButton(labels),
-          deviceList,
-        )
-      : deviceList;
-  return createBox(
-    `hasim-diagram ${hasFenceArrow ? "with-fence-arrow" : ""}`,
-    settings,
-    client,
-    createNodes(context),
-    footer,
-    createInactive(context),
+  const settings = createBox("hasim-settings", ...frame.settings.map(createSetting));
+  const splitButton = usesGrid(frame) && frame.partitions && createSplitButton(labels);
+  const brokenLinks = (usesGrid(frame) ? frame.broken_links : []).map(({ text, selection }) =>
+    makeSelectable(createElement("span", "hasim-broken-link", text), selection, text),
   );
+  const diagram = createBox(
+    "hasim-diagram",
+    createBox("hasim-diagram-header", settings, client, splitButton),
+    createNodes(context, layout),
+    createBox("hasim-diagram-footer", createInactive(context), ...brokenLinks, ...frame.devices.map(createDevice)),
+  );
+  diagram.dataset.density = layout.density;
+  diagram.style.fontSize = `${layout.size}px`;
+  diagram.style.setProperty("--hasim-vote-lines", String(layout.voteLines));
+  return diagram;
 }

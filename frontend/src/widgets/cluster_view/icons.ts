@@ -16,6 +16,7 @@ const ICONS: Record<string, string> = {
   watchdog: "M12 6a8 8 0 1 0 0 16 8 8 0 0 0 0-16zM12 10v4l3 2M9 2h6M12 2v4",
   belief: "M2 12c4-9 16-9 20 0-4 9-16 9-20 0zM12 9a3 3 0 1 0 0 6 3 3 0 0 0 0-6z",
   cut: "M6 3a3 3 0 1 0 0 6 3 3 0 0 0 0-6zM6 15a3 3 0 1 0 0 6 3 3 0 0 0 0-6zM8.2 8.2 21 20M8.2 15.8 21 4",
+  reboot: "M20 12a8 8 0 1 1-2.5-5.8M18.5 2v5h-5",
   failure: "M12 3 2 21h20zM12 10v5M12 18h.01",
 };
 ICONS.sbd = ICONS.disk;

@@ -77,6 +77,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
       frame,
       labels: data.labels,
       moved,
+      rebooted: isResult ? data.rebooted : [],
       slots: reserved,
       scores: model.get("scores"),
       hasScores,
@@ -108,16 +109,8 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     else renderer.show(createContext(currentEvent ?? data.frames[current], isResultShown), previousBoxes);
   }
 
-  /** Choose one scale for all frames and events. This is skipped while the step is still being computed. */
-  function rescale() {
-    const isAnimated = !data.placeholder && !data.incomplete && (data.frames.length > 1 || events.length > 1);
-    const contexts = [...data.frames, ...events].map((frame) => createContext(frame, false));
-    renderer.rescale(isAnimated ? [...contexts, createContext(data.frames[data.frames.length - 1], true)] : []);
-  }
-
   function redraw() {
     if (source !== model.get("view_data")) return; // `update` is about to run
-    rescale();
     drawDiagram();
   }
 
@@ -229,7 +222,6 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     const isContinuation = !isFirst && data.number === latest.number;
     const shown = currentEvent ?? data.frames[current];
     source = latest;
-    if (!isContinuation) viewport.classList.remove("hasim-tall", "hasim-crowded");
     data = applyPresent(source, model.get("present"));
     // Measuring forces a layout, so it is skipped for a first frame in which nothing can move.
     const canMove = !isContinuation && !data.skip_animation && shown && hasArrivals(shown, data.frames[0]);
@@ -243,7 +235,6 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     if (root.lang !== data.lang) root.lang = data.lang; // setting it restyles every descendant
     root.setAttribute("aria-label", data.labels.region);
     caption.update(data);
-    rescale();
     if (announcement.textContent !== data.summary) announcement.textContent = data.summary;
     isSkipped = isSkipped && isContinuation;
     const [position, queued] = [isSeeking ? data.position : null, queuedSeek];
@@ -279,13 +270,16 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     isSkipped = true;
     showResult();
   }
-  const resizeObserver = new ResizeObserver(redraw);
+  const resizeObserver = new ResizeObserver(() => {
+    renderer.measureRoom();
+    redraw();
+  });
   resizeObserver.observe(viewport);
   window.addEventListener("keydown", skip, { capture: true, signal });
   root.addEventListener(SEEK_EVENT, (event) => seek((event as CustomEvent<Seek>).detail));
   root.addEventListener("click", skip, { capture: true });
 
-  /** Let the browser paint the first frame of a step before the rest of the animation is measured. */
+  /** Let the browser paint the first frame of a step before the rest of the animation is processed. */
   let paintTimer = 0;
   function onChange() {
     if (paintTimer) return;

@@ -1,38 +1,70 @@
-// Chooses the diagram's grid and scale. This module does not access the DOM.
+// Chooses the diagram's grid and scale from the viewport and the configuration. This module does not access the DOM.
 
-import type { SceneData } from "../../generated/messages";
+import type { InventoryData, SceneData } from "../../generated/messages";
 
-/** An index into DENSITIES and a font size in pixels. */
-export type Scale = { density: number; size: number };
-type TryScale = (scale: Scale) => boolean;
+export interface Layout {
+  /** Resources are drawn as rows with icons, as pills side by side, or as squares. */
+  density: "full" | "compact" | "minimal";
+  /** The font size in pixels. */
+  size: number;
+  columns: number;
+  /** The lines of text that are reserved for the votes of a partition. */
+  voteLines: number;
+}
 
-/** The levels of detail, from highest to lowest. `minFontRatio` is a fraction of the smallest legible font size. */
-export const DENSITIES = [
-  { name: "full", minFontRatio: 1 },
-  { name: "compact", minFontRatio: 1 },
-  { name: "minimal", minFontRatio: 0.4 },
-];
+/** The viewport and the largest font size, in pixels. */
+export type Room = { width: number; height: number; maxSize: number };
+
 const MIN_FONT_SIZE_PX = 11;
 const DEFAULT_FONT_SIZE_PX = 15;
-const FONT_SIZE_TOLERANCE_PX = 0.5;
+const FONT_SIZE_STEP_PX = 0.5;
+const MINIMAL_FONT_RATIO = 0.8;
 const LARGE_MODE_LINES = 18; // lines of text per window height
 const MAX_SINGLE_ROW_NODES = 5;
 const MIN_SINGLE_ROW_CARD_WIDTH_PX = 100;
 const CARD_ASPECT_RATIO = 2;
+/** Every card has room for this many resources, even if an even spread would give it fewer. */
+const MIN_RESERVED_RESOURCES = 6;
+
+// These lengths follow diagram.css.
+const MIN_WIDTH_EM = 35;
+const MARGIN_ROWS_EM = 7.6; // the client, the devices, and their wires
+const CARD_GAP_EM = 1.2;
+const LINE_EM = 1.2;
+const HEADER_EM = 2;
+const RESOURCE_ROW_EM = 1.7;
+const PILL_ROW_EM = 1.5;
+const CHARACTER_EM = 0.6;
+const NARROW_CARD_EM = 13;
+const MIN_FULL_CARD_EM = 9;
 
 /** Return the nodes that have their own card. A guest node is drawn inside the card of its host. */
 export const listTopLevelNodes = (frame: SceneData) => frame.nodes.filter((node) => !node.host);
 
-/** Return whether the nodes form a grid above a network overview, instead of a pair with links in between. */
+/** Return whether the nodes form a grid, instead of a pair with links in between. */
 export const usesGrid = (frame: SceneData) => listTopLevelNodes(frame).length > 2;
 
 /** Return the index of a node's partition, or -1. `partitions` is null if the network is unknown. */
 export const findPartition = (frame: SceneData, name: string) =>
   frame.partitions?.findIndex(({ nodes }) => nodes.includes(name)) ?? -1;
 
+export const isSplit = (frame: SceneData) => (frame.partitions?.length ?? 0) > 1;
+
+/** Return the first and last position of each run of adjacent cards that belong to the named nodes. */
+export function listRuns(frame: SceneData, names: string[]): [first: number, last: number][] {
+  const runs: [number, number][] = [];
+  for (const [position, { name }] of listTopLevelNodes(frame).entries()) {
+    if (!names.includes(name)) continue;
+    const run = runs.at(-1);
+    if (run?.[1] === position - 1) run[1] = position;
+    else runs.push([position, position]);
+  }
+  return runs;
+}
+
 /** Return the number of grid columns for `count` cards in a viewport of the given size. */
 export function countColumns(count: number, width: number, height: number) {
-  const fitsInOneRow = count <= MAX_SINGLE_ROW_NODES && width >= count * MIN_SINGLE_ROW_CARD_WIDTH_PX;
+  const fitsInOneRow = count <= 2 || (count <= MAX_SINGLE_ROW_NODES && width >= count * MIN_SINGLE_ROW_CARD_WIDTH_PX);
   const rows = fitsInOneRow ? 1 : Math.round(Math.sqrt((count * CARD_ASPECT_RATIO * height) / width)) || 1;
   return Math.ceil(count / rows) || 1;
 }
@@ -40,34 +72,37 @@ export function countColumns(count: number, width: number, height: number) {
 export const getMaxFontSize = (isLargeMode: boolean, windowHeight: number) =>
   isLargeMode ? Math.round(windowHeight / LARGE_MODE_LINES) : DEFAULT_FONT_SIZE_PX;
 
-export const getMinFontSize = (density: number, maxSize: number) =>
-  DENSITIES[density].minFontRatio * Math.max(MIN_FONT_SIZE_PX, maxSize / 2); // 20 px on a projector with 720 lines
-
-/**
- * Return the most detailed and largest scale that fits and does not exceed `limit`, or else the smallest scale.
- * `tryScale` applies a scale and returns whether the diagram fits. Its last call receives the returned scale.
- */
-export function findScale(tryScale: TryScale, limit: Scale, maxSize: number): Scale {
-  if (tryScale(limit)) return limit;
-  const reduced = { ...limit, size: 0.95 * limit.size }; // usually enough for the next frame
-  if (reduced.size >= getMinFontSize(limit.density, maxSize) && tryScale(reduced)) return reduced;
-  for (let { density, size: high } = limit; ; density++, high = maxSize) {
-    let low = getMinFontSize(density, maxSize);
-    if (!tryScale({ density, size: low }) && density < DENSITIES.length - 1) continue;
-    while (high - low > FONT_SIZE_TOLERANCE_PX) {
-      const size = (low + high) / 2;
-      if (tryScale({ density, size })) low = size;
-      else high = size;
-    }
-    tryScale({ density, size: low });
-    return { density, size: low };
+/** Return the height in em that the resources need on a card of the given width, after another node has failed. */
+function estimateResourceHeight(inventory: InventoryData, nodeCount: number, density: string, cardWidth: number) {
+  const { resources, group_count: groupCount, has_helpers: hasHelpers } = inventory;
+  const share = Math.max(MIN_RESERVED_RESOURCES, Math.ceil(resources.length / Math.max(1, nodeCount - 1)));
+  const widths = resources.slice(0, share).map((id) => id.length * CHARACTER_EM + 1);
+  const labelHeight = (Math.min(groupCount, share / 2) + Number(hasHelpers)) * LINE_EM;
+  if (density === "full") {
+    const isWideEnough = cardWidth >= Math.max(MIN_FULL_CARD_EM, ...widths.map((width) => width + 3));
+    return isWideEnough ? widths.length * RESOURCE_ROW_EM + labelHeight : Infinity;
   }
+  const totalWidth = widths.reduce((sum, width) => sum + width, 0);
+  return Math.ceil(totalWidth / cardWidth) * PILL_ROW_EM + labelHeight;
 }
 
-/** Return whether the diagram would also fit with more detail or with a noticeably larger font. */
-export function canEnlarge(tryScale: TryScale, { density, size }: Scale, maxSize: number) {
-  return (
-    (density > 0 && tryScale({ density: density - 1, size: getMinFontSize(density - 1, maxSize) })) ||
-    (size < maxSize && tryScale({ density, size: Math.min(1.1 * size, maxSize) }))
-  );
+/** Return the most detailed and largest layout in which the cards have room for their resources and for a few facts. */
+export function chooseLayout(inventory: InventoryData, nodeCount: number, { width, height, maxSize }: Room): Layout {
+  const columns = countColumns(nodeCount, width, height);
+  const rows = Math.ceil(nodeCount / columns) || 1;
+  const minSize = Math.max(MIN_FONT_SIZE_PX, maxSize / 2); // 20 px on a projector with 720 lines
+  const largest = Math.max(minSize, Math.min(maxSize, Math.floor(width / MIN_WIDTH_EM)));
+  for (const density of ["full", "compact"] as const)
+    for (let size = largest; size >= minSize; size -= FONT_SIZE_STEP_PX) {
+      const cardWidth = width / size / columns - CARD_GAP_EM;
+      const isNarrow = rows === 1 && cardWidth < NARROW_CARD_EM;
+      const voteLines = isNarrow ? 3 : 2;
+      const cardHeight = (height / size - MARGIN_ROWS_EM - voteLines * LINE_EM) / rows;
+      // At the smallest size, names matter more than the room for facts.
+      const isLastChance = density === "compact" && size - FONT_SIZE_STEP_PX < minSize;
+      const factHeight = isLastChance ? 0 : (isNarrow ? 5 : 4) * LINE_EM;
+      const needed = HEADER_EM + factHeight + estimateResourceHeight(inventory, nodeCount, density, cardWidth);
+      if (needed <= cardHeight) return { density, size, columns, voteLines };
+    }
+  return { density: "minimal", size: MINIMAL_FONT_RATIO * minSize, columns, voteLines: 2 };
 }

@@ -10,12 +10,10 @@ import type {
   SceneEventData,
 } from "../../generated/messages";
 import type { Seek } from "../moment";
-import { usesGrid } from "./layout";
 
 export interface Slots {
   /** The resources by node name and ID. */
   resources: Record<string, Record<string, InstanceData>>;
-  hasFenceArrow: boolean;
 }
 
 /** Return the events of all frames as complete frames. An event without its own state shows the state of its frame. */
@@ -57,21 +55,18 @@ export function applyPresent<Data extends Pick<AnimationData, "number" | "frames
   return { ...data, frames: [...data.frames.slice(0, -1), { ...last, ...present.frame }] };
 }
 
-/** Return whether a fencing operation is drawn as an arrow above the cards instead of through its device. */
-export const needsFenceArrow = (frame: SceneData) => frame.fencing.some(({ via }) => !via || usesGrid(frame));
-
 /** Return whether a node has a resource that it did not have before. */
 export function hasArrivals(before: SceneData, after: SceneData): boolean {
   const { resources } = collectSlots([before]);
   return after.nodes.some((node) => node.resources.some(({ id }) => !resources[node.name]?.[id]));
 }
 
-/** Return the resources that each node has in any of the frames, and whether any frame has a fencing arrow. */
+/** Return the resources that each node has in any of the frames. */
 export function collectSlots(frames: SceneData[]): Slots {
   const resources: Slots["resources"] = {};
   for (const node of frames.flatMap((frame) => frame.nodes))
     for (const resource of node.resources) resources[node.name] = { ...resources[node.name], [resource.id]: resource };
-  return { resources, hasFenceArrow: frames.some(needsFenceArrow) };
+  return { resources };
 }
 
 /** Return a node's resources and, marked `isVacant`, those that it has only in other frames, in configuration order. */

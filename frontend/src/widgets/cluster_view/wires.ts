@@ -1,7 +1,7 @@
 // Routes the lines between the client, the nodes and the devices. This module does not access the DOM.
 
 import type { SceneData } from "../../generated/messages";
-import { findPartition, listTopLevelNodes, usesGrid } from "./layout";
+import { findPartition, isSplit, listTopLevelNodes, usesGrid } from "./layout";
 
 /** In pixels, relative to the diagram. */
 export type Rect = { left: number; top: number; width: number; height: number };
@@ -12,8 +12,6 @@ export interface Geometry {
   cards: ReadonlyMap<string, Rect | undefined>;
   devices: ReadonlyMap<string, Rect | undefined>;
   client?: Rect;
-  /** The overview of the partitions. */
-  network?: Rect;
   /** The container of the cards. */
   grid: Rect;
   /** The distance between two columns of cards. */
@@ -44,9 +42,9 @@ function createCurve(className: string, from: Point, to: Point): Wire {
   return { shape: "curve", points: [from, [from[0], middle], [to[0], middle], to], className };
 }
 
-/** Create an arrowhead with its tip at `[x, y]`. It points down if `direction` is 1, and up if it is -1. */
-function createArrowhead([x, y]: Point, direction: number, em: number): Wire {
-  const base = y - 0.7 * em * direction;
+/** Create an arrowhead that points down to `[x, y]`. */
+function createArrowhead([x, y]: Point, em: number): Wire {
+  const base = y - 0.7 * em;
   return {
     shape: "polygon",
     points: [
@@ -85,54 +83,37 @@ function* routeClientWires(frame: SceneData, { cards, client, grid, columnGap }:
   }
 }
 
-/** Return whether another box lies between a device and the cards. A wire behind it would look like a cut link. */
-function isObstructed(device: Rect, { devices, network }: Geometry) {
-  return [...devices.values(), network].some((other) => other !== undefined && other.top < device.top - 1);
-}
-
 function* routeDeviceWires(frame: SceneData, geometry: Geometry): Generator<Wire> {
   if (!hasOneRow(frame, geometry)) return; // the wires would run behind other cards
-  const { cards, devices, grid, em } = geometry;
-  const isGrid = usesGrid(frame);
-  for (const [index, { name, icon, wires }] of frame.devices.entries()) {
-    const showsIdleWires = frame.devices.length === 1 || ["disk", "quorum"].includes(icon); // avoids crossing wires
+  const { cards, devices, grid } = geometry;
+  for (const { name, wires } of frame.devices) {
     const device = devices.get(name);
-    if (!device || isObstructed(device, geometry)) continue;
-    const position = (index + 1) / (frame.devices.length + 1);
-    const fencing = frame.fencing.filter(({ via }) => !isGrid && via === name);
-    for (const { name: node } of listTopLevelNodes(frame)) {
+    if (!device) continue;
+    for (const [node, state] of Object.entries(wires)) {
       const card = cards.get(node);
       if (!card) continue;
-      const from: Point = [card.left + card.width * position, getBottom(card)];
-      const to: Point = [
-        getCenterX(device) + (Math.sign(getCenterX(card) - getCenterX(grid)) * device.width) / 5,
-        device.top,
-      ];
-      const operation = fencing.find(({ origin, target }) => origin === node || target === node);
-      const isTarget = fencing.some(({ target }) => target === node);
-      if (operation && operation.phase !== "failed") {
-        yield createCurve(`fence ${operation.phase}`, isTarget ? [from[0], from[1] + 0.6 * em] : from, to);
-        if (isTarget) yield createArrowhead(from, -1, em);
-      } else if (node in wires && (isGrid ? !["", "lost"].includes(wires[node]) : wires[node] || showsIdleWires))
-        yield createCurve(wires[node], from, to);
+      // A wire starts at the frame of a partition, so that it does not cross the votes.
+      const from: Point = [getCenterX(card), getBottom(isSplit(frame) ? grid : card)];
+      const offset = (Math.sign(getCenterX(card) - getCenterX(grid)) * device.width) / 5;
+      yield createCurve(state, from, [getCenterX(device) + offset, device.top]);
     }
   }
 }
 
-/** Route an arrow above the cards for each fencing operation that is not drawn through its device. */
+/** Route an arrow above the cards for each fencing operation. */
 function* routeFenceArrows(frame: SceneData, geometry: Geometry): Generator<Wire> {
   if (!hasOneRow(frame, geometry)) return;
   const { cards, grid, em } = geometry;
-  const top = grid.top - 1.3 * em;
-  for (const { origin, target, phase, via } of frame.fencing) {
+  const top = grid.top - 1.05 * em;
+  for (const { origin, target, phase } of frame.fencing) {
     const from = cards.get(origin);
     const to = cards.get(target);
-    if (!from || !to || from === to || (via && !usesGrid(frame))) continue;
+    if (!from || !to || from === to) continue;
     const direction = Math.sign(getCenterX(to) - getCenterX(from));
-    const start = getCenterX(from) + (direction * from.width) / 4;
-    const end = getCenterX(to) - (direction * to.width) / 4;
+    const start = getCenterX(from) + direction * (from.width / 2 - 1.2 * em);
+    const end = getCenterX(to) - direction * (to.width / 2 - 1.2 * em);
     yield createPolyline(`fence ${phase}`, [start, from.top], [start, top], [end, top], [end, to.top - 0.6 * em]);
-    yield createArrowhead([end, to.top], 1, em);
+    yield createArrowhead([end, to.top], em);
   }
 }
 
