@@ -27,6 +27,7 @@ from hasim.lab.panels.what_if import ComparisonReply
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.lab.widgets.input_listener import MenuMessage
 from hasim.views.palette import PALETTE_CSS
+from hasim.views.states import STATE_CSS
 from scripts import ROOT
 from scripts.glossary import list_board_terms
 
@@ -113,7 +114,7 @@ def generate_files() -> dict[Path, str]:
     return {
         ROOT / "frontend/src/generated/glossary.ts": f"{NOTICE}\nexport const GLOSSARY = [\n{terms}];\n",
         ROOT / "frontend/src/generated/messages.ts": NOTICE + format_interfaces([*ROOTS, *widgets]),
-        ROOT / "frontend/style/palette.css": NOTICE + PALETTE_CSS,
+        ROOT / "frontend/style/palette.css": NOTICE + PALETTE_CSS + STATE_CSS,
     }
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from hasim.core.cib import INFINITY
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, has_message, translate
 from hasim.views.cluster import (
     ABSENT_STATES,
     CONNECTION,
@@ -14,27 +14,29 @@ from hasim.views.cluster import (
     NodeView,
     ResourceView,
 )
+from hasim.views.states import NODE_STATES, RESOURCE_STATES
 
 _STATE_MESSAGES = {
     "untracked": "caption.untracked",
-    "duplicate": "caption.multiple_active",
+    "duplicate": RESOURCE_STATES["duplicate"].message,
     "blocked": "caption.blocked",
-    "failed": "caption.failed",
+    "failed": RESOURCE_STATES["failed"].message,
 }
 
 
 def list_node_labels(node: NodeView, lang: str) -> list[str]:
     """Return the status labels of a node, the most important one last."""
-    state = translate(f"caption.node.{node.state}", lang)
+    explained = f"caption.node.{node.state}"  # Some words are followed by their meaning.
+    state = translate(explained if has_message(explained) else NODE_STATES[node.state].message, lang)
     if node.is_broken:
         state = translate("caption.node.broken", lang)
     if node.kind:
         state = translate("caption.node.with_kind", lang, kind=translate(f"placement.{node.kind}", lang), state=state)
     labels = [state]
     if node.fencing:
-        labels.append(translate("caption.node.fencing", lang))
+        labels.append(NODE_STATES["fencing"].format_word(lang))
     if node.quorate is False:
-        labels.append(translate("caption.node.no_quorum", lang))
+        labels.append(NODE_STATES["inquorate"].format_word(lang))
     return labels
 
 

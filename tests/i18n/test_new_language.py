@@ -29,7 +29,7 @@ msgid "list.separator"
 msgstr ""
 
 #, fuzzy
-msgid "caption.node.online"
+msgid "node.online"
 msgstr "niepewne"
 
 msgid "plot.time"
@@ -97,7 +97,7 @@ def po_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
 
 def test_missing_empty_and_fuzzy_entries_fall_back_to_english(po_file: Path) -> None:
     assert "a, b i c" == format_list(["a", "b", "c"], "pl")
-    assert "online" == translate("caption.node.online", "pl")
+    assert "online" == translate("node.online", "pl")
     assert translate("caption.undetected", "en") == translate("caption.undetected", "pl")
     assert ["1 zasób", "2 resources"] == [translate("caption.names.resources", "pl", count=n) for n in (1, 2)]
 

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from hasim.views.palette import PALETTE_CSS
+from hasim.views.states import STATE_CSS
 from tests.support import ROOT
 
 pytestmark = pytest.mark.slow
@@ -21,7 +22,7 @@ def test_renderers_use_only_palette_colors() -> None:
         ]
         assert paths
         sources = {path: path.read_text(encoding="utf-8") for path in paths}
-        defined = set(re.findall(r"(--[\w-]+):", PALETTE_CSS + "".join(sources.values())))
+        defined = set(re.findall(r"(--[\w-]+):", PALETTE_CSS + STATE_CSS + "".join(sources.values())))
         for path, source in sources.items():
             assert re.findall(r"(?<!&)#(?:[0-9a-f]{3}){1,2}\b", source) == [], path
             assert set(re.findall(r"(?<!content: )var\((--hasim-[\w-]+)\)", source)) <= defined, path

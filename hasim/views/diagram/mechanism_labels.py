@@ -132,7 +132,7 @@ def _serialize_partition(view: ClusterView, names: list[str], is_split: bool, la
 
 
 def _serialize_votes(votes: VoteCount, shown_policy: str, lang: str) -> VotesData:
-    verdict = translate("diagram.quorum" if votes.quorate else "caption.node.no_quorum", lang)
+    verdict = translate("diagram.quorum" if votes.quorate else "node.inquorate", lang)
     notes = [votes.rule]
     if votes.policy not in ("", shown_policy):  # The configurations of two partitions can diverge.
         notes.append(f"no-quorum-policy={votes.policy}")
