@@ -3,30 +3,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { computeDockLayout } from "../src/extension/dock_layout";
-import {
-  canEnlarge,
-  countColumns,
-  findScale,
-  getMaxFontSize,
-  getMinFontSize,
-  type Scale,
-} from "../src/widgets/cluster_view/layout";
+import { chooseLayout, countColumns, getMaxFontSize, listRuns } from "../src/widgets/cluster_view/layout";
 import { computeMenuPosition } from "../src/widgets/menu";
+import { createFrame, createNode } from "./factories";
 
 const NODE_COUNTS = Array.from({ length: 16 }, (_, index) => index + 1);
 const WIDTHS = [320, 480, 560, 640, 960, 1920];
 const HEIGHTS = [200, 300, 420, 900];
-const MAX_FONT_SIZE = 15;
+const LAPTOP = { width: 632, height: 250, maxSize: 15 };
+const PROJECTOR = { width: 705, height: 480, maxSize: 40 };
 
-/** Return a `tryScale` function for a diagram that fits up to the given font size at each density. */
-function createTryScale(maxSizes: number[]) {
-  const tryScale = (scale: Scale) => {
-    tryScale.calls.push(scale);
-    return scale.size <= maxSizes[scale.density];
-  };
-  tryScale.calls = [] as Scale[];
-  return tryScale;
-}
+const createInventory = (count: number) => ({
+  resources: Array.from({ length: count }, (_, index) => `web${index}`),
+  group_count: 1,
+  has_fence_device: false,
+});
 
 test("grid has no empty columns, and cards are at least 70 pixels wide", () => {
   for (const count of NODE_COUNTS)
@@ -65,50 +56,28 @@ test("maximum font size follows the window height only in large mode", () => {
   assert.equal(getMaxFontSize(true, 1080), 60);
 });
 
-test("scale that fits is kept after a single layout", () => {
-  const tryScale = createTryScale([20, 20, 20]);
-  const limit = { density: 1, size: 12 };
-  assert.deepEqual(findScale(tryScale, limit, MAX_FONT_SIZE), limit);
-  assert.equal(tryScale.calls.length, 1);
-});
-
-test("search applies the most detailed density that fits, at nearly the largest size", () => {
-  for (const maxSize of [MAX_FONT_SIZE, 60])
-    for (let ratio = 0.2; ratio < 1; ratio += 0.01) {
-      const maxSizes = [1, 1.2, 1.6].map((factor) => factor * ratio * maxSize);
-      const tryScale = createTryScale(maxSizes);
-      const scale = findScale(tryScale, { density: 0, size: maxSize }, maxSize);
-      const best = maxSizes[scale.density];
-      assert.equal(
-        scale.density,
-        maxSizes.findIndex((size, density) => size >= getMinFontSize(density, maxSize)),
-      );
-      assert.ok(scale.size <= best && scale.size >= best - 0.05 * maxSize, `${scale.size} instead of ${best}`);
-      assert.deepEqual(tryScale.calls.at(-1), scale);
-      assert.ok(tryScale.calls.length <= 13, `${tryScale.calls.length} layouts`);
-    }
-});
-
-test("search does not return to a more detailed density", () => {
-  assert.equal(findScale(createTryScale([15, 12, 12]), { density: 1, size: 14 }, MAX_FONT_SIZE).density, 1);
+test("a small cluster has full detail at a legible size", () => {
+  const [laptop, projector] = [LAPTOP, PROJECTOR].map((room) => chooseLayout(createInventory(2), 2, room));
+  assert.deepEqual([laptop.density, projector.density], ["full", "full"]);
+  assert.ok(laptop.size >= 12 && projector.size >= 20);
 });
 
 test("detail is reduced before text becomes smaller than 11 px", () => {
-  assert.equal(findScale(createTryScale([10.9, 10.9, 15]), { density: 0, size: 15 }, MAX_FONT_SIZE).density, 2);
-});
-
-test("smallest scale is used if nothing fits", () => {
+  const layouts = Array.from({ length: 100 }, (_, count) => chooseLayout(createInventory(count), 2, LAPTOP));
+  const densities = layouts.map(({ density }) => density);
   assert.deepEqual(
-    findScale(() => false, { density: 0, size: 15 }, MAX_FONT_SIZE),
-    { density: 2, size: 4.4 },
+    densities.filter((density, index) => density !== densities[index - 1]),
+    ["full", "compact", "minimal"],
   );
+  assert.ok(layouts.every(({ density, size }) => size >= 11 || density === "minimal"));
 });
 
-test("diagram is enlarged only for a noticeable gain", () => {
-  assert.ok(canEnlarge(createTryScale([14, 15, 15]), { density: 0, size: 12 }, MAX_FONT_SIZE));
-  assert.ok(canEnlarge(createTryScale([11, 12, 15]), { density: 1, size: 12 }, MAX_FONT_SIZE));
-  assert.ok(!canEnlarge(createTryScale([12.5, 15, 15]), { density: 0, size: 12 }, MAX_FONT_SIZE));
-  assert.ok(!canEnlarge(() => true, { density: 0, size: MAX_FONT_SIZE }, MAX_FONT_SIZE));
+test("a partition has one run for each group of adjacent cards", () => {
+  const frame = createFrame({ nodes: ["a", "b", "c", "d"].map((name) => createNode(name)) });
+  assert.deepEqual(listRuns(frame, ["a", "b", "d"]), [
+    [0, 1],
+    [3, 3],
+  ]);
 });
 
 test("dock is above a narrow notebook and to the right of a wide one", () => {

@@ -79,10 +79,9 @@ const createDisk = (names: string[]) => ({
   wires: Object.fromEntries(names.map((name) => [name, "mounted"])),
 });
 const createClient = (served: boolean, servers: string[]) => ({ served, servers, address: "", result: "", label: "" });
-const createFencing = (origin: string, target: string, via = "") => ({
+const createFencing = (origin: string, target: string) => ({
   origin,
   target,
-  via,
   phase: "pending",
   request: "",
 });
@@ -116,7 +115,7 @@ test("wires stay inside the diagram and do not cross any card", () => {
     const wires = route({
       client: createClient(true, names),
       devices: [createDisk(names)],
-      fencing: [createFencing(names[0], getLast(names)), createFencing(getLast(names), names[0], "disk")],
+      fencing: [createFencing(names[0], getLast(names)), createFencing(getLast(names), names[0])],
       partitions: names.map((name) => createPartition([name])),
     });
     assert.ok(wires.length > names.length, label);
@@ -164,33 +163,18 @@ test("device is connected to every node if the cards form one row, and otherwise
   });
 });
 
-test("no wire passes behind another device", () => {
-  const names = ["node1", "node2"];
-  const geometry = createGeometry(names, 640);
-  const frame = createFrame({ nodes: names.map((name) => createNode(name)), devices: [createDisk(names)] });
-  const disk = getRect(geometry.devices, "disk");
-  geometry.devices.set("gateway", { ...disk, left: disk.left + disk.width + EM });
-  assert.equal(routeWires(frame, geometry).length, 2);
-  geometry.devices.set("gateway", disk).set("disk", { ...disk, top: disk.top + 2 * disk.height });
-  assert.deepEqual(routeWires(frame, geometry), []);
-});
-
 test("fence arrow points at its target", () => {
   forEachLayout(({ names, cards, columns, route, label }) => {
     if (names.length === 1 || columns < names.length) return;
-    for (const via of ["", "disk"])
-      for (const [origin, target] of [
-        [names[0], getLast(names)],
-        [getLast(names), names[0]],
-      ]) {
-        const wires = route({ devices: [createDisk(names)], fencing: [createFencing(origin, target, via)] });
-        const arrowheads = wires.filter(({ className }) => className === "arrowhead");
-        assert.equal(arrowheads.length, 1, label);
-        assert.ok(
-          isOnEdge(arrowheads[0].points[0], getRect(cards, target), via && names.length === 2 ? "bottom" : "top"),
-          label,
-        );
-      }
+    for (const [origin, target] of [
+      [names[0], getLast(names)],
+      [getLast(names), names[0]],
+    ]) {
+      const wires = route({ devices: [createDisk(names)], fencing: [createFencing(origin, target)] });
+      const arrowheads = wires.filter(({ className }) => className === "arrowhead");
+      assert.equal(arrowheads.length, 1, label);
+      assert.ok(isOnEdge(arrowheads[0].points[0], getRect(cards, target), "top"), label);
+    }
   });
 });
 

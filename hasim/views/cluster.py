@@ -96,6 +96,8 @@ class ResourceView:
         Whether it may run on several nodes. Unlike `kind`, this also covers cloned addresses and fence devices.
     group : str
         The id of the enclosing group, or "".
+    is_helper : bool
+        Whether it serves the cluster rather than its clients: a fence device or a connectivity check.
     """
 
     id: str
@@ -114,6 +116,7 @@ class ResourceView:
     kind: str = ""
     cloned: bool = False
     group: str = ""
+    is_helper: bool = False
 
     @property
     def is_unmanaged(self) -> bool:
@@ -188,7 +191,6 @@ class HostView:
     """A host outside the cluster and the nodes that cannot reach it.
 
     `kind` is "gateway", "fence", "quorum", "sbd" or "other". `devices` are the fence resources that use the host.
-    `is_needed` is False for a gateway that the configuration does not name and that no fault has concerned.
     """
 
     name: str
@@ -196,7 +198,6 @@ class HostView:
     down: bool = False
     unreachable_from: tuple[str, ...] = ()
     devices: tuple[str, ...] = ()
-    is_needed: bool = True
 
     @property
     def gateway(self) -> bool:

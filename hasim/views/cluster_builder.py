@@ -332,7 +332,6 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
             down=name in network.down,
             unreachable_from=tuple(cut_off),
             devices=devices.get(name, ()),
-            is_needed=name in needed,
         )
 
 
@@ -410,6 +409,7 @@ def _collect_resources(
             kind=kind,
             cloned=is_cloned,
             group=group,
+            is_helper=primitive is not None and primitive.is_helper,
         )
 
 

@@ -40,6 +40,11 @@ class ConfiguredPrimitive:
         return next((parent.id for parent in self.parents if parent.tag == "group"), "")
 
     @property
+    def is_helper(self) -> bool:
+        """The value of `ResourceView.is_helper`."""
+        return self.kind == FENCE or self.element.get("type") in ("ping", "pingd")
+
+    @property
     def kind(self) -> str:
         """The value of `ResourceView.kind`."""
         if self.element.get("type") in FLOATING_IPV4_AGENTS:

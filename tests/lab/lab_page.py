@@ -132,7 +132,7 @@ class LabPage:
         """Wait until the diagram is idle and shows the resource running on the node, with an optional note."""
         item = (
             f".hasim-node[data-node='{node}'] "
-            f".hasim-resource:not(.dead, .failed, .stopped, .pending)[data-key='{resource}']"
+            f".hasim-resource:is(.running, .duplicate)[data-key='{resource}']"
         )
         self.page.locator(f".hasim-cluster-view[data-hasim-playing='false']:visible {item}", has_text=note).wait_for()
 

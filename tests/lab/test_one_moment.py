@@ -94,7 +94,7 @@ def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[s
                 f"{item['id']}@{node['name']}"
                 for node in nodes
                 for item in node["resources"]
-                if item["css_class"] != "stopped"
+                if item["state"] != "stopped"
             },
         ),
         ({gid for gid in gids if gid.startswith("node:")}, {f"node:{node['name']}={node['state']}" for node in nodes}),

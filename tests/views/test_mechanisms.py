@@ -56,6 +56,8 @@ def test_settings_follow_the_configuration() -> None:
         return [(each["value"], each["tone"]) for each in draw(session)["settings"]]
 
     session = Session("tutorial")
+    assert not list_settings()  # Both mechanisms are off, and nothing calls for them.
+    session.fault("power-off", node="node2")
     assert list_settings() == [("off", "warning"), ("ignore", "warning")]
     session.run("node1", "crm -F configure property stonith-enabled=true no-quorum-policy=freeze")
     assert list_settings() == [("no device", "warning"), ("freeze", "")]
@@ -75,12 +77,39 @@ def test_partition_names_its_policy_only_if_it_has_diverged() -> None:
     assert frame["partitions"][1]["votes"]["note"] == "no-quorum-policy=ignore"
 
 
-def test_gateway_is_needed_only_if_it_is_monitored_or_has_a_fault() -> None:
-    assert draw(Session("tutorial"))["devices"][0]["is_needed"]
-    session = start("property stonith-enabled=false")
+def test_gateway_recedes_unless_it_has_a_fault() -> None:
+    session = Session("tutorial")
+    session.fault("unplug", node="node2")
     assert not draw(session)["devices"][0]["is_needed"]
     session.fault("host-down", host="192.168.0.1")
     assert draw(session)["devices"][0]["is_needed"]
+
+
+def test_fence_device_is_on_a_card_only_if_its_resource_has_failed() -> None:
+    def list_resources() -> list[str]:
+        return [item["id"] for node in draw(session)["nodes"] for item in node["resources"]]
+
+    session = start(f"primitive switch {SWITCH} op monitor interval=60s")
+    assert list_resources() == []
+    session.run("node1", "crm_resource --fail --resource switch --node node1")
+    session.settle()
+    assert list_resources() == ["switch"]
+
+
+def test_helper_recedes_unless_it_has_failed() -> None:
+    session = Session("tutorial")
+    assert [item["is_helper"] for item in draw(session)["nodes"][0]["resources"]] == [False, False, True]
+    session.kill("ping", node="node1")
+    assert not any(item["is_helper"] for item in draw(session)["nodes"][0]["resources"])
+
+
+def test_even_split_says_no_quorum_once_for_each_partition() -> None:
+    session = start("property stonith-enabled=true", nodes=[*THREE, "node4"])
+    session.partition(["node1", "node2"], ["node3", "node4"])
+    frame = draw(session)
+    assert [part["votes"]["verdict"] for part in frame["partitions"]] == ["no quorum"] * 2
+    assert {node["short_label"] for node in frame["nodes"]} == {"online"}
+    assert not frame["facts"]
 
 
 def test_node_that_stays_off_is_not_said_to_reboot() -> None:
@@ -191,7 +220,7 @@ def test_fencing_is_shown_from_delay_until_target_rejoins() -> None:
     session.wait(10)
     frame = draw(session)
     assert [device["title"] for device in frame["devices"]] == ["Fence device switch", "Gateway"]
-    route = {"origin": "node1", "target": "node2", "via": "192.168.0.250"}
+    route = {"origin": "node1", "target": "node2"}
     assert frame["fencing"] == [route | {"phase": "pending", "request": "request: fence node2"}]
     assert "UNCLEAN" in list_facts(session, "node2")[0]
     delay = read(session).fencing[0].countdown

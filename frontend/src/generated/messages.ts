@@ -17,6 +17,7 @@ export interface AnimationData {
   placeholder: string;
   question: string;
   moved: Record<string, string>;
+  rebooted: string[];
   translation: string;
   labels: DiagramLabels;
 }
@@ -144,7 +145,6 @@ export interface DeviceData {
 
 export interface DiagramLabels {
   region: string;
-  network: string;
   split: string;
   hint: string;
   client: string;
@@ -155,6 +155,7 @@ export interface DiagramLabels {
   up: string;
   link: string;
   why: string;
+  rebooted: string;
 }
 
 export interface DockState {
@@ -192,7 +193,6 @@ export interface FencingData {
   origin: string;
   target: string;
   phase: string;
-  via: string;
   request: string;
 }
 
@@ -207,6 +207,7 @@ export interface FrameData {
   monitors: Record<string, CountdownData | null>;
   time: number;
   clock: string;
+  inventory: InventoryData | null;
   nodes: NodeData[];
   client: ClientData | null;
   inactive: InactiveData[];
@@ -238,11 +239,18 @@ export interface InstanceData {
   group: string;
   clone: string;
   role: string;
-  css_class: string;
+  state: string;
   untracked: boolean;
+  is_helper: boolean;
   note: string;
   selection: string;
   position: number;
+}
+
+export interface InventoryData {
+  resources: string[];
+  group_count: number;
+  has_fence_device: boolean;
 }
 
 export interface MenuMessage {
@@ -262,6 +270,7 @@ export interface MessageData {
 export interface NodeData {
   name: string;
   state: string;
+  style: string;
   kind: string;
   host: string;
   label: string;
@@ -352,6 +361,7 @@ export interface SceneData {
   monitors: Record<string, CountdownData | null>;
   time: number;
   clock: string;
+  inventory: InventoryData | null;
   nodes: NodeData[];
   client: ClientData | null;
   inactive: InactiveData[];
@@ -368,6 +378,7 @@ export interface SceneEventData {
   monitors: Record<string, CountdownData | null>;
   time: number;
   clock: string;
+  inventory: InventoryData | null;
   nodes: NodeData[];
   client: ClientData | null;
   inactive: InactiveData[];

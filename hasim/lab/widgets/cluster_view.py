@@ -415,7 +415,7 @@ def list_rebooted_nodes(before: World, after: World) -> list[str]:
     return [
         name
         for name, machine in after.machines.items()
-        if machine.on and name in running and machine.booted_at != running[name].booted_at
+        if machine.on and name in running and len(machine.boots) > len(running[name].boots)
     ]
 
 

@@ -19,7 +19,7 @@ class InstanceData(TypedDict):
     group: str
     clone: str
     role: str
-    css_class: str
+    state: str
     untracked: bool
     is_helper: bool
     note: str
@@ -37,10 +37,11 @@ class RestrictionData(TypedDict):
 
 
 class NodeData(TypedDict):
-    """The card of a node."""
+    """The card of a node. `style` is its key in `NODE_STATES`."""
 
     name: str
     state: str
+    style: str
     kind: str
     host: str
     label: str
@@ -155,11 +156,11 @@ class MechanismsData(TypedDict):
 
 
 class InventoryData(TypedDict):
-    """The configured resources, for which the cards reserve room. `resources` leaves out the helpers."""
+    """The configuration, for which the cards reserve room. `resources` leaves out the helpers."""
 
     resources: list[str]
     group_count: int
-    has_helpers: bool
+    has_fence_device: bool
 
 
 class SceneData(MechanismsData):

@@ -281,6 +281,8 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
     """Serialize a host outside the cluster. It has wires if it votes or if a node has lost it."""
     running = _list_running(view)
     lost = [name for name in running if host.down or name in host.unreachable_from]
+    if host.gateway and not host.down:  # The card of an unplugged node says so already.
+        lost = [name for name in lost if not any(name in unplugged for unplugged in view.mechanisms.unplugged)]
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
     if host.down:
         note, tone = translate("diagram.host.down", lang), "error"
@@ -309,7 +311,7 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
         "tone": tone,
         "wires": wires,
         "selection": str(Selection("host", (host.name,))),
-        "is_needed": host.kind != "gateway" or bool(lost),
+        "is_needed": not host.gateway or bool(note),
     }
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Final
 
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.views import cluster
@@ -32,6 +31,7 @@ from hasim.views.labels import (
     list_node_labels,
     list_restrictions,
 )
+from hasim.views.states import NODE_STATES, classify_node
 
 
 def describe_outage(view: cluster.ClusterView, lang: str) -> str:
@@ -85,17 +85,6 @@ def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, 
     return format_list(clauses, lang)
 
 
-_CSS_CLASSES: Final = {
-    "running": "",
-    "duplicate": "duplicate",
-    "untracked": "failed",
-    "pending": "pending",
-    "dead": "dead",
-    "failed": "failed",
-    "blocked": "failed",
-}
-
-
 def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[cluster.InstanceView] = ()) -> SceneData:
     """Serialize a view with labels in `lang`. The `stopped` instances are drawn grayed out where they last ran."""
     return {
@@ -113,7 +102,7 @@ def _serialize_inventory(view: cluster.ClusterView) -> InventoryData:
     return {
         "resources": [resource.id for resource in view.resources if not resource.is_helper],
         "group_count": len({resource.group for resource in view.resources if resource.group}),
-        "has_helpers": any(resource.is_helper for resource in view.resources),
+        "has_fence_device": view.mechanisms.has_fence_device,
     }
 
 
@@ -125,17 +114,19 @@ def _serialize_node(
     resources = [_serialize_instance(instance, positions, lang) for instance in view.instances if instance.node is node]
     for instance in stopped:
         if instance.node.name == node.name:
-            resources.append({**_serialize_instance(instance, positions, lang), "css_class": "stopped", "note": ""})
+            resources.append({**_serialize_instance(instance, positions, lang), "state": "stopped", "note": ""})
     # A fence device that is drawn as a host appears on a card only if its resource has a problem.
     drawn_devices = {device for host in view.hosts for device in host.devices}
     resources = [item for item in resources if not (item["is_helper"] and item["id"] in drawn_devices)]
     # The frame of a partition tells whether it has quorum.
     short_label = list_node_labels(replace(node, quorate=None) if view.has_network else node, lang)[-1]
-    if node.fencing:  # Drop the detail after a colon or a Japanese parenthesis.
-        short_label = short_label.partition(":")[0].partition("（")[0]
+    style = classify_node(view, node)
+    if style == "fenced":
+        short_label = NODE_STATES[style].format_word(lang) + translate("list.separator", lang) + short_label
     return {
         "name": node.name,
         "state": node.display_state,
+        "style": style,
         "kind": node.kind,
         "host": node.host,
         "label": label_node(node, lang),
@@ -173,7 +164,7 @@ def _serialize_instance(instance: cluster.InstanceView, positions: dict[str, int
         "group": instance.resource.group,
         "clone": instance.resource.parents[0] if instance.resource.cloned else "",
         "role": label_role(instance),
-        "css_class": _CSS_CLASSES[instance.state],
+        "state": instance.state,
         "untracked": instance.state == "untracked",
         "is_helper": instance.resource.is_helper and not _needs_attention(instance),
         "note": label_instance(instance, lang),

@@ -82,19 +82,22 @@ NODE_BOXES = (
 
 
 @pytest.mark.exhaustive
-def test_partitions_are_labeled_without_moving_nodes(lab_page: Any) -> None:
+def test_partitions_are_framed_without_moving_nodes(lab_page: Any) -> None:
     lab_page.open_lab(FIVE_NODES)
     lab_page.wait_for_board()
-    lab_page.wait_for_text(".hasim-network", "node1")
+    lab_page.wait_for_text(".hasim-votes", "5 of 5")
     assert lab_page.page.locator(".hasim-partition").count() == 1
     before = lab_page.page.evaluate(NODE_BOXES)
     lab_page.choose("network", "sizes:2+3")
     lab_page.page.click("[data-hasim-menu-item='partition:node1,node2|node3,node4,node5']")
     lab_page.page.wait_for_function("() => document.querySelectorAll('.hasim-partition').length === 2")
-    members = [each.split() for each in lab_page.page.locator(".hasim-partition-members").all_inner_texts()]
-    assert members == [["A", "node1", "node2"], ["B", "node3", "node4", "node5"]]
-    assert lab_page.page.locator(".hasim-node .hasim-partition-label").all_inner_texts() == ["A", "A", "B", "B", "B"]
-    assert lab_page.page.locator(".hasim-network > .hasim-link.cut").count() == 1
+    frames, cards = (
+        [each.bounding_box() for each in lab_page.page.locator(selector).all()]
+        for selector in (".hasim-partition", ".hasim-node")
+    )
+    enclosed = [sum(0 < card["x"] - frame["x"] < frame["width"] for card in cards) for frame in frames]
+    assert enclosed == [2, 3]
+    assert lab_page.page.locator(".hasim-wire.boundary").count() == 1
     assert lab_page.page.evaluate(NODE_BOXES) == before
     lab_page.save_screenshot("rooms")
     lab_page.choose("network", "heal-all")

@@ -71,8 +71,8 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
         assert log in step["log"]
         assert step["messages"] == messages
     for step in steps:
-        assert (step["scale"], step["places"]) == (steps[0]["scale"], pytest.approx(steps[0]["places"], abs=1))
-    assert result["scale"][0] == "full"  # It stays on screen, so it does not reserve room for the events.
+        assert (step["scale"], step["places"]) == (result["scale"], pytest.approx(result["places"], abs=1))
+    assert result["scale"][0] == "full"
     for name in ("time", "cursor"):
         values = [step[name] for step in steps]
         assert values == sorted(values)

@@ -107,13 +107,14 @@ def test_split_brain_marks_duplicate_instances(lang: str, mark: str, word: str) 
     cut = {"fault": "cut", "between": ["node1", "node2"]}
     animation = animate(session, cut, {"settle": True}, lang=lang)
     styles = [
-        {i["id"]: (i["css_class"], i["note"]) for i in node["resources"]}
+        {i["id"]: (i["state"], i["note"]) for i in node["resources"]}
         for node in animation.frames[-1].to_json(lang)["nodes"]
     ]
-    assert styles == [{"vip": ("duplicate", mark), "httpd": ("duplicate", mark), "ping": ("", "")}] * 2
+    assert styles == [{"vip": ("duplicate", mark), "httpd": ("duplicate", mark), "ping": ("running", "")}] * 2
     assert animation.summary.count(word) == 1
     animation = animate(session, cut | {"fault": "heal"}, {"settle": True}, lang=lang)
-    assert not [i for node in animation.frames[-1].to_json(lang)["nodes"] for i in node["resources"] if i["css_class"]]
+    nodes = animation.frames[-1].to_json(lang)["nodes"]
+    assert {item["state"] for node in nodes for item in node["resources"]} == {"running"}
 
 
 def test_split_summary_names_partitions() -> None:

@@ -72,7 +72,7 @@ const createVacancy = ({ id, kind, clone, is_helper: isHelper }: InstanceData) =
   createBox(`hasim-vacancy ${clone ? "clone" : ""} ${isHelper ? "helper" : ""}`, createIcon(kind), createText("", id));
 
 function createResource(
-  { id, key, kind, role, note, clone, selection, css_class: cssClass, is_helper: isHelper }: InstanceData,
+  { id, key, kind, role, note, clone, selection, state, is_helper: isHelper }: InstanceData,
   node: string,
   context: RenderContext,
 ) {
@@ -88,7 +88,7 @@ function createResource(
     selected: isSelected,
   };
   const element = createBox(
-    ["hasim-resource", cssClass, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
+    ["hasim-resource", state, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
     createIcon(kind),
     createText("hasim-resource-id", id),
     createText("hasim-tag", clone && `${context.labels.clone} ${role && clone}`),
@@ -98,7 +98,7 @@ function createResource(
     createCountdown(monitor),
     createMessage("monitor", findMessage(context.frame, "monitor", node, id)),
   );
-  element.dataset.key = key;
+  Object.assign(element.dataset, { key, hasimResource: state });
   element.title = [id, origin && `← ${origin}`, note].filter(Boolean).join(" ");
   return makeSelectable(element, selection, id, role, note, monitor?.text);
 }
@@ -153,8 +153,11 @@ function createScore({ total, negative, chosen, terms }: ScoreData, context: Ren
 }
 
 /** Create the votes of a partition. While its membership is about to change, a countdown replaces their numbers. */
-function createVotes({ votes, countdown }: PartitionData) {
+function createVotes(frame: SceneData, { votes, countdown }: PartitionData) {
   if (!votes) return createCountdown(countdown);
+  const note = (!isSplit(frame) && votes.help) || votes.note; // a single partition has room for the meaning
+  const rule = note && addTooltip(createElement("span", "hasim-votes-note", note), votes.help);
+  const numbers = createCountdown(countdown) ?? createText("", votes.text);
   const kinds =
     votes.own + votes.device + votes.missing > MAX_VOTE_MARKS ? [] : (["own", "device", "missing"] as const);
   const marks = kinds.flatMap((kind) => Array.from({ length: votes[kind] }, () => createElement("i", kind)));
@@ -162,8 +165,7 @@ function createVotes({ votes, countdown }: PartitionData) {
     `hasim-votes ${votes.quorate ? "quorate" : "inquorate"}`,
     marks.length && createBox("hasim-vote-marks", ...marks),
     createElement("b", "", votes.verdict),
-    votes.note && addTooltip(createElement("span", "hasim-votes-note", votes.note), votes.help),
-    createCountdown(countdown) ?? createText("", votes.text),
+    ...(isSplit(frame) ? [rule, numbers] : [numbers, rule]),
   );
 }
 
@@ -196,7 +198,7 @@ function createNode(node: NodeData, context: RenderContext, hasLetter = false): 
     facts.push({ icon: "reboot", tone: "warning", text: labels.rebooted, countdown: null });
   const footer = createBox("hasim-node-footer", ...facts.map(createFact), score && createScore(score, context));
   const card = createBox(
-    `hasim-node ${node.state} ${node.kind} ${node.quorate === false ? "inquorate" : ""}`,
+    `hasim-node ${node.state} ${node.kind}`,
     makeSelectable(header, node.selection, `${node.name}: ${node.label}`),
     createBox(
       "hasim-node-body",
@@ -208,6 +210,7 @@ function createNode(node: NodeData, context: RenderContext, hasLetter = false): 
     createNodeMessages(node, context),
   );
   card.dataset.node = node.name;
+  card.dataset.hasimNode = node.style;
   card.dataset.hasimDefaultSelection = node.selection;
   return card;
 }
@@ -254,7 +257,7 @@ function createFrames(frame: SceneData, hasLetters: boolean) {
     if (!isSplit(frame) && runs.length) runs = [[runs[0][0], runs[runs.length - 1][1]]];
     runs.sort((a, b) => b[1] - b[0] - (a[1] - a[0]));
     return runs.map(([first, last], rank) => {
-      const votes = rank === 0 && createVotes(partition);
+      const votes = rank === 0 && createVotes(frame, partition);
       const box = createPartition(frame, partition, hasLetters && createPartitionLabel(index), votes);
       box.style.gridArea = `1 / ${first + 1} / 3 / ${last + 2}`;
       return box;
@@ -265,7 +268,7 @@ function createFrames(frame: SceneData, hasLetters: boolean) {
 /** Create the votes below several rows of cards, which frames cannot enclose. */
 function createPartitionList(frame: SceneData) {
   const boxes = (frame.partitions ?? []).map((partition, index) =>
-    createPartition(frame, partition, isSplit(frame) && createPartitionLabel(index), createVotes(partition)),
+    createPartition(frame, partition, isSplit(frame) && createPartitionLabel(index), createVotes(frame, partition)),
   );
   return createBox("hasim-partition-list", ...boxes);
 }
@@ -309,6 +312,7 @@ function createInactive({ frame, labels, scores }: RenderContext) {
         note ? `${id} (${note})` : id,
       );
       element.title = id;
+      element.dataset.hasimResource = "stopped";
       return makeSelectable(element, selection, id);
     });
   return items.length && createBox("hasim-inactive", createText("", labels.inactive), ...items);
@@ -320,11 +324,12 @@ export function createDiagram(context: RenderContext, layout: Layout): HTMLEleme
   const client =
     frame.client &&
     createBox(
-      `hasim-client ${frame.client.served ? "served" : "refused"}`,
+      "hasim-client",
       createIcon("client"),
       createElement("b", "", labels.client),
       createText("", frame.client.label),
     );
+  if (client) client.dataset.hasimService = frame.client?.served ? "served" : "down";
   const settings = createBox("hasim-settings", ...frame.settings.map(createSetting));
   const splitButton = usesGrid(frame) && frame.partitions && createSplitButton(labels);
   const brokenLinks = (usesGrid(frame) ? frame.broken_links : []).map(({ text, selection }) =>

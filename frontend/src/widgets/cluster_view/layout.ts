@@ -25,10 +25,11 @@ const MIN_SINGLE_ROW_CARD_WIDTH_PX = 100;
 const CARD_ASPECT_RATIO = 2;
 /** Every card has room for this many resources, even if an even spread would give it fewer. */
 const MIN_RESERVED_RESOURCES = 6;
+const MIN_FACT_LINES = 3;
 
 // These lengths follow diagram.css.
 const MIN_WIDTH_EM = 35;
-const MARGIN_ROWS_EM = 7.6; // the client, the devices, and their wires
+const MARGIN_ROWS_EM = 7.3; // the client, the devices, and their wires
 const CARD_GAP_EM = 1.2;
 const LINE_EM = 1.2;
 const HEADER_EM = 2;
@@ -74,10 +75,10 @@ export const getMaxFontSize = (isLargeMode: boolean, windowHeight: number) =>
 
 /** Return the height in em that the resources need on a card of the given width, after another node has failed. */
 function estimateResourceHeight(inventory: InventoryData, nodeCount: number, density: string, cardWidth: number) {
-  const { resources, group_count: groupCount, has_helpers: hasHelpers } = inventory;
+  const { resources, group_count: groupCount } = inventory;
   const share = Math.max(MIN_RESERVED_RESOURCES, Math.ceil(resources.length / Math.max(1, nodeCount - 1)));
   const widths = resources.slice(0, share).map((id) => id.length * CHARACTER_EM + 1);
-  const labelHeight = (Math.min(groupCount, share / 2) + Number(hasHelpers)) * LINE_EM;
+  const labelHeight = Math.min(groupCount, share / 2) * LINE_EM;
   if (density === "full") {
     const isWideEnough = cardWidth >= Math.max(MIN_FULL_CARD_EM, ...widths.map((width) => width + 3));
     return isWideEnough ? widths.length * RESOURCE_ROW_EM + labelHeight : Infinity;
@@ -100,7 +101,8 @@ export function chooseLayout(inventory: InventoryData, nodeCount: number, { widt
       const cardHeight = (height / size - MARGIN_ROWS_EM - voteLines * LINE_EM) / rows;
       // At the smallest size, names matter more than the room for facts.
       const isLastChance = density === "compact" && size - FONT_SIZE_STEP_PX < minSize;
-      const factHeight = isLastChance ? 0 : (isNarrow ? 5 : 4) * LINE_EM;
+      const factLines = MIN_FACT_LINES + Number(isNarrow) + Number(inventory.has_fence_device);
+      const factHeight = isLastChance ? 0 : factLines * LINE_EM;
       const needed = HEADER_EM + factHeight + estimateResourceHeight(inventory, nodeCount, density, cardWidth);
       if (needed <= cardHeight) return { density, size, columns, voteLines };
     }

@@ -62,7 +62,7 @@ function getContentKey({
 /** Return the functions that draw frames in the `viewport` element. */
 export function createRenderer(viewport: HTMLElement) {
   let room: Room | null = null;
-  let inventory: InventoryData = { resources: [], group_count: 0, has_helpers: false };
+  let inventory: InventoryData = { resources: [], group_count: 0, has_fence_device: false };
   let shownKey = "";
   let moveEndTime = 0;
   const measureResources = (): ResourceBoxes =>

@@ -56,13 +56,15 @@ function createArrowhead([x, y]: Point, em: number): Wire {
   };
 }
 
-function* routeClientWires(frame: SceneData, { cards, client, grid, columnGap }: Geometry): Generator<Wire> {
+function* routeClientWires(frame: SceneData, { cards, client, grid, columnGap, em }: Geometry): Generator<Wire> {
   if (!frame.client || !client) return;
   for (const name of frame.client.servers) {
     const card = cards.get(name);
     const className = frame.client.served ? "served" : "refused";
     if (!card) continue;
-    const from: Point = [getCenterX(client), getBottom(client)];
+    // The wire starts near its card, which keeps it away from the fence arrows.
+    const start = Math.min(Math.max(getCenterX(card), client.left + em), getRight(client) - em);
+    const from: Point = [start, getBottom(client)];
     const to: Point = [getCenterX(card), card.top];
     const margin = columnGap / 2;
     if (margin && !isInFirstRow(card, grid)) {
