@@ -399,9 +399,13 @@ class ReactionExplainer:
 
     def _tell_outcome(self, episode: Episode, outcome: Outcome, clauses: Sequence[Clause]) -> Reaction:
         when = format_time(self.world, outcome.time)
-        event = self._say(f"event.{outcome.kind}", resource=outcome.resource, node=outcome.node, when=when)
+        triggers = episode.find_triggers(outcome)
+        lost = {node for trigger in triggers if trigger.kind.startswith(NODE_LOSSES) for node in trigger.nodes}
+        # A move away from a healthy node must not read as a failover from the lost one.
+        key = "moved.from" if outcome.origin and lost and outcome.origin not in lost else outcome.kind
+        fields = {"resource": outcome.resource, "node": outcome.node, "origin": outcome.origin, "when": when}
         about = (outcome.resource, outcome.node, outcome.origin)
-        return self.tell(event, episode.find_triggers(outcome), clauses, about)
+        return self.tell(self._say(f"event.{key}", **fields), triggers, clauses, about)
 
     def _say(self, key: str, **fields: object) -> str:
         return translate(f"reaction.{key}", self.lang, **fields)

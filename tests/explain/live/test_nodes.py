@@ -86,3 +86,10 @@ def test_cleanup_keeps_the_reason_for_a_failover():
         session.kill("httpd")
     session.cleanup("httpd")
     assert "migration threshold" in session.why("httpd").cause
+
+
+def test_move_from_a_healthy_node_does_not_read_as_a_failover():
+    cluster = build_cluster(3, fencing=True)
+    assert cluster.running()["web"] == ["node2"]
+    cluster.power("node1", on=False)
+    assert "from node2 to node3" in cluster.why("web").cause
