@@ -158,9 +158,21 @@ def get_palette(ax: Axes) -> Palette:
     return DARK if is_dark(get_background(ax)) else LIGHT
 
 
+def get_pale_fills(ax: Axes) -> dict[str, str]:
+    """Return the fill that leaves text legible for each `StateStyle.tone`."""
+    palette = get_palette(ax)
+    fills = {tone: blend(ax, getattr(palette, tone), 0.2) for tone in ("ok", "muted", "error")}
+    return fills | {"warning": palette.warning_surface}
+
+
 def blend(ax: Axes, color: ColorType, opacity: float) -> str:
     """Mix `color` with the background. Unlike transparency, this works in every file format."""
-    pairs = zip(to_rgb(color), to_rgb(get_background(ax)), strict=True)
+    return mix_colors(color, get_background(ax), opacity)
+
+
+def mix_colors(color: ColorType, background: ColorType, opacity: float) -> str:
+    """Return the color that a translucent `color` has on a `background`."""
+    pairs = zip(to_rgb(color), to_rgb(background), strict=True)
     red, green, blue = (opacity * front + (1 - opacity) * back for front, back in pairs)
     return to_hex((red, green, blue))
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
+from math import ceil, nan
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import networkx as nx
@@ -20,12 +21,16 @@ from matplotlib.patches import FancyBboxPatch
 from matplotlib.text import Text
 from matplotlib.transforms import Transform, TransformedPatchPath
 
-from hasim.plotting._axes import SMALL_FONT_SCALE, get_font_size, measure_text
+from hasim.plotting._axes import SMALL_FONT_SCALE, get_font_size, measure_text, mix_colors
 from hasim.plotting._sugiyama import Point
+from hasim.views.states import StateStyle
 
 LINE_HEIGHT: Final = 1.15
 DASHED: Final = (0, (2.5, 2))
 LineStyle: TypeAlias = str | tuple[float, tuple[float, ...]]
+LINE_STYLES: Final[dict[str, LineStyle]] = {"solid": "-", "dotted": (0, (1, 1.5)), "dashed": DASHED}
+"""The dash pattern for each `StateStyle.line`."""
+_HATCH_SPACING_EM: Final = 0.6
 
 
 class Rect(NamedTuple):
@@ -128,7 +133,37 @@ class Rule(NamedTuple):
     gid: str = "rule"
 
 
-Mark: TypeAlias = Label | Box | VertexLabel | Edge | Rule
+class Hatch(NamedTuple):
+    """Diagonal lines in a rectangle. The hatches of matplotlib need SVG ids, which would not be unique in a page."""
+
+    rect: Rect
+    color: str
+    zorder: float
+    gid: str = "hatch"
+
+    def list_points(self) -> list[Point]:
+        """Return the ends of each line, followed by a gap."""
+        x, y, width, height = self.rect
+        left, bottom = x - width / 2, y + height / 2
+        points = []
+        for index in range(1, ceil((width + height) / _HATCH_SPACING_EM)):
+            offset = index * _HATCH_SPACING_EM - height
+            points += [(left + dx, bottom - (dx - offset)) for dx in (max(0, offset), min(width, offset + height))]
+            points.append((nan, nan))
+        return points
+
+
+Mark: TypeAlias = Label | Box | VertexLabel | Edge | Rule | Hatch
+
+
+def list_state_marks(box: Box, style: StateStyle) -> list[Mark]:
+    """Return a box in the shape of a state: with its line style and, if the state has one, its hatch."""
+    marks: list[Mark] = [box._replace(style=LINE_STYLES[style.line])]
+    if style.is_hatched:
+        is_solid = box.outline in ("none", box.fill)
+        stripe = mix_colors("white" if is_solid else box.outline, box.fill, 0.2)
+        marks.append(Hatch(box.rect, stripe, box.zorder + 0.01))
+    return marks
 
 
 class Scene:
@@ -183,7 +218,7 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
     return artists
 
 
-def _create_artist(mark: Label | Box | Rule, em: float) -> Artist:
+def _create_artist(mark: Label | Box | Rule | Hatch, em: float) -> Artist:
     if isinstance(mark, Label):
         text = Text(mark.x, mark.y + 0.33 * mark.scale, mark.text, color=mark.color, ha=mark.align)
         text.set_fontsize(mark.scale * em)
@@ -194,6 +229,10 @@ def _create_artist(mark: Label | Box | Rule, em: float) -> Artist:
         line = Line2D(xs, ys, linewidth=mark.width * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
         line.set_dashes((4, 3) if mark.is_dashed else (None, None))
         return line
+    if isinstance(mark, Hatch):
+        points = mark.list_points()
+        xs, ys = tuple(x for x, _ in points), tuple(y for _, y in points)
+        return Line2D(xs, ys, linewidth=0.12 * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
     x, y, width, height = mark.rect
     shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
     style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "linestyle": mark.style}

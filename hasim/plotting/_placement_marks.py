@@ -7,9 +7,10 @@ the node or in the last line of the plot.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby, pairwise, product
 from math import copysign
+from operator import itemgetter
 from typing import NamedTuple
 
 import networkx as nx
@@ -18,10 +19,10 @@ from hasim.i18n import translate
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     measure_text,
+    mix_colors,
     shorten_text,
 )
 from hasim.plotting._marks import (
-    DASHED,
     LINE_HEIGHT,
     Box,
     Edge,
@@ -30,15 +31,17 @@ from hasim.plotting._marks import (
     Rect,
     Rule,
     VertexLabel,
+    list_state_marks,
 )
 from hasim.plotting._placement_layout import (
+    BADGE_WIDTH,
     FOOTER_HEIGHT,
+    INSTANCE_STATES,
     NOTE_HEIGHT,
     NOTE_WIDTH,
     RANKS,
     STATE_WIDTH,
     STYLES,
-    TALL_BOX_HEIGHT,
     GraphLayout,
     Phrase,
     PlacementGraph,
@@ -48,8 +51,8 @@ from hasim.plotting._placement_layout import (
     wrap_text,
 )
 from hasim.plotting._sugiyama import Point
-from hasim.views.cluster import ABSENT_STATES
 from hasim.views.placement import RESOURCE_KINDS
+from hasim.views.states import NODE_STATES, RESOURCE_STATES, StateStyle
 
 
 class _NodeLine(NamedTuple):
@@ -74,6 +77,8 @@ class Drawing:
     def __init__(self, layout: GraphLayout, graph: PlacementGraph) -> None:
         self.marks: list[Mark] = []
         self._layout, self._graph, self._palette = layout, graph, layout.palette
+        self._faint_color = mix_colors(layout.palette.ok, layout.background, 0.45)
+        self._inquorate_note = self._format_inquorate_note()
         self._taken: list[Rect] = []
         self._paths: list[tuple[Edge, list[tuple[Point, Point]]]] = []
         # The notes of the footer, each with the resources that it describes and the names of their targets.
@@ -82,10 +87,13 @@ class Drawing:
         self._resources = {name: self._add_resource(name) for name in list_resources(graph) if name in layout.resources}
         self._add_groups()
         self._add_boundaries()
-        edges = dict(self._add_edges())
-        to_nodes = {(edge.source, edge.target): edge for edge in edges if not edge.has_arrow}
+        edges = dict(self._add_edges(pair for pair in graph.edges if not self._is_routine(*pair)))
+        self._label_resources()
+        for name in self._resources:
+            self._add_routine_instances(name)
+        to_nodes = [(edge, phrases) for edge, phrases in edges.items() if not edge.has_arrow]
         for node in self._nodes:
-            self._label_node(node, to_nodes)
+            self._label_node(node, {edge: phrases for edge, phrases in to_nodes if edge.target == node})
         for edge in sorted((edge for edge in edges if edge.has_arrow and edges[edge]), key=edges.__getitem__):
             self._label_arrow(edge, edges[edge])
         if not self._resources:
@@ -96,27 +104,27 @@ class Drawing:
         self.marks.append(mark)
         self._taken.append(mark.rect)
 
+    def _add_box(self, box: Box, style: StateStyle) -> None:
+        self.marks += list_state_marks(box, style)
+        self._taken.append(box.rect)
+
     def _add_node(self, name: str) -> Rect:
         layout, node, rect = self._layout, self._graph.nodes[name], self._layout.nodes[name]
         gid = f"node:{name}={'fencing' if node['fencing'] else node['state']}"
-        # A machine whose cluster services are stopped is still running, so it keeps its outline.
-        is_down = node["state"] in ABSENT_STATES - {"stopped"}
-        side = node.get("side")
-        fill = layout.partition_fills[side] if side else layout.fills[name]
-        fill = layout.background if node["state"] in ABSENT_STATES else fill
-        self._add(Box(rect, fill, layout.get_node_color(node), style=DASHED if is_down else "-", gid=gid))
-        label = Label(rect.x, rect.y, layout.node_names[name], self._palette.muted if is_down else None, "center", 1)
-        if side and layout.badge_width:
-            badge = rect._replace(x=rect.x - (rect.width - layout.badge_width) / 2, width=layout.badge_width)
-            self.marks.append(Box(badge, layout.partition_colors[side], zorder=2.1))
-            self.marks.append(Label(badge.x, badge.y, side, layout.background, bold=True, gid=f"partition:{name}"))
-            label = label._replace(x=rect.x + layout.badge_width / 2)
-        self.marks.append(VertexLabel(self._graph, name, label._replace(bold=True)))
+        style = NODE_STATES[node["shown_state"]]
+        fill = layout.background if style.tone == "ok" else layout.pale_fills[style.tone]
+        self._add_box(Box(rect, fill, style.get_color(self._palette), gid=gid), style)
+        x = rect.x
+        if not layout.has_sides:  # The name leaves room for the letter of a partition, so that it never moves.
+            x += BADGE_WIDTH / 2
+            if side := node.get("side"):
+                self.marks.append(Label(rect.x - rect.width / 2 + 0.7, rect.y, side, gid=f"partition:{name}"))
+        self.marks.append(VertexLabel(self._graph, name, Label(x, rect.y, layout.node_names[name], scale=1, bold=True)))
         return rect
 
     def _add_boundaries(self) -> None:
         """Draw a line between the neighbors in a column of nodes that are in different partitions."""
-        sides = nx.get_node_attributes(self._graph, "side") if self._layout.badge_width else {}
+        sides = nx.get_node_attributes(self._graph, "side") if not self._layout.has_sides else {}
         for above, below in pairwise(name for name in self._layout.nodes if name in sides):
             if sides[above] != sides[below]:
                 rect = self._nodes[below]
@@ -125,26 +133,76 @@ class Drawing:
                 self.marks.append(Rule(start, end, self._palette.error, 0.16, is_dashed=True, gid="boundary"))
 
     def _add_resource(self, name: str) -> Rect:
-        """Add a resource in the color of its instances. If there is room, its box includes its state."""
+        """Add a resource in the state of its instances. That of a clone is the best one, and otherwise the worst."""
         layout, resource, rect = self._layout, self._graph.nodes[name], self._layout.resources[name]
-        instances = list_instances(self._graph, name)
-        firsts = [min(RANKS[kind] for _, kind in each) for _, each in groupby(instances, lambda item: item[0])]
-        tone = list(STYLES.values())[(max if resource["cloned"] else min)(firsts)][0] if firsts else "muted"
-        color = getattr(self._palette, tone)
-        fill, ink = (color, layout.background) if instances else (layout.background, color)
-        is_blocked = any(kind == "blocked" for _, kind in instances)
-        holds = {"stopped": not instances, "orphan": resource["orphan"]}
-        holds["unmanaged"] = not (resource["managed"] or is_blocked or resource["orphan"])
-        states, y = [translate(f"placement.{key}", layout.lang) for key in holds if holds[key]], rect.y
-        width = max(rect.width, measure_text(states[0], SMALL_FONT_SCALE) + 0.4) if states else 0
-        if states and layout.pitch > TALL_BOX_HEIGHT + 0.2 and width < rect.width + 1.8:
-            rect, y = rect._replace(width=width, height=min(TALL_BOX_HEIGHT, max(2.2, layout.pitch - 1))), y - 0.53
-            self.marks.append(Label(rect.x, rect.y + 0.53, states.pop(0), ink))
-        for state in states:
-            self._remarks[Phrase(-1, state, self._palette.muted)].append((name, ""))
-        self._add(Box(rect, fill, color, 0.35, gid=f"resource:{name}"))
-        self.marks.append(VertexLabel(self._graph, name, Label(rect.x, y, layout.names[name], ink, scale=layout.scale)))
+        by_node = groupby(list_instances(self._graph, name), itemgetter(0))
+        kinds = sorted(
+            (min((kind for _, kind in each), key=RANKS.__getitem__) for _, each in by_node), key=RANKS.__getitem__
+        )
+        style = INSTANCE_STATES[kinds[-1 if resource["cloned"] else 0]] if kinds else RESOURCE_STATES["stopped"]
+        color = style.get_color(self._palette)
+        if not kinds:
+            box, ink = Box(rect, layout.background, color), color
+        elif resource["recedes"] and style.tone == "ok":
+            box, ink = Box(rect, layout.background, self._faint_color), color
+        else:
+            box, ink = Box(rect, color, color), layout.background
+        self._add_box(box._replace(rounding=0.35, gid=f"resource:{name}"), style)
+        label = Label(rect.x, rect.y, layout.names[name], ink, scale=layout.scale)
+        self.marks.append(VertexLabel(self._graph, name, label))
         return rect
+
+    def _label_resources(self) -> None:
+        """Say which resources are stopped, unmanaged or no longer configured: next to all of them, or in the footer."""
+        names_by_key = defaultdict(list)
+        for name in self._resources:
+            resource, instances = self._graph.nodes[name], list_instances(self._graph, name)
+            if not instances:
+                names_by_key[RESOURCE_STATES["stopped"].message].append(name)
+            if resource["orphan"]:
+                names_by_key["placement.orphan"].append(name)
+            elif not resource["managed"] and not any(kind == "blocked" for _, kind in instances):
+                names_by_key["placement.unmanaged"].append(name)
+        for key, names in names_by_key.items():
+            word, color = translate(key, self._layout.lang), self._palette.muted
+            labels = [label for name in names if (label := self._place_beside(name, word, color))]
+            if len(labels) < len(names):
+                self._remarks[Phrase(-1, word, color)] += [(name, "") for name in names]
+                continue
+            for label in labels:
+                self._add(label)
+
+    def _place_beside(self, name: str, text: str, color: str) -> Label | None:
+        """Return a label under a resource or to its right, or None if there is no room."""
+        x, y, width, height = self._resources[name]
+        labels = Label(x, y + height / 2 + 0.6, text, color), Label(x + width / 2 + 0.4, y, text, color, "left")
+        return next((each for each in labels if self._is_free(each.rect) and not self._is_crossed(each.rect)), None)
+
+    def _is_routine(self, source: str, target: str) -> bool:
+        """Return whether an edge only says that a helper runs on a node, or that a fence device must avoid it."""
+        resource, kinds = self._graph.nodes[source], self._graph.edges[source, target]["kinds"]
+        return resource["recedes"] and (kinds == ("running",) or (kinds == ("ban",) and resource["is_fence_device"]))
+
+    def _add_routine_instances(self, name: str) -> None:
+        """Show where a helper simply runs. A label replaces the edges that would cross those of other resources."""
+        layout = self._layout
+        nodes = [node for node, _ in list_instances(self._graph, name) if self._is_routine(name, node)]
+        if not nodes:
+            return
+        if not layout.has_sides and layout.legend:
+            if len(nodes) > 1:
+                text = translate("placement.on_nodes", layout.lang, number=len(nodes))
+            else:
+                text = translate("placement.on_node", layout.lang, node=layout.node_names.get(nodes[0], nodes[0]))
+            gid = f"running:{','.join(f'{name}@{node}' for node in nodes)}"
+            if label := self._place_beside(name, text, self._palette.ok):
+                self._add(label._replace(gid=gid))
+                return
+        for node in filter(self._nodes.__contains__, nodes):
+            route = self._route_to_node(self._resources[name], self._nodes[node])
+            edge = Edge(self._graph, name, node, *route, self._faint_color, 0.08, gid=f"running:{name}@{node}")
+            self.marks.insert(0, edge)  # It lies under the other edges.
+            self._paths.append((edge, [(edge.start, edge.end)]))
 
     def _add_groups(self) -> None:
         layout, ordered = self._layout, sorted(self._resources, key=lambda name: self._resources[name].y)
@@ -160,10 +218,11 @@ class Drawing:
             if layout.caption and self._is_free(label.rect):
                 self._add(label)
 
-    def _add_edges(self) -> Iterator[tuple[Edge, list[Phrase]]]:
+    def _add_edges(self, pairs: Iterable[tuple[str, str]]) -> Iterator[tuple[Edge, list[Phrase]]]:
         """Add the edges, and yield each with its phrases."""
         # A remote node and its connection share a vertex but have two boxes, so the kinds decide which one is meant.
-        for (source, target, data), to_node in product(self._graph.edges(data=True), (True, False)):
+        for (source, target), to_node in product(pairs, (True, False)):
+            data = self._graph.edges[source, target]
             kinds = [kind for kind in data["kinds"] if (kind in RESOURCE_KINDS) != to_node]
             start, end = self._resources.get(source), (self._nodes if to_node else self._resources).get(target)
             if not (kinds and start and end):
@@ -248,21 +307,25 @@ class Drawing:
         elif not group or group != layout.groups[edge.target]:  # The box of a group explains its arrows.
             self._remarks[phrases[0]._replace(text=text)].append((edge.source, layout.names[edge.target]))
 
-    def _label_node(self, node: str, edges: Mapping[tuple[str, str], Edge]) -> None:
-        """Write the states of a node under it, followed by the labels that do not fit on its edges."""
-        layout, rect = self._layout, self._nodes[node]
-        states, notes = layout.list_states(self._graph.nodes[node]), layout.collect_notes(self._graph, node)
+    def _label_node(self, node: str, edges: Mapping[Edge, Sequence[Phrase]]) -> None:
+        """Write the states of a node under it, followed by the phrases that do not fit on their edges."""
+        layout, rect, states = self._layout, self._nodes[node], self._list_states(node)
+        notes: dict[Phrase, list[Edge]] = defaultdict(list)
+        for edge in sorted(edges, key=lambda edge: edge.start[1]):
+            for phrase in edges[edge]:
+                notes[phrase].append(edge)
         if not (states or notes):
             return
         top = rect.y + rect.height / 2 + 0.1
         capacity = int((layout.floors[node] - top) / NOTE_HEIGHT + 0.01)
         lines = self._wrap_states(node, states, capacity)
         # No label on an edge may take the room that the notes might need.
-        height = min(capacity, sum(count for _, count in layout.measure_notes(self._graph, node))) * NOTE_HEIGHT
+        height = min(capacity, len(lines) + 2 * len(notes)) * NOTE_HEIGHT
         self._taken.append(reserved := Rect(rect.x, top + height / 2, 2 * NOTE_WIDTH - rect.width, height))
         above: list[str] = []
-        for phrase, names in notes.items():
-            if len(names) == 1 and self._label_own_edge(edges[names[0], node], names[0], node, phrase):
+        for phrase, its_edges in sorted(notes.items()):
+            names = [edge.source for edge in its_edges]
+            if len(names) == 1 and self._label_own_edge(its_edges[0], phrase):
                 continue
             subjects = [""] if names == above else layout.list_subjects(names)
             forms = (layout.wrap_note(subject, phrase.text) for subject in subjects)
@@ -274,6 +337,29 @@ class Drawing:
         self._taken.remove(reserved)
         self._add_node_lines(rect, top, lines[:capacity])
 
+    def _list_states(self, name: str) -> list[tuple[str, str]]:
+        """Return the text and color of each state of a node that is neither "online" nor in the footer."""
+        layout, node = self._layout, self._graph.nodes[name]
+        shown = node["shown_state"]
+        states = [node["state"]] if shown == "inquorate" else [shown]
+        if node["quorate"] is False and not self._inquorate_note:
+            states.append("inquorate")
+        styles = [NODE_STATES[state] for state in states if state != "online"]
+        notes = [(style.format_word(layout.lang), style.get_color(self._palette)) for style in styles]
+        if layout.has_sides and (side := node.get("side")):  # In a column of nodes, a letter takes less room.
+            notes.append((translate("placement.partition", layout.lang, side=side), self._palette.muted))
+        return notes
+
+    def _format_inquorate_note(self) -> _FooterNote | None:
+        """Return one note for all partitions without quorum, unless each of them is a single node."""
+        sides = [node.get("side", "") for node in self._graph.nodes.values() if node.get("quorate") is False]
+        if len(set(sides)) == len(sides):
+            return None
+        lang, style = self._layout.lang, NODE_STATES["inquorate"]
+        letters = translate("list.separator", lang).join(sorted(set(sides)))
+        text = f"{letters}: {style.format_word(lang)}" if letters else style.format_word(lang)
+        return _FooterNote([text], style.get_color(self._palette), "inquorate")
+
     def _wrap_states(self, node: str, states: Sequence[tuple[str, str]], capacity: int) -> list[_NodeLine]:
         """Return the lines for the (text, color) states of a node, joined into one if they exceed `capacity`."""
         gid = f"note:{node}"
@@ -283,10 +369,10 @@ class Drawing:
             return [lines[0]._replace(text=joined)]
         return lines
 
-    def _label_own_edge(self, edge: Edge, resource: str, node: str, phrase: Phrase) -> bool:
+    def _label_own_edge(self, edge: Edge, phrase: Phrase) -> bool:
         """Try to put a phrase on the edge from a resource to a node, and return whether that worked."""
         # A label must match the line on which it lies, so it needs an edge that says nothing else.
-        kinds = set(self._graph.edges[resource, node]["kinds"]) - {"running"}
+        kinds = set(self._graph.edges[edge.source, edge.target]["kinds"]) - {"running"}
         return len(kinds) == 1 and phrase.color == edge.color and self._label_edge(edge, [phrase.text])
 
     def _add_node_lines(self, rect: Rect, top: float, lines: Sequence[_NodeLine]) -> None:
@@ -328,7 +414,7 @@ class Drawing:
     def _list_footer_notes(self, *, has_key: bool) -> list[_FooterNote]:
         """Return the counts of what was left out and the remarks or, if there are neither, a key."""
         layout, muted = self._layout, self._palette.muted
-        notes = []
+        notes = [self._inquorate_note] if self._inquorate_note else []
         omitted = [translate(f"placement.more_{key}", layout.lang, count=n) for key, n in layout.omitted.items() if n]
         if omitted:
             notes.append(_FooterNote([translate("list.separator", layout.lang).join(omitted)], muted, "omitted"))
@@ -336,7 +422,7 @@ class Drawing:
         if notes:
             return notes
         letters = sorted(set(nx.get_node_attributes(self._graph, "side").values()))
-        if letters and layout.badge_width and layout.legend:
+        if letters and not layout.has_sides and layout.legend:
             key = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
             return [_FooterNote([key], muted, "key")]
         if has_key:

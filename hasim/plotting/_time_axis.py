@@ -27,6 +27,7 @@ from hasim.plotting._axes import (
     blend,
     get_background,
     get_font_size,
+    get_pale_fills,
     get_palette,
     get_size,
     measure_text,
@@ -35,14 +36,14 @@ from hasim.plotting._axes import (
     shorten_text,
     truncate_text,
 )
-from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks, list_state_marks
 from hasim.plotting._time_scale import Span, TimeScale
 from hasim.replay.history.actions import Action
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import to_local_time
+from hasim.views.states import SERVICE_STATES, StateStyle
 from hasim.views.timeline_series import (
-    CONFLICTS,
     ClientSeries,
     format_action,
     format_outage,
@@ -103,14 +104,6 @@ def resolve_source(source: Replay | Timeline, lang: str | None) -> tuple[Timelin
     return (source, lang or "en") if isinstance(source, Timeline) else (source.replay.timeline(), lang or source.lang)
 
 
-def get_series_colors(ax: Axes) -> Sequence[str]:
-    """Return the categorical colors, which are those of the matplotlib color cycle if the user has customized it."""
-    cycle = mpl.rcParams["axes.prop_cycle"]
-    is_default = cycle == mpl.rcParamsDefault["axes.prop_cycle"] or "color" not in cycle.keys
-    blue, purple, teal, pink, indigo, brown, *others = get_palette(ax).series  # Pale blue and teal look alike.
-    return [blue, purple, brown, teal, pink, indigo, *others] if is_default else list(cycle.by_key()["color"])
-
-
 def measure_label(text: str, *, bold: bool = False) -> float:
     """Return the width of a label."""
     return measure_text(text, SMALL_FONT_SCALE, bold=bold)
@@ -135,7 +128,7 @@ class TimeChart:
         self.palette, self.background = get_palette(ax), get_background(ax)
         self.width, self.height = (length / get_font_size() for length in get_size(ax))
         self.node_names = shorten_node_names(timeline.nodes)
-        self.served_fill = blend(ax, self.palette.ok, 0.2)
+        self.pale_fills = get_pale_fills(ax)
         self.brief_outage_fill = blend(ax, self.palette.error, 0.4)
 
     def draw(self, moments: Sequence[Sequence[Mark]]) -> list[Artist]:
@@ -170,14 +163,23 @@ class TimeChart:
         fill: str,
         gid: str,
         zorder: float = 2,
+        style: StateStyle | None = None,
+        *,
+        has_outline: bool = False,
     ) -> Rect | None:
-        """Add the visible part of a bar, at least as a thin line, and return the space for its label."""
+        """Add the visible part of a bar, at least as a thin line, and return the space for its label.
+
+        The bar has the shape of the `style` of a state.
+        """
         if times[1] < scale.start or times[0] > scale.times[-1]:
             return None
         left, (top, bottom) = min(scale.locate(times[0]), scale.width - MIN_BAR_EM), heights
         width = max(scale.locate(times[1]) - left, MIN_BAR_EM)
         rect = Rect(left + width / 2, (top + bottom) / 2, width, bottom - top)
-        scene.marks.append(Box(rect, fill, zorder=zorder, gid=gid))
+        box = Box(rect, fill, zorder=zorder, gid=gid)
+        if style and has_outline:
+            box = box._replace(outline=style.get_color(self.palette))
+        scene.marks += list_state_marks(box, style) if style else [box]
         now = scale.locate(scale.end)
         if scale.is_linear and times[1] == inf and left < now < scale.width:  # See add_present.
             left, width = (left, now - left) if now - left > scale.width - now else (now, scale.width - now)
@@ -220,15 +222,14 @@ class TimeChart:
             else:
                 yield Span(outage.start, inf, 0, is_outage=True)
         yield from (Span(start, end, 0.3) for start, end, _ in periods)
-        status = measure_label(self._label_status(client, periods[-1].value, is_named=is_named)[-1])
+        status = measure_label(self._label_status(client, is_named=is_named)[-1])
         yield Span(periods[-1].start, inf, status + 2 * PADDING_EM)
 
-    def _label_status(self, client: ClientSeries, status: str, *, is_named: bool) -> list[str]:
+    def _label_status(self, client: ClientSeries, *, is_named: bool) -> list[str]:
         """Return the labels of the current status, from long to short."""
-        if not status:
-            return [translate("plot.client.none", self.lang)]
-        key = "conflict" if status == "down" and client.reason.current in CONFLICTS else status
-        text = translate(f"plot.client.{key}", self.lang)
+        text = SERVICE_STATES[client.current_state].format_word(self.lang)
+        if not client.status.current:
+            return [text]
         service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
         labels = [f"{service}: {text}"]
         if not is_named:
@@ -241,26 +242,27 @@ class TimeChart:
         """Add the strip below `rows` rows of durations. With `is_named`, its label names the service."""
         heights = top + rows * LINE_HEIGHT, top + rows * LINE_HEIGHT + STRIP_HEIGHT_EM
         above = [heights[0] - (row + 0.5) * LINE_HEIGHT - 0.05 for row in range(rows)]
-        name, error = translate("plot.client", self.lang), self.palette.error
+        name = translate("plot.client", self.lang)
         scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, name, align="right", gid="name"))
-        fills = {"served": self.served_fill, "down": error, "address": self.palette.surface, "": self.palette.surface}
         brief = self._find_brief_outages(scale, client)
         for period in reversed(client.status.list_periods()):
-            is_down, is_current = period.value == "down", period.end == inf
+            style, is_down, is_current = (
+                SERVICE_STATES[period.value or "none"],
+                period.value == "down",
+                period.end == inf,
+            )
             prefix = "current-" if is_current else ""
             gid = f"{prefix}client:{period.value}"
-            fill, zorder = fills[period.value], 2 + is_down / 10
-            if is_down and period.start in brief:
-                fill, zorder = self.brief_outage_fill, 2.05
-            rect = self.add_bar(scene, scale, period[:2], heights, fill, gid, zorder)
-            if rect is None:
-                continue
+            fill, zorder = self.pale_fills[style.tone], 2.0
+            if is_down:
+                fill, zorder = (self.brief_outage_fill, 2.05) if period.start in brief else (self.palette.error, 2.1)
+            has_outline = period.value == "conflict"
+            rect = self.add_bar(scene, scale, period[:2], heights, fill, gid, zorder, style, has_outline=has_outline)
             if is_current:
-                texts = self._label_status(client, period.value, is_named=is_named)
-                texts += self._label_status(client, period.value, is_named=False)
+                texts = self._label_status(client, is_named=is_named) + self._label_status(client, is_named=False)
                 self.label_bar(scene, rect, texts, self.background if is_down else None, gid="status")
-            elif period.value in ("served", "address"):
-                self.label_bar(scene, rect, [translate(f"plot.client.{period.value}", self.lang)], self.palette.muted)
+            elif period.value and not is_down:
+                self.label_bar(scene, rect, [style.format_word(self.lang)], self.palette.muted)
         self._label_outages(scene, scale, client, above)
 
     def _find_brief_outages(self, scale: TimeScale, client: ClientSeries) -> set[float]:

@@ -129,8 +129,10 @@ class PlotAccessor:
         """Plot a graph of what runs where, and of the constraints that hold it there.
 
         The plot draws ``Session.placement_graph(constraints=True)``. Solid lines are running instances, and dotted
-        lines are instances that have failed or are changing. Dashed lines are bans, reached migration thresholds, and
-        preferences. Arrows are ordering and colocation constraints, and read from tail to head: "app with, after db".
+        lines are instances that are changing or blocked. Dashed lines are failed instances, bans, reached migration
+        thresholds, and preferences. Arrows are ordering and colocation constraints, and read from tail to head: "app
+        with, after db". Fence devices and monitoring agents such as ping are pale while they simply run, and a label
+        may replace their lines.
 
         A resource and a node have at most one line. A label that does not fit on its line is written under the node or
         at the bottom, after the name of its resource.
@@ -188,9 +190,9 @@ class PlotAccessor:
     def history(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot where each primitive actually ran over time.
 
-        A bar has the color of its node. It is gray for a clone on several nodes, and red for any other resource that
-        is active more than once. If the rows do not fit, resources with the same history share a row, and those that
-        the last action affected are kept.
+        A bar names its nodes. It is green while the resource runs, gray while it is stopped, and red while it is active
+        more than once although it is not a clone. If the rows do not fit, resources with the same history share a row,
+        and those that the last action affected are kept.
 
         Parameters
         ----------

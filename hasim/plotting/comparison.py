@@ -104,20 +104,19 @@ class _AlignedChart(LaneChart):
 
 def _restrict_outages(client: ClientSeries, timeline: Timeline, resource: str) -> ClientSeries:
     """Return a strip with the outages that the titles count, which are those of `resource` and not of its service."""
-    outages = [(outage.start, outage.end) for outage in timeline.select_outages([resource])]
-    duplications = timeline.list_duplications(resource) if resource else []
-    periods = [(start, inf if end is None else end) for start, end in (*outages, *duplications)]
-    shown = [(start, end) for start, end, status in client.status.list_periods() if status == "down"]
-    if not resource or shown == periods:
+    if not resource:
         return client
-    up_status = "address" if "address" in client.status.values else "served"
-    times = {time for time, _ in client.status.changes} | {time for period in periods for time in period}
-    changes = []
-    for time in sorted(times - {-inf, inf}):
-        is_down = any(start <= time < end for start, end in periods)
-        changes.append((time, "down" if is_down else client.status.get(time) and up_status))
-    status = StepSeries.from_changes(client.status.values[0] and up_status, changes)
-    return ClientSeries(resource, status, client.reason)
+    periods = [(each.start, inf if each.end is None else each.end) for each in timeline.select_outages([resource])]
+    if periods != [(start, end) for start, end, status in client.status.list_periods() if status == "down"]:
+        up_status = "address" if "address" in client.status.values else "served"
+        times = {time for time, _ in client.status.changes} | {time for period in periods for time in period}
+        changes = []
+        for time in sorted(times - {-inf, inf}):
+            is_down = any(start <= time < end for start, end in periods)
+            changes.append((time, "down" if is_down else client.status.get(time) and up_status))
+        status = StepSeries.from_changes(client.status.values[0] and up_status, changes)
+        client = ClientSeries(resource, status, client.reason)
+    return client.with_conflicts(timeline.list_duplications(resource))
 
 
 def plot_comparison(

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from itertools import product
-from math import inf
+from math import inf, isclose
 from typing import Any, Final, NamedTuple
 
 import matplotlib as mpl
@@ -24,6 +24,7 @@ from hasim.plotting._axes import (
     get_font_size,
     get_size,
     measure_text,
+    mix_colors,
     shorten_text,
 )
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene
@@ -48,10 +49,12 @@ from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import abbreviate_list, format_fail_count
+from hasim.views.states import NODE_STATES, RESOURCE_STATES
 from hasim.views.timeline_series import (
     RECENT_ACTIONS,
     Moment,
     NodeSeries,
+    Period,
     ResourceSelection,
     ResourceSeries,
     StepSeries,
@@ -66,10 +69,11 @@ _MIN_LANE_EM, _ROOMY_LANE_EM, _MAX_LANE_EM, _LANE_GAP_EM = 1.7, 3.0, 5.2, 0.4
 _BAR_HEIGHT_EM, _THIN_BAR_HEIGHT_EM, _PRESENT_EM = 1.2, 0.4, 6
 _MIN_CLOCK_WIDTH_EM: Final = 24
 """A narrower timeline omits the clock, so that more actions fit."""
-_RED_ROLES: Final = ("duplicate", "overpromoted")
 _PALE_ROLES: Final = ("unpromoted", "workers")
 _BRIEF_SECONDS: Final = 1
 """A shorter overlap of two instances gets no room for a label, which would make it look like a split brain."""
+_SIMULTANEOUS_SECONDS: Final = 1.5
+"""The nodes of a partition notice a change within this time."""
 
 
 class LaneState(NamedTuple):
@@ -96,6 +100,14 @@ class _Lane(NamedTuple):
         """Return the height of a fail count."""
         headroom = min(0.35, max(0.05, self.floor - self.top - 1.25))
         return self.floor - max(0.15, (self.floor - self.top - headroom) * min(1, count / self.highest))
+
+
+class _Block(NamedTuple):
+    """A period in which the nodes of the lanes from `first` to `last` were in the same state."""
+
+    period: Period[str]
+    first: int
+    last: int
 
 
 class Page(NamedTuple):
@@ -215,6 +227,26 @@ def _add_title(
     return finish_axes(ax, title, alt_text)
 
 
+def _list_blocks(nodes: Sequence[NodeSeries]) -> list[_Block]:
+    """Return the periods in which nodes were not online, joining the simultaneous ones of neighboring lanes."""
+    blocks: list[_Block] = []
+    for index, node in enumerate(nodes):
+        for period in node.state.list_periods():
+            if period.value == "online":
+                continue
+            above = next((each for each in blocks if each.last == index - 1 and _are_alike(each.period, period)), None)
+            if above:
+                blocks.remove(above)
+            blocks.append(above._replace(last=index) if above else _Block(period, index, index))
+    return sorted(blocks, key=lambda block: -block.period.end)  # The latest state gets its label first.
+
+
+def _are_alike(one: Period[str], other: Period[str]) -> bool:
+    pairs = (one.start, other.start), (one.end, other.end)
+    is_simultaneous = all(isclose(*pair, abs_tol=_SIMULTANEOUS_SECONDS) for pair in pairs)
+    return one.value == other.value and is_simultaneous
+
+
 class LaneChart(TimeChart):
     """The layout of the timeline. `arrange_rows` sets the heights that the moments of one page share."""
 
@@ -234,22 +266,8 @@ class LaneChart(TimeChart):
         palette, configuration = self.palette, timeline.configuration
         measured = configuration.members.get(configuration.website, [series.resource])
         self.is_named = series.client.service != WEBSITE or series.resource not in measured
-        _, purple, teal, pink, *_ = palette.series
-        self.state_fills = {
-            "off": blend(ax, palette.muted, 0.52),
-            "offline": blend(ax, palette.muted, 0.3),
-            "fenced": blend(ax, purple, 0.3),
-            "inquorate": palette.warning_surface,
-            "split": blend(ax, pink, 0.14),
-            "standby": blend(ax, palette.accent, 0.2),
-            "maintenance": blend(ax, teal, 0.2),
-        }
-        self.role_fills = dict.fromkeys(("running", "promoted"), palette.ok)
-        self.role_fills |= dict.fromkeys(_PALE_ROLES, blend(ax, palette.ok, 0.35)) | dict.fromkeys(
-            _RED_ROLES, palette.error
-        )
         self.count_fills = blend(ax, palette.warning, 0.38), blend(ax, palette.error, 0.27)
-        self.lane_fill = blend(ax, palette.muted, 0.09)
+        self.lane_fill = blend(ax, NODE_STATES["online"].get_color(palette), 0.07)
         capacity, total = int((self.height - 7.5) / _MIN_LANE_EM), len(series.nodes)
         self.nodes = self.select_nodes(total if total <= max(capacity, 2) else max(capacity - 1, 1))
         self.has_clock = self.width >= _MIN_CLOCK_WIDTH_EM and self.height - 8.2 >= _ROOMY_LANE_EM * len(self.nodes)
@@ -312,7 +330,8 @@ class LaneChart(TimeChart):
     def _list_lane_spans(self, series: ResourceSeries, node: NodeSeries) -> Iterator[Span]:
         padding = 2 * PADDING_EM
         for start, end, role in node.role.list_periods():
-            is_labeled = role and (end == inf or (role in _RED_ROLES and end - start > _BRIEF_SECONDS))
+            is_conflict = role and RESOURCE_STATES[role].tone == "error" and end - start > _BRIEF_SECONDS
+            is_labeled = is_conflict or (role and end == inf)
             yield Span(start, end, measure_label(self._label_role(role)) + padding if is_labeled else 0.4)
         current = self._label_count(node.fail_count.current, series.threshold.current)[0]
         current_width = measure_label(current, bold=True) + padding if series.resource and self.has_counts else 0
@@ -323,15 +342,18 @@ class LaneChart(TimeChart):
         yield from counts
         for start, end, state in node.state.list_periods():
             beside = sum(count.width for count in counts if count.start < end and count.end > start)
-            is_labeled = state != "online" or (end == inf and start > -inf)
-            width = measure_label(self._label_state(state)) + padding + beside if is_labeled else 0.3
+            width = measure_label(self._label_state(state)) + padding + beside if state != "online" else 0.3
             yield Span(start, end, width, is_period=state != "online")
 
     def _label_role(self, role: str) -> str:
-        return translate(f"plot.role.{role}", self.lang)
+        return RESOURCE_STATES[role].format_word(self.lang)
+
+    def _get_role_fill(self, role: str) -> str:
+        color = RESOURCE_STATES[role].get_color(self.palette)
+        return mix_colors(color, self.background, 0.35) if role in _PALE_ROLES else color
 
     def _label_state(self, state: str) -> str:
-        return translate(f"plot.state.{state}", self.lang)
+        return NODE_STATES[state].format_word(self.lang)
 
     def _label_count(self, count: int, threshold: int) -> tuple[str, str]:
         """Return the label of a current fail count, and a short one."""
@@ -396,7 +418,8 @@ class LaneChart(TimeChart):
         entries = []
         may_lack_room = scale.is_linear or scale.is_squeezed
         if series.resource:
-            entries += self._list_role_key(nodes, omit_current=self.is_roomy and not may_lack_room)
+            omit_current, has_outage = self.is_roomy and not may_lack_room, "down" in series.client.status.values
+            entries += self._list_role_key(nodes, omit_current=omit_current, has_outage=has_outage)
             entries += self._list_count_key(series.threshold.current)
         if may_lack_room:
             entries += self._list_state_key(scale, nodes)
@@ -406,18 +429,28 @@ class LaneChart(TimeChart):
             entries += self.format_downtime(scale, series.client)
         return entries
 
-    def _list_role_key(self, nodes: Sequence[NodeSeries], *, omit_current: bool) -> list[KeyEntry]:
+    def _list_role_key(self, nodes: Sequence[NodeSeries], *, omit_current: bool, has_outage: bool) -> list[KeyEntry]:
         """Return an entry for each role that the resource has had on the nodes."""
         roles = {role for node in nodes for _, role in node.role.changes}
         if omit_current:
             roles -= {node.role.current for node in nodes}
-        return [KeyEntry(self._label_role(key), fill) for key, fill in self.role_fills.items() if key in roles]
+        entries = []
+        for role in filter(roles.__contains__, RESOURCE_STATES):
+            text = self._label_role(role)
+            if has_outage and RESOURCE_STATES[role].tone == "error":  # The strip has the same red.
+                text = translate("plot.outage_or", self.lang, state=text)
+            entries.append(KeyEntry(text, self._get_role_fill(role)))
+        return entries
 
     def _list_state_key(self, scale: TimeScale, nodes: Sequence[NodeSeries]) -> list[KeyEntry]:
-        """Return an entry for each node state that occurs in the visible period."""
+        """Return an entry for each color in the visible period, which names the node states that have it."""
         periods = (period for node in nodes for period in node.state.list_periods())
         states = {state for start, end, state in periods if start <= scale.times[-1] and end >= scale.start}
-        return [KeyEntry(self._label_state(key), fill) for key, fill in self.state_fills.items() if key in states]
+        words: dict[str, list[str]] = {}
+        for state, style in NODE_STATES.items():
+            if state in states and state != "online":
+                words.setdefault(style.tone, []).append(self._label_state(state))
+        return [KeyEntry(" / ".join(each), self.pale_fills[tone]) for tone, each in words.items()]
 
     def _list_count_key(self, threshold: int) -> list[KeyEntry]:
         if not self.has_counts:
@@ -440,20 +473,21 @@ class LaneChart(TimeChart):
         scene, series = Scene(self.width, self.height), moment.series
         self.add_key(scene, self.wrap_key(self.list_key(scale, *moment))[: self.key_rows], 0)
         self.add_client(scene, scale, series.client, self.strip_top, self.duration_rows, is_named=self.is_named)
-        tops = {name: self.lanes_top + index * self.lane_height for index, name in enumerate(self.nodes)}
         height = self.lane_height - _LANE_GAP_EM * (1 if self.is_roomy else 0.5)
         highest = highest or self.find_highest_count(scale)
-        for node in (node for node in series.nodes if node.name in tops):
-            top = tops[node.name]
+        nodes, lanes = [node for node in series.nodes if node.name in self.nodes], []
+        for index, node in enumerate(nodes):
+            top = self.lanes_top + index * self.lane_height
             floor = top + height - (_BAR_HEIGHT_EM if self.is_roomy else _THIN_BAR_HEIGHT_EM)
             lane = _Lane(top, floor, top + height, highest)
+            lanes.append(lane)
             rect = Rect(scale.width / 2, top + height / 2, scale.width, height)
             scene.marks.append(Box(rect, self.lane_fill, zorder=1, gid="lane"))
             scene.marks.append(Label(-NAME_GAP_EM, rect.y, self.node_names[node.name], align="right", gid="name"))
             self._add_roles(scene, scale, node, lane)
             if series.resource and self.has_counts:
                 self._add_counts(scene, scale, node, lane, series.threshold)
-            self._add_states(scene, scale, node, lane)
+        self._add_states(scene, scale, nodes, lanes)
         heights = self.lanes_top - _LANE_GAP_EM - STRIP_HEIGHT_EM, self.lanes_bottom - _LANE_GAP_EM
         self.add_present(scene, scale, heights)
         self.add_actions(scene, scale, series.actions, self.list_changes(series), heights, self.action_rows)
@@ -463,7 +497,8 @@ class LaneChart(TimeChart):
         for start, end, role in (period for period in node.role.list_periods() if period.value):
             prefix = "current-" if end == inf else ""
             gid = f"{prefix}role:{node.name}={role}"
-            rect = self.add_bar(scene, scale, (start, end), (lane.floor, lane.bottom), self.role_fills[role], gid)
+            heights, fill = (lane.floor, lane.bottom), self._get_role_fill(role)
+            rect = self.add_bar(scene, scale, (start, end), heights, fill, gid, style=RESOURCE_STATES[role])
             if self.is_roomy and (end == inf or role != "running"):
                 self.label_bar(scene, rect, [self._label_role(role)], None if role in _PALE_ROLES else self.background)
 
@@ -492,41 +527,27 @@ class LaneChart(TimeChart):
             if threshold and right > left:
                 scene.marks.append(Rule((left, y), (right, y), error, is_dashed=True, gid=f"threshold:{threshold}"))
 
-    def _add_states(self, scene: Scene, scale: TimeScale, node: NodeSeries, lane: _Lane) -> None:
-        runs = [period for period in node.role.list_periods() if period.value]
-        for start, end, state in reversed(node.state.list_periods()):
-            if state == "online" and (end < inf or start < scale.start):  # Only a recent return needs a label.
-                continue
+    def _add_states(self, scene: Scene, scale: TimeScale, nodes: Sequence[NodeSeries], lanes: Sequence[_Lane]) -> None:
+        """Add a block for each state other than online. Neighbors that share a state share the block and its label."""
+        for (start, end, state), first, last in _list_blocks(nodes):
+            style, heights = NODE_STATES[state], (lanes[first].top, lanes[last].bottom)
             prefix = "current-" if end == inf else ""
-            gid = f"{prefix}state:{node.name}={state}"
-            zorder = 1.4 if state == "fenced" else 1.3
-            fill = self.state_fills.get(state, self.lane_fill)
-            rect = self.add_bar(scene, scale, (start, end), (lane.top, lane.bottom), fill, gid, zorder)
+            gid = f"{prefix}state:{','.join(node.name for node in nodes[first : last + 1])}={state}"
+            fill, zorder = self.pale_fills[style.tone], 1.4 if state == "fenced" else 1.3
+            rect = self.add_bar(scene, scale, (start, end), heights, fill, gid, zorder, style, has_outline=True)
             if rect is None:
                 continue
-            if state == "online":
-                next_run = min((run.start for run in runs if run.end > start), default=inf)
-                self._label_return(scene, scale, start, next_run, lane)
-                continue
-            # Where the resource does not run, the label takes the place of its bar.
-            busy = max([start, *(run.end for run in runs if run.start < end)])
-            idle = scale.locate(busy), rect.x + rect.width / 2
-            places = [rect._replace(y=lane.label_y)]
-            if self.is_roomy:
-                places.insert(0, Rect(sum(idle) / 2, (lane.floor + lane.bottom) / 2, idle[1] - idle[0], 1))
+            places = []
+            for index in sorted(range(first, last + 1), key=lambda index: abs(2 * index + 1 - first - last)):
+                lane = lanes[index]
+                if self.is_roomy:  # Where the resource does not run, the label takes the place of its bar.
+                    runs = (run for run in nodes[index].role.list_periods() if run.value and run.start < end)
+                    left, right = scale.locate(max([start, *(run.end for run in runs)])), rect.x + rect.width / 2
+                    places.append(Rect((left + right) / 2, (lane.floor + lane.bottom) / 2, right - left, 1))
+                places.append(rect._replace(y=lane.label_y))
             for place, align in product(places, ("left", "center", "right")):
                 if self.label_bar(scene, place, [self._label_state(state)], align=align, gid="state"):
                     break
-
-    def _label_return(self, scene: Scene, scale: TimeScale, time: float, next_run: float, lane: _Lane) -> None:
-        """Write "online" as close as possible to the `time` of a node's return, because that state has no color."""
-        left = scale.locate(time)
-        places = [(left, scale.locate(next_run), (lane.floor + lane.bottom) / 2)] if self.is_roomy else []
-        places += [(left + step / 4, scale.width, lane.label_y) for step in range(int(4 * (scale.width - left)))]
-        for start, end, y in places:
-            rect = Rect((start + end) / 2, y, end - start, 1)
-            if self.label_bar(scene, rect, [self._label_state("online")], align="left", gid="state"):
-                return
 
     def list_links(self, scale: TimeScale, later: TimeScale | None) -> list[Mark]:
         """Return links to the neighboring pages. The gid of a link has the time to show, in milliseconds."""

@@ -12,7 +12,6 @@ from matplotlib.axes import Axes
 from hasim.i18n import translate
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
-    blend,
     check_axes,
     create_axes,
     finish_axes,
@@ -26,9 +25,7 @@ from hasim.plotting._time_axis import (
     NAME_GAP_EM,
     STRIP_HEIGHT_EM,
     ChartUpdater,
-    KeyEntry,
     TimeChart,
-    get_series_colors,
     measure_label,
     resolve_source,
     set_time_axis,
@@ -38,10 +35,16 @@ from hasim.plotting._time_scale import TimeScale
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_history
-from hasim.views.timeline_series import PlacementSegment, StepSeries, build_client_series, build_placement_series
+from hasim.views.states import RESOURCE_STATES
+from hasim.views.timeline_series import (
+    PlacementSegment,
+    StepSeries,
+    build_client_series,
+    build_placement_series,
+    is_exclusive,
+)
 
 _MIN_ROW_EM, _MAX_NAME_EM, _MIN_PRESENT_EM = 1.3, 9, 6
-_MAX_KEY_NODES: Final = 6
 _ROW_FILL: Final = 0.86
 """The height of a bar, as a fraction of its row."""
 
@@ -85,15 +88,11 @@ class _HistoryChart(TimeChart):
     def list_marks(self, rows: list[_Row], *, legend: bool) -> list[Mark]:
         """Return the marks."""
         scene, scale = Scene(self.width, self.height), self.get_linear_scale()
-        client, colors = build_client_series(self.timeline), get_series_colors(self.ax)
-        fills = {node: blend(self.ax, colors[index % len(colors)], 0.3) for index, node in enumerate(self.node_names)}
+        client = build_client_series(self.timeline)
         min_rows_height = _MIN_ROW_EM * min(len(rows), 3)
         is_small = self.height < 9 + min_rows_height
         has_strip = self.height > 5 + min_rows_height and any(status for _, status in client.status.changes)
-        entries = []
-        if legend and not is_small:
-            entries = [*self._list_node_key(rows, fills), *self.format_downtime(scale, client)]
-        key = self.wrap_key(entries)
+        key = self.wrap_key(self.format_downtime(scale, client) if legend and not is_small else [])
         self.add_key(scene, key, 0)
         top = first = len(key) * LINE_HEIGHT + 0.1
         if has_strip:
@@ -107,21 +106,12 @@ class _HistoryChart(TimeChart):
             max_action_rows = 3 if self.height > 14 else 2
         action_rows = min(len(self.timeline.actions), max_action_rows)
         bottom = self.height - action_rows * LINE_HEIGHT - 0.4
-        self._add_rows(scene, scale, rows, fills, top, bottom)
+        self._add_rows(scene, scale, rows, top, bottom)
         self.add_present(scene, scale, (first, bottom))
         self.add_actions(scene, scale, self.timeline.actions, (), (first, bottom), action_rows)
         return scene.marks
 
-    def _list_node_key(self, rows: list[_Row], fills: dict[str, str]) -> list[KeyEntry]:
-        """Return an entry for each node whose color appears in the rows, or none if there are too many."""
-        used = {node for row in rows for _, segment in row.series.changes for node in segment.promoted or segment.nodes}
-        if len(used) > _MAX_KEY_NODES:
-            return []
-        return [KeyEntry(self.node_names[node], fill) for node, fill in fills.items() if node in used]
-
-    def _add_rows(
-        self, scene: Scene, scale: TimeScale, rows: list[_Row], fills: dict[str, str], top: float, bottom: float
-    ) -> None:
+    def _add_rows(self, scene: Scene, scale: TimeScale, rows: list[_Row], top: float, bottom: float) -> None:
         """Add the rows that fit between `top` and `bottom`, and a note that counts the others."""
         shown = _select_rows(rows, self.timeline, max(2, int((bottom - top) / _MIN_ROW_EM)))
         hidden = len(rows) - sum(len(row.names) for row in shown)
@@ -133,35 +123,28 @@ class _HistoryChart(TimeChart):
             name, *others = row.names
             text = f"{labels[name]} +{len(others)}" if others else labels[name]
             scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, text, align="right", gid="name"))
-            self._add_periods(scene, scale, row, fills, heights)
+            self._add_periods(scene, scale, row, heights)
         if hidden:
             note = shorten_text(translate("plot.history.hidden", self.lang, count=hidden), self.width, SMALL_FONT_SCALE)
             scene.add(Label(0, bottom - pitch / 2, note, self.palette.muted, "left"))
 
-    def _add_periods(
-        self, scene: Scene, scale: TimeScale, row: _Row, fills: dict[str, str], heights: tuple[float, float]
-    ) -> None:
-        """Add a labeled bar for each period of a row."""
+    def _add_periods(self, scene: Scene, scale: TimeScale, row: _Row, heights: tuple[float, float]) -> None:
+        """Add a labeled bar for each period of a row. An outline separates the bars of different nodes."""
         name = row.names[0]
         for start, end, segment in row.series.list_periods():
-            fill, color = self._choose_colors(name, segment, fills)
-            if segment.nodes:
-                bar_gid = f"placement:{name}"
-                zorder = 2.1 if fill == self.palette.error else 2.0
-            else:
-                bar_gid, zorder = "stopped", 1
-            rect = self.add_bar(scene, scale, (start, end), heights, fill, bar_gid, zorder)
-            label_gid = f"current:{name}" if end == inf else "label"
-            self.label_bar(scene, rect, _list_labels(segment, self.node_names, self.lang), color, gid=label_gid)
+            state = self._classify(name, segment)
+            style, is_duplicate = RESOURCE_STATES[state], state == "duplicate"
+            fill = self.palette.error if is_duplicate else self.pale_fills[style.tone]
+            gid, zorder = (f"placement:{name}", 2.1 if is_duplicate else 2) if segment.nodes else ("stopped", 1)
+            rect = self.add_bar(scene, scale, (start, end), heights, fill, gid, zorder, style, has_outline=True)
+            labels, color = _list_labels(segment, self.node_names, self.lang), self.background if is_duplicate else None
+            self.label_bar(scene, rect, labels, color, gid=f"current:{name}" if end == inf else "label")
 
-    def _choose_colors(self, name: str, segment: PlacementSegment, fills: dict[str, str]) -> tuple[str, str | None]:
-        """Return the colors of a bar and of its label."""
-        nodes = segment.promoted or segment.nodes
-        if len(nodes) < 2:
-            return (fills[nodes[0]], None) if nodes else (self.palette.surface, self.palette.muted)
-        if name in self.timeline.cloned:
-            return blend(self.ax, self.palette.muted, 0.22), None
-        return self.palette.error, self.background
+    def _classify(self, name: str, segment: PlacementSegment) -> str:
+        """Return the key of a bar's state in `RESOURCE_STATES`."""
+        if len(segment.nodes) > 1 and is_exclusive(self.timeline, name):
+            return "duplicate"
+        return "running" if segment.nodes else "stopped"
 
 
 def _select_rows(rows: list[_Row], timeline: Timeline, capacity: int) -> list[_Row]:
@@ -190,4 +173,4 @@ def _list_labels(segment: PlacementSegment, names: dict[str, str], lang: str) ->
         return ", ".join([text, *(node for node in nodes if node not in promoted)]), text, f"★ {' + '.join(promoted)}"
     if len(nodes) > 1:
         return ", ".join(nodes), translate("plot.history.nodes", lang, count=len(nodes))
-    return tuple(nodes) or (translate("plot.history.stopped", lang),)
+    return tuple(nodes) or (RESOURCE_STATES["stopped"].format_word(lang),)

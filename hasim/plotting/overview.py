@@ -71,7 +71,8 @@ def plot_recent(
     """
     _, axes, indent = _arrange(session, figure, size, None, only, 0)
     if only != "failcounts":
-        plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=[each.view for each in moments])
+        views, selected = [each.view for each in moments], selection.resource if selection else ""
+        plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=views, selected=selected)
     if only == "placement":
         return []
     controls = _CONTROLS_WIDTH_EM if moments and not only else 0

@@ -12,8 +12,8 @@ from hasim.replay.history.timeline import Timeline
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
 from hasim.views.labels import abbreviate_list, format_fail_count
+from hasim.views.states import NODE_STATES, RESOURCE_STATES
 from hasim.views.timeline_series import (
-    CONFLICTS,
     ClientSeries,
     NodeSeries,
     ResourceSeries,
@@ -160,7 +160,7 @@ def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | 
 
 
 def _describe_states(node: NodeSeries, lang: str) -> str:
-    states = [translate(f"plot.state.{state}", lang) for state in node.state.values]
+    states = [NODE_STATES[state].format_word(lang) for state in node.state.values]
     return f"{node.name}: {_join_steps(states)}"
 
 
@@ -185,7 +185,7 @@ def _describe_roles(series: ResourceSeries, lang: str) -> str:
                 names.append(translate("plot.history.promoted", lang, nodes=node.name))
             elif role not in ("", "workers"):  # Leftover child processes do not count as running.
                 names.append(node.name)
-        return format_list(names, lang) or translate("plot.history.stopped", lang)
+        return format_list(names, lang) or RESOURCE_STATES["stopped"].format_word(lang)
 
     change_times = {time for node in series.nodes for time, _ in node.role.changes[1:]}
     placements = [describe_placement_at(time) for time in [-inf, *sorted(change_times)]]
@@ -203,14 +203,12 @@ def _describe_outages(client: ClientSeries, start: float, lang: str) -> Iterator
     if current.value:  # The status is "" while the service is not offered.
         service = format_service(client.service, lang)
         reason = format_reason(client.reason.current, lang)
-        is_conflict = current.value == "down" and client.reason.current in CONFLICTS
-        key = "conflict" if is_conflict else current.value
-        yield translate(f"plot.alt.{key}", lang, service=service, reason=reason)
+        yield translate(f"plot.alt.{client.current_state}", lang, service=service, reason=reason)
 
 
 def describe_history(timeline: Timeline, lang: str) -> str:
     """Return the alternative text of the placement-history plot."""
-    stopped = translate("plot.history.stopped", lang)
+    stopped = RESOURCE_STATES["stopped"].format_word(lang)
     clauses = []
     for name, series in build_placement_series(timeline).items():
         placements = [format_list(segment.nodes, lang) or stopped for segment in series.values]

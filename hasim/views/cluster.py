@@ -96,6 +96,8 @@ class ResourceView:
         Whether it may run on several nodes. Unlike `kind`, this also covers cloned addresses and fence devices.
     group : str
         The id of the enclosing group, or "".
+    is_helper : bool
+        Whether it serves the cluster instead of clients, as fence devices and monitoring agents such as ping do.
     """
 
     id: str
@@ -114,6 +116,7 @@ class ResourceView:
     kind: str = ""
     cloned: bool = False
     group: str = ""
+    is_helper: bool = False
 
     @property
     def is_unmanaged(self) -> bool:

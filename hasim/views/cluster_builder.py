@@ -410,6 +410,7 @@ def _collect_resources(
             kind=kind,
             cloned=is_cloned,
             group=group,
+            is_helper=primitive is not None and primitive.is_helper,
         )
 
 

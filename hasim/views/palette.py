@@ -23,7 +23,7 @@ class Palette:
     accent_surface, error_surface, warning_surface : str
         The backgrounds of notes, error messages and marked text.
     series : tuple of str
-        Categorical colors, such as one for each node or network partition. None of them is green, amber or red.
+        Colors for kinds of constraints and operations. None of them is green, amber or red, which stand for states.
     """
 
     ok: str

@@ -21,7 +21,7 @@ from hasim.views.cluster import ClusterView, ResourceView
 
 RECENT_ACTIONS: Final = 12
 """The largest number of actions that the Board's timeline shows at once."""
-CONFLICTS: Final = ("double address", "multiple active")
+_CONFLICTS: Final = ("double address", "multiple active")
 """The reasons for an outage in which the service runs on too many nodes."""
 LOST_STATES: Final = ("off", "offline", "fenced", "inquorate", "split")
 """The states of a node that is down or cut off."""
@@ -131,12 +131,35 @@ class NodeSeries(NamedTuple):
 class ClientSeries(NamedTuple):
     """The history of a service: whether it is "served", "down" or not offered (""), and why it is down.
 
-    An IP address alone serves nobody, so its status is "address" instead of "served".
+    An IP address alone serves nobody, so its status is "address" instead of "served". The status "conflict" is a split
+    brain during which clients are served, so that it is neither healthy nor part of the downtime.
     """
 
     service: str
     status: StepSeries[str]
     reason: StepSeries[str]
+
+    @property
+    def current_state(self) -> str:
+        """The key of the current state in `SERVICE_STATES`."""
+        if self.status.current == "down" and self.reason.current in _CONFLICTS:
+            return "conflict"
+        return self.status.current or "none"
+
+    def with_conflicts(self, periods: Sequence[tuple[float, float | None]]) -> ClientSeries:
+        """Return a history in which the service is in conflict during the `periods`, unless it is down."""
+        if not periods:
+            return self
+        is_duplicated = StepSeries.from_intervals([(True, *period) for period in periods], -inf, False)
+        statuses, reasons = [], []
+        for time in sorted({time for each in (self.status, self.reason, is_duplicated) for time, _ in each.changes}):
+            is_conflict = is_duplicated.get(time) and self.status.get(time) != "down"
+            statuses.append((time, "conflict" if is_conflict else self.status.get(time)))
+            reasons.append((time, "multiple active" if is_conflict else self.reason.get(time)))
+        return self._replace(
+            status=StepSeries.from_changes(self.status.get(-inf), statuses),
+            reason=StepSeries.from_changes(self.reason.get(-inf), reasons),
+        )
 
 
 class ResourceSeries(NamedTuple):
@@ -402,11 +425,13 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
         end = None if span.is_current else span.end / 1000
         statuses.append((status, span.start / 1000, end))
     reasons = [(row.reason, row.start, row.end) for row in timeline.outage_reasons if row.resource == service]
-    return ClientSeries(
+    client = ClientSeries(
         service=service,
         status=StepSeries.from_intervals(statuses, timeline.start, ""),
         reason=StepSeries.from_intervals(reasons, timeline.start, ""),
     )
+    # The website has a simulated client, whose response decides, as in the diagram.
+    return client if service == WEBSITE else client.with_conflicts(timeline.list_duplications(service))
 
 
 def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
@@ -424,7 +449,7 @@ def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
     ]
     return ResourceSeries(
         resource=resource,
-        is_exclusive=_is_exclusive(timeline, resource),
+        is_exclusive=is_exclusive(timeline, resource),
         client=build_client_series(timeline, resource),
         threshold=StepSeries.from_intervals(thresholds, timeline.start, 0),
         nodes=tuple(nodes),
@@ -432,7 +457,7 @@ def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:
     )
 
 
-def _is_exclusive(timeline: Timeline, resource: str) -> bool:
+def is_exclusive(timeline: Timeline, resource: str) -> bool:
     """Return whether a second instance is harmful. Each partition may start a fence device to fence the other."""
     return resource not in timeline.cloned and resource not in timeline.configuration.fence_devices
 
@@ -442,7 +467,7 @@ def _build_roles(
 ) -> StepSeries[str]:
     """Return the roles of a primitive on one node. See `NodeSeries`."""
     is_promotable = resource in timeline.configuration.promotable
-    is_exclusive = _is_exclusive(timeline, resource)
+    is_single = is_exclusive(timeline, resource)
     services = _list_services(timeline, resource)
     promoted_max = timeline.configuration.resources[services[0]].promoted if services else 0
     rows = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]
@@ -457,7 +482,7 @@ def _build_roles(
             return "overpromoted" if exceeds_limit else "promoted"
         if is_promotable:
             return "unpromoted"
-        return "duplicate" if is_exclusive and len(segment.nodes) > 1 else "running"
+        return "duplicate" if is_single and len(segment.nodes) > 1 else "running"
 
     times = sorted({time for time, _ in (*placement.changes, *has_workers.changes)})
     return StepSeries.from_changes(find_role(-inf), [(time, find_role(time)) for time in times])
@@ -471,7 +496,7 @@ def _build_fail_counts(timeline: Timeline, resource: str, node: str) -> StepSeri
 
 
 def _build_states(timeline: Timeline, node: str) -> StepSeries[str]:
-    """Return the states of a node. It is "fenced" until it rejoins the cluster or the user switches it on."""
+    """Return the states of a node. It is "fenced" until it rejoins the cluster, as in `classify_node`."""
     rows = [(row.state, row.start, row.end) for row in timeline.node_states if row.node == node]
     fence_times = [event.time for event in timeline.fencings if event.node == node]
     action_times = {action.time for action in timeline.actions}
@@ -500,8 +525,8 @@ def _list_state_changes(
     changes = []
     if state == "off" and is_transient and _contains_any(period, fence_times):
         changes.append((start, "fenced"))  # The node is off only because fencing is resetting it.
-    elif previous == "fenced" and is_absent and start not in action_times:
-        return []  # The node has neither rejoined nor been switched on.
+    elif previous == "fenced" and is_absent:
+        return []  # The node has not rejoined.
     elif not is_rejoining:  # The brief states on the way back into the cluster are not shown.
         changes.append((start, state))
 

@@ -19,6 +19,7 @@ from hasim.plotting._axes import measure_text
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import format_fail_count
 from tests.lab.board_inspection import iter_visible, request_plot
+from tests.support.plot_oracle import expand_lanes
 
 pytestmark = pytest.mark.slow
 
@@ -63,7 +64,7 @@ def read_labels(svg: Element, index: int, prefix: str) -> dict[str, list[str]]:
 
 def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
     title = next(text for text in svg.itertext() if re.match(r"Fail count|フェイル|Timeline|タイム", text))
-    states = dict(name.split("=") for name in read_labels(svg, index, "current-state:"))
+    states = expand_lanes(read_labels(svg, index, "current-state:"))
     for node in view.nodes if is_resting else ():
         expected = "inquorate" if node.quorate is False else node.state
         if expected not in LANE_STATES.get(states.get(node.name, "online"), [states.get(node.name)]):
@@ -83,13 +84,15 @@ def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bo
 
 def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[str]:
     gids, nodes = [each.get("data-gid", "") for each in iter_visible(svg, index)], scene["nodes"]
-    noted = {node["name"] for node in nodes if node["state"] != "online" or node["quorate"] is False}
+    noted = {node["name"] for node in nodes if node["state"] != "online"}
+    if "inquorate" not in gids:  # The footer speaks for all the nodes of a partition.
+        noted |= {node["name"] for node in nodes if node["quorate"] is False}
     partitions = scene["partitions"] or []
     if len(partitions) > 1 and not any(gid.startswith("partition:") for gid in gids):  # A pair has notes, not badges.
         noted |= {name for partition in partitions for name in partition["nodes"]}
     pairs = [
         (
-            {match[1] for match in map(INSTANCE.fullmatch, gids) if match},
+            {each for match in map(INSTANCE.fullmatch, gids) if match for each in match[1].split(",")},
             {
                 f"{item['id']}@{node['name']}"
                 for node in nodes

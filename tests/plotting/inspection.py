@@ -14,7 +14,7 @@ from matplotlib.figure import Figure
 from matplotlib.text import Text
 
 from hasim import Session
-from hasim.i18n import translate
+from hasim.views.states import NODE_STATES, RESOURCE_STATES
 
 TOLERANCE_PX = 3
 """The allowed overlap between text boxes, in pixels. The boxes include some space around the glyphs."""
@@ -63,11 +63,12 @@ def find_omissions(ax: Axes, session: Session, lang: str) -> Iterator[str]:
     texts = [(text.get_gid(), text.get_text()) for text in ax.texts]
     gids, words = [gid for gid, _ in texts], [word for _, word in texts]
     shapes = [str(patch.get_gid()) for patch in ax.patches]
-    for kind in ("state", "role"):
+    key = " / ".join(word for gid, word in texts if gid == "key")
+    for kind, styles in (("state", NODE_STATES), ("role", RESOURCE_STATES)):
         values = [gid.partition("=")[2] for gid in shapes if gid.removeprefix("current-").startswith(f"{kind}:")]
         for value in set(values):
-            label = translate(f"plot.{kind}.{value}", lang)
-            if ("key", label) not in texts and words.count(label) < (values.count(value) if kind == "state" else 1):
+            label = styles[value].format_word(lang)
+            if label not in key and words.count(label) < (values.count(value) if kind == "state" else 1):
                 yield f"the {kind} {value} has no label"
     if gids.count("duration") != shapes.count("client:down"):
         yield "an outage has no duration"

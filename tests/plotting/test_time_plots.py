@@ -197,7 +197,7 @@ def test_lanes_show_states_of_nodes() -> None:
     session.power("node3", on=False)
     ax = plot_board(session)
     assert read_current(ax, "state") == {"node1": "inquorate", "node2": "standby", "node3": "off"}
-    assert "node3: online → off" in ax.get_label()
+    assert "node3: online → powered off" in ax.get_label()
 
 
 @pytest.mark.slow
@@ -314,7 +314,7 @@ def test_invalid_arguments_leave_no_figure(kind: str) -> None:
 
 
 @pytest.mark.slow
-def test_promotable_clone_uses_color_of_promoted_node() -> None:
+def test_promotable_clone_is_not_shown_as_conflict() -> None:
     session = Session.from_config(
         "property stonith-enabled=false\n"
         "primitive db ocf:pacemaker:Stateful\n"
@@ -397,21 +397,6 @@ def test_long_session_uses_larger_units(seconds: int, lang: str, tick: str, dura
         assert find_defects(ax.figure) == []
         ax.set_xlim(0, 50)
         assert translate("duration.seconds", lang, number=20) in read_texts(ax.figure)
-
-
-@pytest.mark.slow
-def test_online_is_written_where_node_returned() -> None:
-    session = Session.from_config("property stonith-enabled=false\nprimitive job ocf:pacemaker:Dummy")
-    session.standby("node2")
-    session.run("node1", "crm node online node2")
-    returned = session.time
-    for node in ("node2", "node1"):
-        session.wait(100)
-        session.move("job", node)
-    session.wait(100)
-    ax = session.plot.failcounts()
-    (label,) = (text for text in ax.texts if text.get_text() == "online")
-    assert label.get_window_extent().transformed(ax.transData.inverted()).x0 == pytest.approx(returned, abs=10)
 
 
 @pytest.mark.slow

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import re
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
@@ -16,12 +17,18 @@ from hasim.simulator.stack import Simulation
 from hasim.simulator.tools.runtime.shell_runner import run_line
 
 
+def expand_lanes(names: Iterable[str]) -> dict[str, str]:
+    """Return the value of each node, given the ends of gids such as "node1,node2=inquorate"."""
+    pairs = (name.split("=") for name in names)
+    return {node: value for nodes, value in pairs for node in nodes.split(",")}
+
+
 def read_current(ax: Axes, kind: str) -> dict[str, str]:
     """Return the current "count", "role" or "state" of each lane of the timeline, omitting those that have none."""
     marks = [(str(artist.get_gid()).partition(":"), artist) for artist in ax.get_children()]
     found = {name: artist for (prefix, _, name), artist in marks if prefix == f"current-{kind}"}
     if kind != "count":
-        return dict(name.split("=") for name in found)
+        return expand_lanes(found)
     counts = {node: re.split("[ /]", text.get_text())[0].replace("∞", "INFINITY") for node, text in found.items()}
     return {node: count for node, count in counts.items() if count != "0"}
 
@@ -65,7 +72,7 @@ def assert_plots_match(session: Session) -> None:
 
     running = {f"{resource}@{node}" for resource, nodes in session.running().items() for node in nodes}
     gids = [str(artist.get_gid()) for artist in session.plot.placement(placement).get_children()]
-    boxes = {gid.removeprefix("running:") for gid in gids if gid.startswith("running:")}
+    boxes = {each for gid in gids if gid.startswith("running:") for each in gid.removeprefix("running:").split(",")}
     assert boxes == running, (boxes, running, session.dumps()[-1500:])
 
     labels = {

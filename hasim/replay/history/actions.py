@@ -272,6 +272,8 @@ def _name_records(step: Step) -> Sequence[str]:
                 return "crash", record.node
             case records.FenceRequestRecord() if not record.client.startswith(("pacemaker-controld", "crmd")):
                 return "fence", record.target
+            case records.AttributeRecord(name="terminate", value="true"):  # crmsh has the scheduler fence the node.
+                return "fence", record.node
             case records.FailCountRecord(cause="cleanup"):
                 return "cleanup", record.resource.partition(":")[0]
     if any(isinstance(record, records.CleanupRecord) for record in step.records):
