@@ -1319,6 +1319,9 @@ class Session(Replay):
         ``operation`` is the operation of a pending instance. A ban applies to every member of a group. Its other
         constraints are attached to its first member, or to its last member if another resource starts after it.
 
+        Nodes then also have ``shown_state``, which is ``state``, "inquorate", "fencing", or "fenced". Resources have
+        ``is_fence_device`` and ``is_helper``, which is also true of monitoring agents such as ping.
+
         Examples
         --------
         >>> session = Session("tutorial")

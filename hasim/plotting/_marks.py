@@ -18,11 +18,11 @@ from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.lines import Line2D
 from matplotlib.patches import FancyBboxPatch
-from matplotlib.text import Text
 from matplotlib.transforms import Transform, TransformedPatchPath
 
 from hasim.plotting._axes import SMALL_FONT_SCALE, get_font_size, measure_text, mix_colors
 from hasim.plotting._sugiyama import Point
+from hasim.plotting._svg import BaselineText
 from hasim.views.states import StateStyle
 
 LINE_HEIGHT: Final = 1.15
@@ -220,7 +220,7 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
 
 def _create_artist(mark: Label | Box | Rule | Hatch, em: float) -> Artist:
     if isinstance(mark, Label):
-        text = Text(mark.x, mark.y + 0.33 * mark.scale, mark.text, color=mark.color, ha=mark.align)
+        text = BaselineText(mark.x, mark.y + 0.33 * mark.scale, mark.text, color=mark.color, ha=mark.align)
         text.set_fontsize(mark.scale * em)
         text.set_fontweight("bold" if mark.bold else "normal")
         return text

@@ -191,6 +191,10 @@ class GraphLayout:
             x = self.right - width / 2 if self.has_sides and index else self.left + width / 2
             self.nodes[name], self.floors[name] = Rect(x, top + offset, width, size), top + row - 0.3
 
+    def fits_under_node(self, line: str) -> bool:
+        """Return whether a line that is wider than a node ends before the resources."""
+        return self.left + measure_text(line, SMALL_FONT_SCALE) < self.center - self._resource_width / 2 - 0.4
+
     def wrap_note(self, subject: str, text: str) -> list[str]:
         """Return the lines of a note under a node. Without a subject, it continues the note above it."""
         width = self._node_width + 0.5

@@ -72,13 +72,15 @@ class _FooterNote(NamedTuple):
 
 
 class Drawing:
-    """The marks of one graph."""
+    """The marks of one graph. Helper resources recede, except the `selected` one."""
 
-    def __init__(self, layout: GraphLayout, graph: PlacementGraph) -> None:
+    def __init__(self, layout: GraphLayout, graph: PlacementGraph, selected: str) -> None:
         self.marks: list[Mark] = []
         self._layout, self._graph, self._palette = layout, graph, layout.palette
         self._faint_color = mix_colors(layout.palette.ok, layout.background, 0.45)
         self._inquorate_note = self._format_inquorate_note()
+        helpers = (name for name in list_resources(graph) if graph.nodes[name]["is_helper"])
+        self._receding = {name for name in helpers if selected not in (name, *graph.nodes[name]["parents"])}
         self._taken: list[Rect] = []
         self._paths: list[tuple[Edge, list[tuple[Point, Point]]]] = []
         # The notes of the footer, each with the resources that it describes and the names of their targets.
@@ -143,7 +145,7 @@ class Drawing:
         color = style.get_color(self._palette)
         if not kinds:
             box, ink = Box(rect, layout.background, color), color
-        elif resource["recedes"] and style.tone == "ok":
+        elif name in self._receding and style.tone == "ok":
             box, ink = Box(rect, layout.background, self._faint_color), color
         else:
             box, ink = Box(rect, color, color), layout.background
@@ -181,7 +183,8 @@ class Drawing:
     def _is_routine(self, source: str, target: str) -> bool:
         """Return whether an edge only says that a helper runs on a node, or that a fence device must avoid it."""
         resource, kinds = self._graph.nodes[source], self._graph.edges[source, target]["kinds"]
-        return resource["recedes"] and (kinds == ("running",) or (kinds == ("ban",) and resource["is_fence_device"]))
+        is_own_target = kinds == ("ban",) and resource["is_fence_device"]
+        return source in self._receding and (kinds == ("running",) or is_own_target)
 
     def _add_routine_instances(self, name: str) -> None:
         """Show where a helper simply runs. A label replaces the edges that would cross those of other resources."""
@@ -328,7 +331,8 @@ class Drawing:
             if len(names) == 1 and self._label_own_edge(its_edges[0], phrase):
                 continue
             subjects = [""] if names == above else layout.list_subjects(names)
-            forms = (layout.wrap_note(subject, phrase.text) for subject in subjects)
+            forms = [layout.wrap_note(subject, phrase.text) for subject in subjects]
+            forms += [[line] for form in forms if layout.fits_under_node(line := " ".join(form))]
             if form := next((form for form in forms if len(lines) + len(form) <= capacity), None):
                 lines += [_NodeLine(line, phrase.color, "label") for line in form]
                 above = names

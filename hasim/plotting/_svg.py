@@ -6,9 +6,11 @@ import io
 from functools import lru_cache
 from typing import Any
 
+from matplotlib.backend_bases import RendererBase
 from matplotlib.backends.backend_svg import RendererSVG
 from matplotlib.figure import Figure
 from matplotlib.font_manager import FontProperties
+from matplotlib.text import Text
 from matplotlib.textpath import text_to_path
 
 _measure_text = lru_cache(maxsize=1024)(text_to_path.get_text_width_height_descent)
@@ -21,8 +23,23 @@ class _CachingRenderer(RendererSVG):
         return _measure_text(s, prop.copy(), ismath)
 
 
+class BaselineText(Text):
+    """One line of plain text on its baseline. `render_svg` skips its layout, because the browser aligns it."""
+
+    def draw(self, renderer: RendererBase) -> None:
+        if not isinstance(renderer, _CachingRenderer):
+            super().draw(renderer)
+            return
+        x, y = self.get_transform().transform(self.get_unitless_position())
+        context = renderer.new_gc()
+        context.set_foreground(self.get_color())
+        renderer.open_group("text", self.get_gid())
+        renderer.draw_text(context, x, renderer.height - y, self.get_text(), self.get_fontproperties(), 0, mtext=self)
+        renderer.close_group("text")
+
+
 def render_svg(figure: Figure) -> str:
-    """Return a figure without raster images as an SVG document without metadata."""
+    """Return a figure without raster images as an SVG document without metadata. ``svg.fonttype`` must be "none"."""
     figure.set_dpi(72)  # The unit of the document is the point.
     width, height = figure.bbox.size
     file, metadata = io.StringIO(), dict.fromkeys(("Creator", "Date", "Format", "Type"))

@@ -28,12 +28,11 @@ from hasim.plotting._placement_layout import (
 )
 from hasim.plotting._placement_marks import Drawing
 from hasim.views.alt_text import describe_placement
-from hasim.views.cluster import FENCE, ClusterView
+from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
 from hasim.views.connectivity import label_sides
 from hasim.views.placement import build_placement_graph
 from hasim.views.session_protocol import get_language
-from hasim.views.states import classify_node
 
 # These lengths are multiples of the font size.
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT = 0.5, 2.4, 160
@@ -106,27 +105,22 @@ def plot_placement(
     if not view.nodes:
         return show_message(ax, title, translate("placement.no_nodes", lang))
     ax.set_axis_off()
-    graphs, indices = _build_graphs(moments or [view], selected)
+    graphs, indices = _build_graphs(moments or [view])
     layout = GraphLayout(ax, [graphs[indices[-1]], *graphs], lang, legend=legend)  # The result decides the order.
     ax.set_xlim(0, layout.width)
     ax.set_ylim(layout.height, 0)
-    marks = [Drawing(layout, graph).marks for graph in graphs]
+    marks = [Drawing(layout, graph, selected).marks for graph in graphs]
     draw_marks(ax, [marks[index] for index in indices], ax.transData)
     return finish_axes(ax, title, describe_placement(view, lang))
 
 
-def _build_graphs(views: Sequence[ClusterView], selected: str) -> tuple[list[PlacementGraph], list[int]]:
+def _build_graphs(views: Sequence[ClusterView]) -> tuple[list[PlacementGraph], list[int]]:
     """Return the distinct graphs, and the index of each view's graph. Many events leave the graph unchanged."""
     graphs: dict[str, PlacementGraph] = {}
     keys: dict[int, str] = {}
     for identity, view in {id(view): view for view in views}.items():
         graph = build_placement_graph(view, constraints=True)
         nx.set_node_attributes(graph, label_sides(view), "side")
-        for node in view.nodes:
-            graph.nodes[node.name]["shown_state"] = classify_node(view, node)
-        for resource in view.resources:
-            recedes = resource.is_helper and selected not in (resource.id, *resource.parents)
-            graph.nodes[resource.id].update(recedes=recedes, is_fence_device=resource.kind == FENCE)
         keys[identity] = repr((graph.nodes(data=True), graph.edges(data=True)))
         graphs.setdefault(keys[identity], graph)
     return list(graphs.values()), [list(graphs).index(keys[id(view)]) for view in views]

@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, Any, Final
 from hasim.core.cib import INFINITY, CibError, Unsupported
 from hasim.core.cib.score import add as add_scores
 from hasim.simulator.stack.status.cluster_status import read_cib_status
-from hasim.views.cluster import ClusterView, ResourceView
+from hasim.views.cluster import FENCE, ClusterView, ResourceView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
 from hasim.views.constraints import iter_constraints
 from hasim.views.session_protocol import SchedulerInput
+from hasim.views.states import classify_node
 
 if TYPE_CHECKING:
     import networkx as nx
@@ -63,7 +64,10 @@ def build_placement_graph(source: ViewSource, *, constraints: bool = False) -> n
                 count = resource.fail_counts.get(name, 0)
                 graph.add_edge(resource.id, name, role=resource.roles.get(name), state=state, fail_count=count)
     if constraints:
+        for node in view.nodes:
+            graph.nodes[node.name]["shown_state"] = classify_node(view, node)
         for resource in view.resources:
+            graph.nodes[resource.id].update(is_helper=resource.is_helper, is_fence_device=resource.kind == FENCE)
             _add_status_kinds(graph, resource)
         _add_constraints(graph, view)
     return graph

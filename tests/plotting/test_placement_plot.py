@@ -209,7 +209,7 @@ def test_crowded_plot_keeps_node_states_bans_and_thresholds(lang: str) -> None:
         assert find_defects(figure) == []
     assert len(read_gids(ax)) == 12
     assert read_notes(ax, "node1") == f"dummy0: {translate('placement.edge.threshold', lang)}"
-    assert f"dummy1 → node2: {translate('placement.edge.ban', lang)}" in read_texts(figure)
+    assert read_notes(ax, "node2") == f"dummy1: {translate('placement.edge.ban', lang)}"
     assert translate("node.inquorate", lang) in read_notes(ax, "node4")
 
 

@@ -135,8 +135,7 @@ def _build_bundle(
         data = {"text/plain": f"{sentence}\n{plot.alt_text}", "image/png": plot.to_base64()}
         metadata["image/png"] = {"alt": plot.alt_text, "width": plot.width, "height": plot.height}
         body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.
-    clock = change.animation.frames[-1].view.clock
-    caption = f'<figcaption style="margin:0 0 4px">{_render_small(clock)} {escape(sentence)}</figcaption>'
+    caption = f'<figcaption style="margin:0 0 4px">{escape(sentence)}</figcaption>'
     attributes = f'class="hasim-result" data-hasim-animation="{change.name}" lang="{lang}" style="{STYLE}"'
     attributes += ' data-hasim-on-board="true"' if is_on_board else ""
     return data | {"text/html": f"<figure {attributes}>{caption}{body}</figure>"}, metadata
