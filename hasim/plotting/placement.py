@@ -66,6 +66,7 @@ def plot_placement(
     lang: str | None = None,
     legend: bool = True,
     moments: Sequence[ClusterView] = (),
+    selected: str = "",
 ) -> Axes:
     """Plot what runs where in a `Cluster` or a `Session`. `PlotAccessor.placement` describes the lines.
 
@@ -81,6 +82,8 @@ def plot_placement(
         Whether to label the edges.
     moments : sequence, optional
         For internal use: the states that lead to `source`, which the Board draws into one image.
+    selected : str, optional
+        A fence device or a monitoring resource such as ping to draw in full. These are otherwise pale.
 
     Returns
     -------
@@ -106,7 +109,7 @@ def plot_placement(
     layout = GraphLayout(ax, [graphs[indices[-1]], *graphs], lang, legend=legend)  # The result decides the order.
     ax.set_xlim(0, layout.width)
     ax.set_ylim(layout.height, 0)
-    marks = [Drawing(layout, graph).marks for graph in graphs]
+    marks = [Drawing(layout, graph, selected).marks for graph in graphs]
     draw_marks(ax, [marks[index] for index in indices], ax.transData)
     return finish_axes(ax, title, describe_placement(view, lang))
 
