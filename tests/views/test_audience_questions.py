@@ -6,6 +6,7 @@ from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.demos import build_demo
 from hasim.explain.summary import summarize_explanation
 from hasim.i18n import LANGUAGES, split_sentences, translate
+from hasim.lab import Board
 from hasim.lab.panels.explanation import render_answer
 from hasim.plotting._outage_details import list_outage_details
 from hasim.plotting._time_scale import TimeScale
@@ -26,6 +27,14 @@ FREEZE = run_and_settle("pkill -STOP -x corosync")
 def test_caption_says_that_fenced_node_is_back_only_if_it_is(lang: str, word: str) -> None:
     assert word in animate(create_session(), *FREEZE, lang=lang).summary
     assert word not in animate(create_session(), *CUT, lang=lang).summary
+
+
+def test_diagram_marks_a_node_that_has_rebooted_until_the_next_step() -> None:
+    board = Board(create_session(), autosave=False)
+    board.run("node1", "pkill -STOP -x corosync")
+    assert board.view.cluster_widget.view_data["rebooted"] == ["node1"]
+    board.kill("httpd")
+    assert board.view.cluster_widget.view_data["rebooted"] == []
 
 
 def test_fenced_node_is_not_unclean_while_it_rejoins() -> None:

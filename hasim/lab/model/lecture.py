@@ -8,7 +8,7 @@ from language to string:
     {"settle": true}
 
 With `hide`, the outcome is hidden until the teacher reveals it, so that the class can predict it. A line with only a
-note is a scene without inputs.
+note is a scene without inputs. The output of a command that changes the CIB is shown only if its line has `prints`.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

@@ -181,3 +181,31 @@ def test_demo_notebook_starts_first_demo_and_offers_all(monkeypatch: pytest.Monk
 def test_unknown_demo_lists_valid_names() -> None:
     with pytest.raises(KeyError, match="05-scores-and-constraints"):
         demo("nonsense", lang="en")
+
+
+def play_until_question(name: str, scene: int) -> Board:
+    board = demo(name, lang="en")
+    while board.controller.lecture.position < scene:
+        board.controller.lecture.advance()
+    assert board.hidden
+    return board
+
+
+def test_question_shows_the_policy_that_its_scene_sets() -> None:
+    (frame,) = play_until_question("07-quorum", 5).view.cluster_widget.view_data["frames"]
+    assert frame["settings"][1]["value"] == "ignore"
+    assert len(frame["partitions"]) == 1
+
+
+def test_question_about_a_split_shows_two_node() -> None:
+    (frame,) = play_until_question("08-fencing", 1).view.cluster_widget.view_data["frames"]
+    assert [partition["votes"]["note"] for partition in frame["partitions"]] == ["two_node"]
+
+
+def test_output_of_a_change_is_folded_unless_the_script_expects_it() -> None:
+    board = play_until_question("01-failover", 5)
+    board.controller.lecture.advance()
+    assert "Cleaned up" in "".join(step.result.stdout for step in board.session.history)
+    assert "Cleaned up" not in board.view._log.value
+    board.controller.lecture.advance()
+    assert "Move constraint created" in board.view._log.value

@@ -45,6 +45,8 @@ function markOverflow(diagram: HTMLElement) {
   const cards = [...diagram.querySelectorAll(".hasim-nodes > .hasim-node")];
   const overflowing = cards.filter((card) => card.scrollHeight > card.clientHeight + 1);
   for (const card of overflowing) card.classList.add("overflowing");
+  for (const part of diagram.querySelectorAll<HTMLElement>(".overflowing > :is(.hasim-node-body, .hasim-node-footer)"))
+    if (part.scrollHeight > part.clientHeight) part.tabIndex = 0; // allow scrolling with the keyboard
 }
 
 /** Return a string that is the same for contexts with the same diagram. */
