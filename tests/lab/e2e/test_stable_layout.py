@@ -100,7 +100,10 @@ def test_nodes_keep_their_places_in_the_acceptance_test(lab_page: LabPage) -> No
     assert check_board(page) == []
     page.evaluate(RECORD_LAYOUTS)
     card.locator(".hasim-exercise-check").click()
-    lab_page.page.wait_for_timeout(15000); lab_page.save_screenshot("stable-acceptance0")
-    lab_page.wait_for_text(".hasim-note", "4")
+    # Resuming starts the next fault at once.
+    for _ in range(5):
+        lab_page.wait_for_text(".hasim-note", "Test")
+        card.locator(".hasim-exercise-pause").click()
+        card.locator(".hasim-exercise-resume").click()
     lab_page.save_screenshot("stable-acceptance")
     check_layouts(page)

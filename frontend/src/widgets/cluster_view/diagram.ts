@@ -152,12 +152,12 @@ function createScore({ total, negative, chosen, terms }: ScoreData, context: Ren
   );
 }
 
-/** Create the votes of a partition. While its membership is about to change, a countdown replaces their numbers. */
+/** Create the votes of a partition. While its membership is about to change, a countdown replaces them. */
 function createVotes(frame: SceneData, { votes, countdown }: PartitionData) {
-  if (!votes) return createCountdown(countdown);
+  if (countdown || !votes) return createCountdown(countdown);
   const note = (!isSplit(frame) && votes.help) || votes.note; // a single partition has room for the meaning
   const rule = note && addTooltip(createElement("span", "hasim-votes-note", note), votes.help);
-  const numbers = createCountdown(countdown) ?? createText("", votes.text);
+  const numbers = createText("", votes.text);
   const kinds =
     votes.own + votes.device + votes.missing > MAX_VOTE_MARKS ? [] : (["own", "device", "missing"] as const);
   const marks = kinds.flatMap((kind) => Array.from({ length: votes[kind] }, () => createElement("i", kind)));
@@ -253,8 +253,7 @@ function createPartition(frame: SceneData, partition: PartitionData, ...content:
 /** Create a frame around the adjacent cards of each partition. The widest frame of a partition has its votes. */
 function createFrames(frame: SceneData, hasLetters: boolean) {
   return (frame.partitions ?? []).flatMap((partition, index) => {
-    let runs = listRuns(frame, isSplit(frame) ? partition.nodes : partition.members);
-    if (!isSplit(frame) && runs.length) runs = [[runs[0][0], runs[runs.length - 1][1]]];
+    const runs = listRuns(frame, isSplit(frame) ? partition.nodes : frame.nodes.map(({ name }) => name));
     runs.sort((a, b) => b[1] - b[0] - (a[1] - a[0]));
     return runs.map(([first, last], rank) => {
       const votes = rank === 0 && createVotes(frame, partition);
@@ -335,11 +334,12 @@ export function createDiagram(context: RenderContext, layout: Layout): HTMLEleme
   const brokenLinks = (usesGrid(frame) ? frame.broken_links : []).map(({ text, selection }) =>
     makeSelectable(createElement("span", "hasim-broken-link", text), selection, text),
   );
+  const inactive = createInactive(context); // it takes the place of a missing client, which leaves room for the devices
   const diagram = createBox(
     "hasim-diagram",
-    createBox("hasim-diagram-header", settings, client, splitButton),
+    createBox("hasim-diagram-header", settings, client || inactive, splitButton),
     createNodes(context, layout),
-    createBox("hasim-diagram-footer", createInactive(context), ...brokenLinks, ...frame.devices.map(createDevice)),
+    createBox("hasim-diagram-footer", client && inactive, ...brokenLinks, ...frame.devices.map(createDevice)),
   );
   diagram.dataset.density = layout.density;
   diagram.style.fontSize = `${layout.size}px`;
