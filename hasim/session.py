@@ -1320,7 +1320,7 @@ class Session(Replay):
         constraints are attached to its first member, or to its last member if another resource starts after it.
 
         Nodes then also have ``shown_state``, which is ``state``, "inquorate", "fencing", or "fenced". Resources have
-        ``is_fence_device`` and ``is_helper``, which is also true of monitoring agents such as ping.
+        ``is_fence_device`` and ``is_helper``, which is also true of ping resources.
 
         Examples
         --------

@@ -174,7 +174,8 @@ class GraphLayout:
         self.caption = LINE_HEIGHT if (height - LINE_HEIGHT * sum(captions)) / count >= 2 else 0
         pitch = min(_MAX_ROW, (height - self.caption * sum(captions)) / count)
         y, size = (height - pitch * (count + 1) - self.caption * sum(captions)) / 2, min(_BOX_HEIGHT, 0.55 * pitch)
-        y -= max(0, min(0.6, (pitch - size) / 2 - 0.3))  # The last resource needs room for a label, too.
+        if not self.has_sides:  # The last resource needs room for a label that replaces its edges.
+            y -= max(0, min(0.6, (pitch - size) / 2 - 0.3))
         self.resources = {}
         for name, has_caption in zip(names, captions, strict=True):
             y += pitch + self.caption * has_caption

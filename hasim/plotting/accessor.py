@@ -131,7 +131,7 @@ class PlotAccessor:
         The plot draws ``Session.placement_graph(constraints=True)``. Solid lines are running instances, and dotted
         lines are instances that are changing or blocked. Dashed lines are failed instances, bans, reached migration
         thresholds, and preferences. Arrows are ordering and colocation constraints, and read from tail to head: "app
-        with, after db". Fence devices and monitoring agents such as ping are pale while they simply run, and a label
+        with, after db". Fence devices and ping resources are pale while they simply run, and a label
         may replace their lines.
 
         A resource and a node have at most one line. A label that does not fit on its line is written under the node or

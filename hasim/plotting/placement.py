@@ -83,7 +83,7 @@ def plot_placement(
     moments : sequence, optional
         For internal use: the states that lead to `source`, which the Board draws into one image.
     selected : str, optional
-        A fence device or a monitoring resource such as ping to draw in full. These are otherwise pale.
+        A fence device or a ping resource to draw in full. These are otherwise pale.
 
     Returns
     -------

@@ -97,7 +97,7 @@ class ResourceView:
     group : str
         The id of the enclosing group, or "".
     is_helper : bool
-        Whether it serves the cluster instead of clients, as fence devices and monitoring agents such as ping do.
+        Whether it serves the cluster rather than its clients: a fence device or a connectivity check.
     """
 
     id: str

@@ -6,7 +6,7 @@ from typing import Final
 
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.remote import is_connection
-from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS, MONITORING_AGENTS
+from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 
 CONTAINERS: Final = ("group", "clone", "master", "bundle")
@@ -42,7 +42,7 @@ class ConfiguredPrimitive:
     @property
     def is_helper(self) -> bool:
         """The value of `ResourceView.is_helper`."""
-        return self.kind == FENCE or self.element.get("type") in MONITORING_AGENTS
+        return self.kind == FENCE or self.element.get("type") in ("ping", "pingd")
 
     @property
     def kind(self) -> str:

@@ -65,7 +65,7 @@ RESOURCE_STATES: Final[Mapping[str, StateStyle]] = {
 }
 SERVICE_STATES: Final[Mapping[str, StateStyle]] = {
     "served": StateStyle("service.served", "ok", "solid"),
-    "address": StateStyle("service.address", "ok", "solid"),
+    "address": StateStyle("service.address", "muted", "solid"),  # An address alone serves nobody.
     "none": StateStyle("service.none", "muted", "dashed"),
     "conflict": StateStyle("service.conflict", "error", "solid"),
     "down": StateStyle("service.down", "error", "dashed"),

@@ -59,6 +59,8 @@ def find_results(cell: nbformat.NotebookNode) -> list[str]:
 def test_only_cells_that_change_cluster_display_result(notebook: nbformat.NotebookNode) -> None:
     results = {name: find_results(cell) for name, cell in zip(CELLS, notebook.cells[1:], strict=True)}
     assert {name: len(found) for name, found in results.items()} == {name: int(name in CAPTIONS) for name in CELLS}
+    # The time at which the cluster came to rest would be taken for that of the event.
+    assert not any(re.search(r"<figcaption.*\d\d:\d\d:\d\d.*</figcaption>", each) for each in results["one command"])
     animations = []
     for name, words in CAPTIONS.items():
         root = ElementTree.fromstring(results[name][0])

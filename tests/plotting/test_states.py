@@ -1,0 +1,145 @@
+"""Tests that the plots show each state with the word, color and shape of `hasim.views.states`."""
+
+from itertools import combinations
+
+import pytest
+from matplotlib.axes import Axes
+from matplotlib.colors import to_hex
+
+from hasim import Session, plot_placement
+from hasim.i18n.display import format_duration
+from hasim.plotting.overview import plot_recent
+from hasim.plotting.rendering import CSS_DPI, open_figure
+from hasim.views.palette import DARK, LIGHT, Palette
+from hasim.views.states import NODE_STATES, RESOURCE_STATES, SERVICE_STATES
+from tests.plotting.inspection import find_defects, read_texts
+
+pytestmark = pytest.mark.slow
+
+NODES = ["node1", "node2", "node3", "node4"]
+
+
+def create_session() -> Session:
+    session = Session("tutorial", nodes=NODES)
+    session.run("node1", "crm configure property no-quorum-policy=stop")
+    session.configure(fencing=True)
+    session.settle()
+    return session
+
+
+def create_split_brain() -> Session:
+    session = Session.from_config("property stonith-enabled=false\nprimitive web ocf:pacemaker:Dummy")
+    session.fault("cut", between=["node1", "node2"])
+    session.settle()
+    session.wait(20)
+    return session
+
+
+def plot_board(session: Session, palette: Palette = LIGHT) -> list[Axes]:
+    with open_figure(palette=palette) as figure:
+        plot_recent(session, figure, (610 / CSS_DPI, 245 / CSS_DPI), "en")
+        assert find_defects(figure) == []
+    return figure.axes
+
+
+def read_labels(ax: Axes, gid: str) -> list[str]:
+    return [text.get_text() for text in ax.texts if text.get_gid() == gid]
+
+
+def test_states_of_different_colors_have_different_shapes() -> None:
+    for styles in (NODE_STATES, RESOURCE_STATES):
+        for one, other in combinations(styles.values(), 2):
+            assert one.tone == other.tone or (one.line, one.is_hatched) != (other.line, other.is_hatched)
+    for styles in (NODE_STATES, RESOURCE_STATES, SERVICE_STATES):
+        for lang in ("en", "ja"):
+            assert len({style.format_word(lang) for style in styles.values()}) == len(styles)
+
+
+@pytest.mark.parametrize("palette", [LIGHT, DARK], ids=["light", "dark"])
+def test_fenced_node_looks_alike_in_both_plots(palette: Palette) -> None:
+    session = create_session()
+    session.power("node1", on=False)
+    placement, timeline = plot_board(session, palette)
+    boxes = {patch.get_gid(): patch for patch in (*placement.patches, *timeline.patches)}
+    box, block = boxes["node:node1=off"], boxes["current-state:node1=fenced"]
+    assert to_hex(box.get_edgecolor()) == to_hex(block.get_edgecolor()) == palette.error
+    assert (box.get_facecolor(), box.get_linestyle()) == (block.get_facecolor(), block.get_linestyle())
+    assert read_labels(placement, "note:node1") == ["fenced"]
+    assert "fenced" in read_labels(timeline, "state")
+    healthy = [boxes[f"node:{name}=online"] for name in NODES[1:]]
+    colors = {(to_hex(each.get_edgecolor()), to_hex(each.get_facecolor())) for each in healthy}
+    assert colors == {(palette.ok, palette.background)}
+
+
+def test_even_split_says_no_quorum_once_in_each_plot() -> None:
+    session = create_session()
+    session.partition(NODES[:2])
+    placement, timeline = plot_board(session)
+    assert read_labels(placement, "inquorate") == ["A, B: no quorum"]
+    text = " ".join(read_texts(timeline.figure))
+    assert text.count("no quorum") == 2
+    assert len([word for word in text.split() if any(map(str.isalpha, word))]) <= 50
+
+
+def test_boxes_and_names_keep_their_places() -> None:
+    def locate() -> dict[str, object]:
+        ax, _ = plot_board(session)
+        boxes = (patch for patch in ax.patches if patch.get_gid().startswith(("node:", "resource:")))
+        names = (text for text in ax.texts if text.get_text() in (*NODES, *session.running()))
+        places: dict[str, object] = {box.get_gid().partition("=")[0]: box.get_bbox().bounds for box in boxes}
+        return places | {text.get_text(): text.get_position() for text in names}
+
+    session = create_session()
+    expected = locate()
+    assert len(expected) == 16
+    for step in (
+        lambda: session.partition(NODES[:2]),
+        session.heal,
+        lambda: session.standby("node1"),
+        lambda: session.run("node1", "crm -w resource ban web node2"),
+        lambda: session.power("node3", on=False),
+    ):
+        step()
+        assert locate() == expected
+
+
+def test_helpers_have_edges_only_if_selected_or_in_trouble() -> None:
+    def list_sources(ax: Axes) -> set[str]:
+        return {each.get_gid().partition(":")[2].partition("@")[0] for each in ax.collections}
+
+    session = create_session()
+    ax, _ = plot_board(session)
+    assert list_sources(ax) == {"vip", "httpd"}
+    assert "on 4 nodes" in read_texts(ax.figure)
+    assert list_sources(plot_placement(session, selected="clone_ping")) == {"vip", "httpd", "ping"}
+    session.kill("ping", "node2", settle=False)
+    assert "dead:ping@node2" in {each.get_gid() for each in plot_placement(session).collections}
+
+
+def test_split_brain_is_neither_healthy_nor_downtime() -> None:
+    session = create_split_brain()
+    assert session.downtime().empty
+    assert session.availability() < 1
+    _, timeline = plot_board(session)
+    assert read_labels(timeline, "status") == read_labels(session.plot.history(), "status") == ["web: conflict"]
+    assert "web: conflict, active on several nodes" in timeline.get_label()
+
+
+def test_durations_after_split_brain_are_those_of_downtime() -> None:
+    session = create_split_brain()
+    session.heal()
+    expected = {format_duration(seconds, "en") for seconds in session.downtime()["seconds"]}
+    _, timeline = plot_board(session)
+    assert set(read_labels(timeline, "duration")) == expected
+    assert "outage or multiple active" in read_labels(timeline, "key")
+    comparison = session.what_if("web", stickiness=100)
+    expected |= {format_duration(seconds, "en") for seconds in comparison.alternative.downtime()["seconds"]}
+    assert set(read_labels(comparison.plot().axes[0], "duration")) == expected
+
+
+@pytest.mark.parametrize("line", ["crm -F node fence node2", "pcs stonith fence node2", "stonith_admin -B node2"])
+def test_manual_fencing_is_labeled_as_such(line: str) -> None:
+    session = create_session()
+    assert session.run("node1", line).exit == 0
+    action = session.replay.timeline().actions[-1]
+    assert (action.verb, action.targets) == ("fence", ("node2",))
