@@ -231,8 +231,8 @@ def _create_artist(mark: Label | Box | Rule | Hatch, em: float) -> Artist:
         return line
     if isinstance(mark, Hatch):
         points = mark.list_points()
-        xs, ys = tuple(x for x, _ in points), tuple(y for _, y in points)
-        return Line2D(xs, ys, linewidth=0.12 * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
+        columns = [x for x, _ in points], [y for _, y in points]
+        return Line2D(*columns, linewidth=0.12 * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
     x, y, width, height = mark.rect
     shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
     style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "linestyle": mark.style}

@@ -93,14 +93,17 @@ class Drawing:
         self._label_resources()
         for name in self._resources:
             self._add_routine_instances(name)
+        self._label_edges(edges)
+        if not self._resources:
+            self._add(Label(layout.center, 1, translate("placement.empty", layout.lang), self._palette.muted))
+        self._add_footer(has_key=layout.legend and any(edge.gid.startswith("running") for edge in edges))
+
+    def _label_edges(self, edges: Mapping[Edge, list[Phrase]]) -> None:
         to_nodes = [(edge, phrases) for edge, phrases in edges.items() if not edge.has_arrow]
         for node in self._nodes:
             self._label_node(node, {edge: phrases for edge, phrases in to_nodes if edge.target == node})
         for edge in sorted((edge for edge in edges if edge.has_arrow and edges[edge]), key=edges.__getitem__):
             self._label_arrow(edge, edges[edge])
-        if not self._resources:
-            self._add(Label(layout.center, 1, translate("placement.empty", layout.lang), self._palette.muted))
-        self._add_footer(has_key=layout.legend and any(edge.gid.startswith("running") for edge in edges))
 
     def _add(self, mark: Label | Box) -> None:
         self.marks.append(mark)

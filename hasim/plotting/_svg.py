@@ -29,12 +29,15 @@ class BaselineText(Text):
     def draw(self, renderer: RendererBase) -> None:
         if not isinstance(renderer, _CachingRenderer):
             super().draw(renderer)
-            return
+        else:
+            self._draw_anchored(renderer, renderer.height)
+
+    def _draw_anchored(self, renderer: RendererBase, height: float) -> None:
         x, y = self.get_transform().transform(self.get_unitless_position())
         context = renderer.new_gc()
         context.set_foreground(self.get_color())
         renderer.open_group("text", self.get_gid())
-        renderer.draw_text(context, x, renderer.height - y, self.get_text(), self.get_fontproperties(), 0, mtext=self)
+        renderer.draw_text(context, x, height - y, self.get_text(), self.get_fontproperties(), 0, mtext=self)
         renderer.close_group("text")
 
 
