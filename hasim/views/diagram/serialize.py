@@ -87,6 +87,9 @@ def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, 
 
 def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[cluster.InstanceView] = ()) -> SceneData:
     """Serialize a view with labels in `lang`. The `stopped` instances are drawn grayed out where they last ran."""
+    # Without quorum everything stops, so a stopped helper says nothing.
+    has_quorum = any(node.quorate for node in view.nodes)
+    inactive = [resource for resource in view.inactive if has_quorum or not resource.is_helper]
     return {
         "time": view.time,
         "clock": view.clock,
@@ -94,7 +97,7 @@ def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[clust
         "nodes": [_serialize_node(view, node, stopped, lang) for node in view.nodes],
         **serialize_mechanisms(view, lang),
         "client": _serialize_client(view.client, lang) if view.client else None,
-        "inactive": [_serialize_inactive(resource, lang) for resource in view.inactive],
+        "inactive": [_serialize_inactive(resource, lang) for resource in inactive],
     }
 
 

@@ -251,13 +251,12 @@ function createPartition(frame: SceneData, partition: PartitionData, ...content:
 }
 
 /** Create a frame around the adjacent cards of each partition. The widest frame of a partition has its votes. */
-function createFrames(frame: SceneData, hasLetters: boolean) {
-  return (frame.partitions ?? []).flatMap((partition, index) => {
+function createFrames(frame: SceneData) {
+  return (frame.partitions ?? []).flatMap((partition) => {
     const runs = listRuns(frame, isSplit(frame) ? partition.nodes : frame.nodes.map(({ name }) => name));
     runs.sort((a, b) => b[1] - b[0] - (a[1] - a[0]));
     return runs.map(([first, last], rank) => {
-      const votes = rank === 0 && createVotes(frame, partition);
-      const box = createPartition(frame, partition, hasLetters && createPartitionLabel(index), votes);
+      const box = createPartition(frame, partition, rank === 0 && createVotes(frame, partition));
       box.style.gridArea = `1 / ${first + 1} / 3 / ${last + 2}`;
       return box;
     });
@@ -279,7 +278,7 @@ function createNodes(context: RenderContext, { columns }: Layout) {
   const isScattered = frame.partitions?.some((partition) => listRuns(frame, partition.nodes).length > 1);
   const hasLetters = isSplit(frame) && (!hasOneRow || Boolean(isScattered));
   const container = createBox(`hasim-nodes ${usesGrid(frame) ? "grid" : ""} ${nodes.length > 5 ? "dense" : ""}`);
-  container.append(...(hasOneRow ? createFrames(frame, hasLetters) : [createPartitionList(frame)]));
+  container.append(...(hasOneRow ? createFrames(frame) : [createPartitionList(frame)]));
   nodes.forEach((node, index) => {
     if (index && !usesGrid(frame)) container.append(createPairLinks(context, nodes[0].name, node.name));
     const card = container.appendChild(createNode(node, context, hasLetters));

@@ -37,6 +37,7 @@ const RESOURCE_ROW_EM = 1.7;
 const PILL_ROW_EM = 1.5;
 const CHARACTER_EM = 0.6;
 const NARROW_CARD_EM = 13;
+const VOTES_WIDTH_EM = 30;
 const MIN_FULL_CARD_EM = 9;
 
 /** Return the nodes that have their own card. A guest node is drawn inside the card of its host. */
@@ -97,7 +98,7 @@ export function chooseLayout(inventory: InventoryData, nodeCount: number, { widt
     for (let size = largest; size >= minSize; size -= FONT_SIZE_STEP_PX) {
       const cardWidth = width / size / columns - CARD_GAP_EM;
       const isNarrow = rows === 1 && cardWidth < NARROW_CARD_EM;
-      const voteLines = isNarrow ? 3 : 2;
+      const voteLines = isNarrow ? Math.min(4, Math.ceil(VOTES_WIDTH_EM / cardWidth)) : 2;
       const cardHeight = (height / size - MARGIN_ROWS_EM - voteLines * LINE_EM) / rows;
       // At the smallest size, names matter more than the room for facts.
       const isLastChance = density === "compact" && size - FONT_SIZE_STEP_PX < minSize;
