@@ -82,7 +82,7 @@ def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bo
             yield f"the lanes show the fail counts {counts}, the diagram {resource.fail_counts}"
 
 
-def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[str]:
+def compare_scene(svg: Element, index: int, scene: dict[str, Any], view: ClusterView) -> Iterator[str]:
     gids, nodes = [each.get("data-gid", "") for each in iter_visible(svg, index)], scene["nodes"]
     noted = {node["name"] for node in nodes if node["state"] != "online"}
     if "inquorate" not in gids:  # The footer speaks for all the nodes of a partition.
@@ -90,15 +90,18 @@ def compare_scene(svg: Element, index: int, scene: dict[str, Any]) -> Iterator[s
     partitions = scene["partitions"] or []
     if len(partitions) > 1 and not any(gid.startswith("partition:") for gid in gids):  # A pair has notes, not badges.
         noted |= {name for partition in partitions for name in partition["nodes"]}
+    # The diagram draws a fence device as a host instead of as a resource.
+    devices = {f"{device}@{node['name']}" for host in view.hosts for device in host.devices for node in nodes}
     pairs = [
         (
-            {each for match in map(INSTANCE.fullmatch, gids) if match for each in match[1].split(",")},
+            {each for match in map(INSTANCE.fullmatch, gids) if match for each in match[1].split(",")} - devices,
             {
                 f"{item['id']}@{node['name']}"
                 for node in nodes
                 for item in node["resources"]
                 if item["state"] != "stopped"
-            },
+            }
+            - devices,
         ),
         ({gid for gid in gids if gid.startswith("node:")}, {f"node:{node['name']}={node['state']}" for node in nodes}),
         (
@@ -118,7 +121,7 @@ def find_disagreements(board: Board) -> Iterator[str]:
     svg, frames, spans = fromstring(reply["svg"]), data["frames"], board.session.replay.timeline().service_spans
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
         view = board.view.animator.moments[index].view
-        problems = [*compare_scene(svg, index, scene), *find_label_defects(svg, index)]
+        problems = [*compare_scene(svg, index, scene, view), *find_label_defects(svg, index)]
         problems += compare_lanes(svg, index, view, is_resting=index == len(frames) - 1)
         finished = [span for span in spans if not span.nodes and not span.is_current and span.end <= view.time]
         known = {format_duration((span.end - span.start) / 1000, data["lang"]) for span in finished}

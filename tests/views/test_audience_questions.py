@@ -31,7 +31,9 @@ def test_caption_says_that_fenced_node_is_back_only_if_it_is(lang: str, word: st
 
 def test_diagram_marks_a_node_that_has_rebooted_until_the_next_step() -> None:
     board = Board(create_session(), autosave=False)
-    board.run("node1", "pkill -STOP -x corosync")
+    for data in FREEZE:
+        board.session.apply(data)
+    board.controller.refresh()
     assert board.view.cluster_widget.view_data["rebooted"] == ["node1"]
     board.kill("httpd")
     assert board.view.cluster_widget.view_data["rebooted"] == []
