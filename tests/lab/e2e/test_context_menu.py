@@ -79,6 +79,11 @@ board"""
 NODE_BOXES = (
     "() => [...document.querySelectorAll('.hasim-node')].map((each) => JSON.stringify(each.getBoundingClientRect()))"
 )
+COUNT_FRAMED_NODES = """() => {
+  const measure = (selector) => [...document.querySelectorAll(selector)].map((each) => each.getBoundingClientRect());
+  return measure('.hasim-partition').map((frame) =>
+    measure('.hasim-node').filter((card) => frame.left < card.left && card.right < frame.right).length);
+}"""
 
 
 @pytest.mark.exhaustive
@@ -91,12 +96,7 @@ def test_partitions_are_framed_without_moving_nodes(lab_page: Any) -> None:
     lab_page.choose("network", "sizes:2+3")
     lab_page.page.click("[data-hasim-menu-item='partition:node1,node2|node3,node4,node5']")
     lab_page.page.wait_for_function("() => document.querySelectorAll('.hasim-partition').length === 2")
-    frames, cards = (
-        [each.bounding_box() for each in lab_page.page.locator(selector).all()]
-        for selector in (".hasim-partition", ".hasim-node")
-    )
-    enclosed = [sum(0 < card["x"] - frame["x"] < frame["width"] for card in cards) for frame in frames]
-    assert enclosed == [2, 3]
+    assert lab_page.page.evaluate(COUNT_FRAMED_NODES) == [2, 3]
     assert lab_page.page.locator(".hasim-wire.boundary").count() == 1
     assert lab_page.page.evaluate(NODE_BOXES) == before
     lab_page.save_screenshot("rooms")
