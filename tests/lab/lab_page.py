@@ -130,10 +130,7 @@ class LabPage:
 
     def wait_for_resource(self, resource: str, node: str, note: str = "") -> None:
         """Wait until the diagram is idle and shows the resource running on the node, with an optional note."""
-        item = (
-            f".hasim-node[data-node='{node}'] "
-            f".hasim-resource:is(.running, .duplicate)[data-key='{resource}']"
-        )
+        item = f".hasim-node[data-node='{node}'] .hasim-resource:is(.running, .duplicate)[data-key='{resource}']"
         self.page.locator(f".hasim-cluster-view[data-hasim-playing='false']:visible {item}", has_text=note).wait_for()
 
     def click(self, button: str) -> dict[str, float]:
