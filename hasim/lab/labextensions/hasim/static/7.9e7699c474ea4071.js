@@ -1,4 +1,4 @@
-"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[0],{107(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
+"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[7],{107(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
 .hasim-notice.hasim-backup-offline {
   position: absolute; top: 72px; right: 4%; z-index: 100;
   display: flex; flex-flow: column nowrap; align-items: flex-start; gap: 12px;
@@ -16,7 +16,7 @@
 .hasim-backup-open .jp-ToolbarButtonComponent .jp-ToolbarButtonComponent-label { color: var(--jp-content-link-color); }
 .hasim-backup-offer { gap: 8px; max-width: 520px; line-height: 1.5; }
 .hasim-backup-offer p { margin: 0; }
-`,""]),i.d(a,{},{A:o})},92(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=i.n(r),n=i(93),m=i.n(n),h=new URL(i(94),i.b),l=o()(s()),d=m()(h);l.push([e.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
+`,""]),i.d(e,{},{A:o})},92(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=i.n(r),n=i(93),m=i.n(n),h=new URL(i(94),i.b),l=o()(s()),d=m()(h);l.push([a.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
 .hasim-controls { box-sizing: border-box; height: clamp(560px, 100vh - 48px, 860px); margin: 0; overflow: hidden;
   width: 100%; color: var(--jp-ui-font-color1, var(--hasim-text)); background: var(--jp-layout-color1, var(--hasim-background)); }
 .hasim-controls:not(.hasim-large) { border: 1px solid var(--hasim-divider); }
@@ -27,7 +27,14 @@
 .hasim-controls .jupyter-button { flex-shrink: 0; }
 :is(.hasim-controls, .hasim-builder) .hasim-unlabeled > .widget-label { position: absolute; width: 1px; height: 1px; margin: 0; clip-path: inset(50%); }
 .hasim-controls > .hasim-pictures { flex: 1 1 0; min-height: 0; overflow: hidden; display: grid;
-  grid-template: "diagram" minmax(0, 55fr) "plots" minmax(0, 45fr) / minmax(0, 1fr); }
+  grid-template: "diagram" var(--hasim-diagram-height) "plots" minmax(0, 45fr) / minmax(0, 1fr); }
+/* Outside a lecture, a note comes and goes. It takes its room from the plots, so that the diagram does not move. */
+.hasim-controls { --hasim-diagram-height: minmax(0, 55fr); }
+.hasim-controls:not(.hasim-large, .hasim-scripted, .hasim-investigating) {
+  container-type: size; --hasim-diagram-height: calc(.55 * (100cqh - 60px));
+  & > .hasim-lecture-rows > *, & > .hasim-status-bar { order: 1; }
+  & .hasim-note { padding-block: 2px; font-size: 14px; }
+}
 /* Containment keeps a new frame from causing a layout of the whole page. */
 .hasim-controls > .hasim-pictures > * { grid-area: plots; width: 100%; height: 100%; margin: 0; contain: strict; }
 .hasim-controls > .hasim-pictures > .hasim-diagram-pane, .hasim-terminal-open > .hasim-pictures > .hasim-panels { grid-area: diagram; }
@@ -168,10 +175,13 @@
 .hasim-menu :is([role="menuitem"] + [aria-checked], [aria-checked] + [role="menuitem"]) { margin-top: 4px; border-top: 1px solid var(--hasim-divider); border-radius: 0; }
 [data-jp-theme-light="false"] .hasim-controls select { background-image: url(${d}); }
 
-/* The lecture note for the current scene. */
-.hasim-note { border-left: 5px solid var(--hasim-accent); background: var(--hasim-accent-surface); color: var(--hasim-text); margin: 4px 0; padding: 6px 12px; font-size: 17px; }
+/* The lecture note for the current scene. A lecture reserves two lines, so that the diagram does not move. */
+.hasim-note-bar { font-size: 17px; }
+.hasim-note-bar > .widget-html-content { font-size: inherit; }
+.hasim-scripted .hasim-note-bar > .widget-html-content { display: grid; min-height: 2.5em; }
+.hasim-note { border-left: 5px solid var(--hasim-accent); background: var(--hasim-accent-surface); color: var(--hasim-text); align-content: center; padding: 0 12px; line-height: 1.25; }
 .hasim-note p { margin: 0; }
-`,""]),i.d(a,{},{A:l})},100(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
+`,""]),i.d(e,{},{A:l})},100(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
 .hasim-builder {
   margin: 0;
   & .hasim-builder-row { flex-wrap: nowrap; align-items: start; padding: 4px 0; border-bottom: 1px solid var(--hasim-divider); }
@@ -197,17 +207,17 @@
 .hasim-large .hasim-builder .hasim-builder-row { display: block; }
 .hasim-large .hasim-builder-title { height: auto; }
 .hasim-large .hasim-builder-message pre { display: none; } /* The log shows the commands in full. */
-`,""]),i.d(a,{},{A:o})},88(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
-.hasim-cluster-view .hasim-caption { flex: none; font-size: 14px; line-height: 1.35; }
-.hasim-cluster-view .hasim-caption-text { min-height: 2.75em; }
+`,""]),i.d(e,{},{A:o})},88(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The caption of the cluster view; see caption.ts. It reserves a fixed height, so that the diagram does not move. */
+.hasim-cluster-view .hasim-caption { flex: none; height: 3.75em; overflow: hidden auto; scrollbar-width: thin; font-size: 14px; line-height: 1.25; }
+@container hasim-cluster-view (width < 520px) { .hasim-cluster-view .hasim-caption { height: 5em; font-size: 12px; } }
 .hasim-cluster-view .hasim-headline { overflow-wrap: anywhere; }
 .hasim-cluster-view .hasim-headline p { margin: 0; }
-.hasim-cluster-view .hasim-question { color: var(--hasim-warning); }
+.hasim-cluster-view .hasim-question { color: var(--hasim-accent); }
 /* The log line uses the proportional font, in which most messages fit. */
 .hasim-cluster-view .hasim-log-line { display: block; padding: 0 .4em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
   font: 11px/1.55 var(--jp-ui-font-family, sans-serif); background: var(--hasim-surface); border-left: 3px solid var(--hasim-border); }
 .hasim-cluster-view .hasim-log-line:empty { display: none; }
-`,""]),i.d(a,{},{A:o})},97(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
+`,""]),i.d(e,{},{A:o})},97(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
 .hasim-card.hasim-card {
   display: flex; flex-direction: column; box-sizing: border-box; margin: 2px 0; overflow: hidden; outline: 0;
   border: 1px solid var(--hasim-divider); border-radius: 8px; color: var(--hasim-text); background: var(--hasim-background);
@@ -296,10 +306,10 @@
 /* The folded text after a prediction. nbclassic removes the marker of a summary. */
 .rendered_html summary { display: list-item; }
 :is(.hasim-explanation, .hasim-follow-up) > summary { color: var(--hasim-accent); text-decoration: underline; cursor: pointer; }
-`,""]),i.d(a,{},{A:o})},87(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The cluster view. */
+`,""]),i.d(e,{},{A:o})},87(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The cluster view. */
 .hasim-cluster-view {
   --hasim-view-background: var(--jp-layout-color1, var(--hasim-background)); --hasim-view-foreground: var(--jp-ui-font-color1, var(--hasim-text));
-  position: relative; display: flex; flex-direction: column; height: 100%; box-sizing: border-box; padding: 4px 8px; outline-offset: -2px;
+  container: hasim-cluster-view / inline-size; position: relative; display: flex; flex-direction: column; height: 100%; box-sizing: border-box; padding: 4px 8px; outline-offset: -2px;
   color: var(--hasim-view-foreground); background: var(--hasim-view-background); font: 14px/1.4 var(--jp-ui-font-family, sans-serif);
 }
 .hasim-cluster-view *, .hasim-cluster-view *::before { box-sizing: border-box; }
@@ -315,7 +325,7 @@
   & b { display: block; }
   &.large { font-size: 22px; }
 }
-`,""]),i.d(a,{},{A:o})},98(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
+`,""]),i.d(e,{},{A:o})},98(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
 .hasim-command { display: flex; gap: 8px; align-items: baseline; margin: 2px 0; }
 .hasim-command span { flex: 0 0 6em; color: var(--hasim-muted); }
 .hasim-command code {
@@ -324,9 +334,8 @@
   white-space: pre-wrap; overflow-wrap: anywhere; user-select: all;
 }
 .hasim-command button { flex: 0 0 auto; font-size: 12px; cursor: pointer; }
-`,""]),i.d(a,{},{A:o})},89(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
-.hasim-cluster-view .hasim-viewport { flex: 1 1 auto; height: 340px; min-height: 0; position: relative; overflow: hidden; display: flex;
-  flex-direction: column; justify-content: center; }
+`,""]),i.d(e,{},{A:o})},89(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
+.hasim-cluster-view .hasim-viewport { flex: 1 1 auto; height: 340px; min-height: 0; position: relative; overflow: hidden; display: flex; }
 .hasim-cluster-view .hasim-diagram-placeholder { flex: 1; display: grid; place-items: center; border: 2px dashed var(--hasim-border);
   border-radius: 10px; font-size: 20px; text-align: center; padding: 20px; }
 .hasim-setting { color: var(--hasim-muted); }
@@ -334,10 +343,11 @@
 .hasim-setting.warning > b { color: var(--hasim-warning); }
 .hasim-cluster-view .hasim-diagram {
   /* The scripts override these properties. */
-  --hasim-columns: 1; --hasim-viewport-height: 0px; --hasim-animation-delay: 0s; --hasim-countdown-fraction: 0;
-  flex: none; position: relative; isolation: isolate; display: flex; flex-direction: column; align-items: center; gap: .6em;
-  container: hasim-diagram / inline-size; width: 100%; min-height: min(var(--hasim-viewport-height), 19em); padding: 4px; line-height: 1.25;
-  &.measuring { position: absolute; visibility: hidden; }
+  --hasim-columns: 1; --hasim-rows: 1; --hasim-vote-lines: 2; --hasim-animation-delay: 0s; --hasim-countdown-fraction: 0;
+  --hasim-footer-height: 2.6em; --hasim-small-text: clamp(.85em, var(--hasim-min-font-size, 11px), 1em);
+  position: absolute; inset: 0; isolation: isolate; line-height: 1.2;
+  /* layout.ts has the sum of the fixed heights. */
+  display: grid; grid-template: 2.4em 1.4em minmax(0, 1fr) .9em var(--hasim-footer-height) / minmax(0, 1fr);
   & .hasim-icon { width: 1.25em; height: 1.25em; flex: none; fill: none; stroke: currentColor; stroke-width: 1.8; stroke-linecap: round; stroke-linejoin: round; }
 
   /* Wires */
@@ -350,77 +360,80 @@
   & .hasim-wire.boundary { stroke-dasharray: .5em .3em; stroke-width: .25em; }
   & .hasim-wire.arrowhead { fill: var(--hasim-error); stroke: none; }
 
-  & .hasim-settings { display: flex; flex-wrap: wrap; gap: 0 1.5em; justify-content: center; margin-bottom: -.2em; line-height: 1.1;
-    font-size: clamp(.8em, var(--hasim-min-font-size, 11px), 1em); }
-  /* If there is room beside the client, the settings need no line of their own. Messages of the nodes would cover a second line. */
-  @container hasim-diagram (width >= 46em) {
-    & .hasim-settings:has(+ .hasim-client) { position: absolute; inset: 4px 6px auto; height: 0; justify-content: space-between; }
-  }
+  & .hasim-diagram-header { display: grid; grid-template-columns: minmax(max-content, 1fr) auto minmax(min-content, 1fr); gap: .5em; align-items: center; min-height: 0; }
+  & .hasim-settings { font-size: var(--hasim-small-text); }
+  & .hasim-split { grid-column: 3; justify-self: end; display: flex; gap: .3em; align-items: center; margin-right: 4px; border-radius: .3em; color: var(--hasim-accent);
+    font-size: var(--hasim-small-text); }
+  & .hasim-diagram-footer { grid-row: 5; display: flex; gap: .8em; justify-content: safe center; align-items: start; padding: 0 4px; font-size: var(--hasim-small-text); line-height: 1.1; }
 
   /* The client and the devices */
-  & :is(.hasim-client, .hasim-device) { display: flex; gap: .5em; align-items: center; padding: .2em .9em; border: 2px solid var(--hasim-border);
+  & :is(.hasim-client, .hasim-device) { display: flex; gap: .4em; align-items: center; padding: .1em .6em; border: 2px solid var(--hasim-border);
     border-radius: 1.1em; background: var(--hasim-view-background); }
-  & .hasim-client { margin-bottom: .6em; }
-  & .hasim-client.served { border-color: var(--hasim-ok); color: var(--hasim-ok); }
-  & .hasim-client.refused { border-color: var(--hasim-error); color: var(--hasim-error); border-style: dashed; }
-  & .hasim-devices { display: flex; gap: .3em .6em; justify-content: center; align-items: start; font-size: clamp(.9em, var(--hasim-min-font-size, 11px), 1em); }
-  & .hasim-devices.dense { flex-wrap: wrap; }
-  & .hasim-devices:has(> :nth-child(3)) .hasim-device:not(:has(.hasim-device-note)) .hasim-device-title { display: block; white-space: nowrap; }
-  & .hasim-device.gateway { flex: none; }
-  & .hasim-nodes + .hasim-devices { margin-top: 1.4em; }
-  & .hasim-device:not(.gateway, .other) { border-radius: .35em; padding-inline: .6em; }
-  & .hasim-device:not(.gateway, .other) .hasim-device-title { font-weight: 600; }
+  & .hasim-client { line-height: 1.05; min-height: 1.9em; }
+  & .hasim-client > b { white-space: nowrap; }
+  & .hasim-client { border: 2px var(--hasim-state-line) var(--hasim-state-color); color: var(--hasim-state-color); }
+  & .hasim-device { border-radius: .35em; padding-inline: .4em; }
+  & .hasim-device.unneeded { border-color: transparent; color: var(--hasim-muted); }
   & .hasim-device.error { border-color: var(--hasim-error); color: var(--hasim-error); }
   & .hasim-device.accent { border-color: var(--hasim-accent); color: var(--hasim-accent); }
-  & .hasim-device-note { display: block; font-size: clamp(.9em, var(--hasim-min-font-size, 11px), 1em); }
+  & .hasim-device-note { display: block; }
   & .hasim-device:is(.error, .accent, .lost) .hasim-device-note { font-weight: 600; }
   & .hasim-device.lost .hasim-device-note { color: var(--hasim-error); }
 
-  /* Nodes */
-  & .hasim-nodes { flex: 1 0 auto; display: flex; width: 100%; justify-content: center; }
-  &.with-fence-arrow .hasim-nodes { margin-top: 1.3em; }
-  & .hasim-nodes.grid { flex: none; min-height: min(9em, .4 * var(--hasim-viewport-height)); display: grid; grid-template-columns: repeat(var(--hasim-columns), minmax(0, 22em)); gap: .6em .9em; }
-  & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .25em; min-width: 0; padding: 0 .5em .5em;
-    border: 2px solid var(--hasim-ok); border-radius: .65em; background: var(--hasim-view-background); }
-  & .hasim-nodes > .hasim-node { flex: 0 1 28em; }
-  & .hasim-node-header { display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; padding: .35em .1em .1em; }
+  /* Nodes. The last row of their grid is for the votes. */
+  & .hasim-nodes { --hasim-card-gap: 3.4em; grid-row: 3; display: grid; justify-content: center; gap: .3em var(--hasim-card-gap); padding: 0 .4em;
+    grid-template: repeat(var(--hasim-rows), minmax(0, 1fr)) calc(var(--hasim-vote-lines) * 1.1em + .2em) / repeat(var(--hasim-columns), minmax(0, 24em)); }
+  & .hasim-nodes.grid { --hasim-card-gap: 1.2em; }
+  & .hasim-nodes.dense { --hasim-card-gap: .6em; }
+  & .hasim-nodes:has(> .redundant) { --hasim-card-gap: 7em; }
+  & .hasim-node-body { display: flex; flex-direction: column; gap: .2em; }
+  & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { overflow: hidden auto; scrollbar-width: thin; }
+  & .hasim-node.overflowing .helper { display: none; }
+  & .overflowing > .hasim-node-body { flex-shrink: 100; min-height: 1.6em; }
+  & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .15em; min-width: 0; padding: 0 .4em .25em;
+    border: 2px var(--hasim-state-line) var(--hasim-state-color); border-radius: .65em; background: var(--hasim-state-hatch), var(--hasim-view-background); }
+  & .hasim-node-header { display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; padding: .25em 0 .05em; }
   & :is(.hasim-node-name, .hasim-resource-id) { max-width: 100%; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-  & .hasim-node-state { margin-left: auto; font-size: clamp(.85em, var(--hasim-min-font-size, 11px), 1em); color: var(--hasim-muted); text-align: right; }
+  & .hasim-node-state { margin-left: auto; font-size: var(--hasim-small-text); color: var(--hasim-muted); text-align: right; }
   & .hasim-dc { font-size: clamp(.78em, var(--hasim-min-font-size, 11px), 1em); border: 1px solid var(--hasim-border); border-radius: .3em; padding: 0 .3em; text-decoration: none; }
-  & .hasim-node.remote { border-style: double; border-width: 4px; }
-  & .hasim-node:is(.standby, .maintenance, .pending, .inquorate) { border-color: var(--hasim-warning); }
-  & .hasim-node:is(.standby, .maintenance, .pending, .inquorate) > * > .hasim-node-state { color: var(--hasim-warning); font-weight: 600; }
-  & .hasim-node.inquorate { background: color-mix(in srgb, var(--hasim-warning-surface) 35%, var(--hasim-view-background)); }
-  & .hasim-node:is(.off, .offline, .booting, .stopped) { border: 2px dashed var(--hasim-border); color: var(--hasim-muted); background: var(--hasim-surface); }
-  & .hasim-node:is(.unclean, .fencing) { border-color: var(--hasim-error); }
-  & .hasim-node:is(.unclean, .fencing) > * > .hasim-node-state { color: var(--hasim-error); font-weight: 600; }
+  & .hasim-node:not(:hover, :focus-within) > * > .hasim-dc.receded { visibility: hidden; }
+  & .grid .hasim-node.online:not(.remote, .guest) > * > .hasim-node-state { display: none; }
+  & .hasim-node.remote { border-width: 4px; }
+  & .hasim-node.remote.online { border-style: double; }
+  & .hasim-node:not([data-hasim-node="online"]) > * > .hasim-node-state { color: var(--hasim-state-color); font-weight: 600; }
+  & .hasim-node[data-hasim-node="inquorate"] { background: color-mix(in srgb, var(--hasim-warning-surface) 35%, var(--hasim-view-background)); }
+  & .hasim-node:is(.off, .offline, .booting, .stopped) { color: var(--hasim-muted); background-color: var(--hasim-surface); }
 
   /* Resources */
-  & :is(.hasim-resources, .hasim-group) { display: flex; flex-direction: column; gap: .3em; }
-  & .hasim-group { padding: .1em .3em .3em; border: 1px solid var(--hasim-divider); border-radius: .5em; background: var(--hasim-surface); gap: .2em; }
-  & .hasim-group-name { font-size: clamp(.82em, var(--hasim-min-font-size, 11px), 1em); color: var(--hasim-muted); overflow-wrap: anywhere; }
-  & .hasim-resource { position: relative; display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; min-width: 0; padding: .18em .45em;
-    border: 1px solid var(--hasim-ok); border-left-width: .35em; border-radius: .4em; background: var(--hasim-view-background); }
+  & :is(.hasim-resources, .hasim-group) { display: flex; flex-direction: column; gap: .2em; }
+  & .hasim-group { padding: 0 .25em .25em; border: 1px solid var(--hasim-divider); border-radius: .5em; background: var(--hasim-surface); gap: .2em; }
+  & .hasim-group-name { font-size: var(--hasim-small-text); color: var(--hasim-muted); overflow-wrap: anywhere; }
+  & .hasim-resource { position: relative; display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; min-width: 0; padding: .08em .35em;
+    border: 1px var(--hasim-state-line) var(--hasim-state-color); border-left: .35em solid var(--hasim-state-color); border-radius: .4em;
+    background: var(--hasim-state-hatch), var(--hasim-view-background); }
   & .hasim-resource.clone { margin: 0 .2em .2em 0; box-shadow: .2em .2em 0 -1px var(--hasim-view-background), .2em .2em 0 0 var(--hasim-border); }
-  & .hasim-resource > .hasim-tag { font-size: clamp(.82em, var(--hasim-min-font-size, 11px), 1em); color: var(--hasim-muted); }
-  & .hasim-resource-role { padding: 0 .4em; border-radius: .3em; font-size: clamp(.82em, var(--hasim-min-font-size, 11px), 1em); color: var(--hasim-muted); border: 1px solid var(--hasim-border); }
-  & .promoted .hasim-resource-role { background: var(--hasim-accent); border-color: var(--hasim-accent); color: var(--hasim-view-background); font-weight: 600; }
-  & .hasim-resource-note { margin-left: auto; font-size: clamp(.85em, var(--hasim-min-font-size, 11px), 1em); text-align: right; }
-  & .hasim-previous-node { color: var(--hasim-ok); white-space: nowrap; font-size: clamp(.9em, var(--hasim-min-font-size, 11px), 1em); }
+  & .hasim-resource > .hasim-tag { font-size: var(--hasim-small-text); color: var(--hasim-muted); }
+  & .hasim-resource-role { padding: 0 .4em; border-radius: .3em; font-size: var(--hasim-small-text); color: var(--hasim-muted); border: 1px solid var(--hasim-border); }
+  & .promoted .hasim-resource-role { background: var(--hasim-state-color); border-color: var(--hasim-state-color); color: var(--hasim-view-background); font-weight: 600; }
+  & .hasim-resource-note { margin-left: auto; font-weight: 400; overflow-wrap: anywhere; font-size: var(--hasim-small-text); text-align: right; }
+  & .hasim-previous-node { color: var(--hasim-ok); white-space: nowrap; font-size: var(--hasim-small-text); }
   & .hasim-resource.moved { font-weight: 700; }
   & .hasim-resource.selected, & .hasim-inactive-resource.selected { background: var(--hasim-accent-surface); }
-  & .inquorate .hasim-resource { border-color: var(--hasim-warning); }
-  & .hasim-resource.pending { border-color: var(--hasim-warning); color: var(--hasim-warning); border-style: dashed; border-left-style: solid; }
-  & .hasim-resource:is(.dead, .failed, .duplicate) { border-color: var(--hasim-error); color: var(--hasim-error); font-weight: 600; background: var(--hasim-error-surface); }
-  & .hasim-resource.duplicate .hasim-resource-note::before { content: "⚠ "; }
-  & .hasim-resource.stopped { border-color: var(--hasim-border); border-style: dashed; color: var(--hasim-muted); }
-  & .hasim-restriction { display: flex; flex-wrap: wrap; gap: 0 .5em; padding: 0 .3em; color: var(--hasim-error); font-size: clamp(.92em, var(--hasim-min-font-size, 11px), 1em); overflow-wrap: anywhere; }
+  & .hasim-resource:not(.running) { color: var(--hasim-state-color); }
+  & .hasim-resource:not(.running, .pending, .stopped) { font-weight: 600; }
+  & :is(.hasim-node:is(.off, .booting), .hasim-node:is(.fencing, .unclean) .dead) .hasim-resource-note { display: none; }
+  & .hasim-resource.dead .hasim-resource-id { text-decoration: line-through; }
+  /* A helper that needs no attention is only a name. */
+  & .hasim-node :is(.hasim-resource, .hasim-vacancy).helper { order: 1; align-self: start; margin: 0; padding: 0 .2em; border: 0; box-shadow: none; background: none;
+    color: var(--hasim-muted); font-size: var(--hasim-small-text); font-weight: 400; }
+  & .helper > :is(.hasim-icon, .hasim-tag, .hasim-previous-node, .hasim-resource-note, .hasim-countdown) { display: none; }
+  & .hasim-restriction { display: flex; flex-wrap: wrap; gap: 0 .5em; padding: 0 .3em; color: var(--hasim-error); font-size: var(--hasim-small-text); overflow-wrap: anywhere; }
   & .hasim-restriction.allowed { color: var(--hasim-warning); }
-  & .hasim-inactive { display: flex; gap: .2em .5em; flex-wrap: wrap; justify-content: center; color: var(--hasim-error); }
-  & .hasim-inactive-resource { border: 1px dashed var(--hasim-error); border-radius: .4em; padding: 0 .5em; }
+  & .hasim-inactive { display: flex; gap: .2em .5em; flex-wrap: wrap; justify-content: center; max-height: 100%; overflow: hidden auto; font-weight: 600; }
+  & .hasim-inactive-resource { border: 1px var(--hasim-state-line) var(--hasim-state-color); border-radius: .4em; padding: 0 .5em; }
 
   /* A vacancy keeps the place of a resource that is on the node at another moment of the animation. */
-  & .hasim-vacancy { display: flex; gap: .4em; align-items: center; max-width: 100%; padding: .18em .45em; border: 1px solid; overflow: hidden; white-space: nowrap; visibility: hidden; }
+  & .hasim-vacancy { display: flex; gap: .4em; align-items: center; max-width: 100%; padding: .08em .35em; border: 1px solid; overflow: hidden; white-space: nowrap; visibility: hidden; }
   & .hasim-vacancy.clone { margin: 0 .2em .2em 0; }
   & .hasim-group:not(:has(.hasim-resource)) { visibility: hidden; }
 
@@ -433,23 +446,22 @@
   & .hasim-link ~ .hasim-node > .hasim-node-messages { justify-content: end; }
 
   /* Facts, countdowns, votes and scores */
-  & .hasim-node-footer { margin-top: auto; display: flex; flex-direction: column; gap: .25em; font-size: clamp(.88em, var(--hasim-min-font-size, 11px), 1em); }
+  & .hasim-node-footer { margin-top: auto; display: flex; flex-direction: column; gap: .15em; font-size: var(--hasim-small-text); line-height: 1.1; }
   & .hasim-node-footer:empty { display: none; }
   & .hasim-fact { display: flex; gap: .35em; color: var(--hasim-muted); overflow-wrap: anywhere; }
   & .hasim-fact.ok { color: var(--hasim-ok); }
   & .hasim-fact.warning { color: var(--hasim-warning); }
   & .hasim-fact.error { color: var(--hasim-error); }
-  & .hasim-fact.error:is(.fence, .watchdog, .disk) { font-weight: 600; }
   & .hasim-countdown { display: inline-flex; gap: .3em; align-items: center; color: var(--hasim-view-foreground); font-weight: 600; font-variant-numeric: tabular-nums; }
   & .hasim-countdown::before { content: ""; flex: none; width: 1.1em; height: 1.1em; padding: .12em; border: 1px solid; border-radius: 50%;
     background: conic-gradient(var(--hasim-accent) calc(var(--hasim-countdown-fraction) * 1turn), transparent 0) content-box; }
-  & .hasim-resource .hasim-countdown { margin-left: auto; font-size: clamp(.82em, var(--hasim-min-font-size, 11px), 1em); font-weight: 400; color: var(--hasim-muted); }
+  & .hasim-resource .hasim-countdown { margin-left: auto; font-size: var(--hasim-small-text); font-weight: 400; color: var(--hasim-muted); }
   & .hasim-resource .hasim-resource-note:empty + .hasim-countdown { margin-left: 0; }
-  & .hasim-votes { --hasim-vote-color: var(--hasim-ok); display: flex; flex-wrap: wrap; gap: 0 .45em; align-items: center; }
+  & .hasim-votes { --hasim-vote-color: var(--hasim-ok); display: flex; flex-wrap: wrap; gap: 0 .45em; align-items: center; justify-content: center;
+    text-align: center; }
   & .hasim-votes.inquorate { --hasim-vote-color: var(--hasim-warning); }
   & .hasim-votes b { color: var(--hasim-vote-color); }
-  & .hasim-votes-note { color: var(--hasim-muted); }
-  & .hasim-node-footer .hasim-votes { padding-top: .25em; border-top: 1px solid var(--hasim-divider); }
+  & .hasim-votes-note { color: var(--hasim-accent); }
   & .hasim-vote-marks { display: flex; gap: .18em; }
   & .hasim-vote-marks i { width: .85em; height: .85em; border-radius: 50%; background: var(--hasim-vote-color); }
   & .hasim-vote-marks .device { border-radius: .1em; background: var(--hasim-accent); }
@@ -464,65 +476,47 @@
   & .hasim-score-term b { flex: none; }
 
   /* Links and partitions */
-  & .hasim-link { position: relative; flex: none; display: flex; flex-direction: column; justify-content: center; gap: 1em; }
-  & .hasim-nodes > .hasim-link { width: 3.2em; }
-  & .hasim-nodes > .hasim-link.redundant { width: 7em; }
+  & .hasim-link { position: relative; grid-area: 1 / 1; justify-self: end; width: var(--hasim-card-gap); margin-right: calc(-1 * var(--hasim-card-gap));
+    display: flex; flex-direction: column; justify-content: center; gap: 1em; }
   & .hasim-nodes > .hasim-link.cut::before { content: ""; position: absolute; inset: 0 auto 0 calc(50% - .125em); border-left: .25em dashed var(--hasim-error); }
   & .hasim-link-line { position: relative; display: flex; flex-direction: column; align-items: center; color: var(--hasim-muted); }
   & .hasim-cable { display: grid; place-items: center; width: 100%; min-height: 1.2em; background: linear-gradient(var(--hasim-border) 0 0) center / 100% 2px no-repeat; }
-  & .hasim-link-name { font-size: clamp(.85em, var(--hasim-min-font-size, 11px), 1em); text-align: center; background: var(--hasim-view-background); }
+  & .hasim-link-name { font-size: var(--hasim-small-text); text-align: center; background: var(--hasim-view-background); }
   & .hasim-link-line.surviving { color: var(--hasim-ok); font-weight: 600; }
   & .hasim-link-line.surviving .hasim-cable { background: linear-gradient(var(--hasim-ok) 0 0) center / 100% .25em no-repeat; }
   & .hasim-link-line.cut { color: var(--hasim-error); font-weight: 700; }
   & .hasim-link-line.cut .hasim-cable { background: linear-gradient(var(--hasim-error) 0 0) center / 100% .2em no-repeat; }
   & .hasim-cable .hasim-icon { width: 2em; height: 2em; padding: .35em; border-radius: 50%; background: var(--hasim-error); color: var(--hasim-view-background);
     stroke-width: 2.2; box-shadow: 0 0 0 .2em var(--hasim-view-background); }
-  & .hasim-diagram-footer { display: flex; flex-wrap: wrap; gap: .4em .8em; justify-content: center; align-items: start; }
-  & .hasim-network { display: flex; flex-wrap: wrap; gap: .3em 0; align-items: center; justify-content: center; font-size: clamp(.88em, var(--hasim-min-font-size, 11px), 1em); }
-  & .hasim-network > .hasim-link { width: 3.4em; }
-  & .hasim-partition { --hasim-partition-color: var(--hasim-border); display: flex; flex-direction: column; align-items: center; gap: .1em; padding: .2em .6em;
-    border: 2px solid var(--hasim-partition-color); border-radius: .55em; background: var(--hasim-view-background); }
-  & .hasim-network:has(> .hasim-link) .hasim-partition { flex: 1 1 9em; max-width: max-content; }
-  & .hasim-partition:only-child { flex-flow: row wrap; justify-content: center; column-gap: 1.2em; }
-  & .hasim-partition .hasim-votes { justify-content: center; }
-  & .hasim-partition-members { display: flex; flex-wrap: wrap; gap: 0 .6em; align-items: center; justify-content: center; }
-  & .hasim-split { display: flex; gap: .3em; align-items: center; padding: .1em .3em; border-radius: .3em; color: var(--hasim-accent);
-    font-size: clamp(.88em, var(--hasim-min-font-size, 11px), 1em); }
-  & .hasim-partition-label { flex: none; display: inline-grid; place-items: center; width: 1.35em; height: 1.35em; border-radius: 50%;
-    background: var(--hasim-partition-color); color: var(--hasim-view-background); font-size: clamp(.92em, var(--hasim-min-font-size, 11px), 1em); line-height: 1; }
-  & .series-0 { --hasim-partition-color: var(--hasim-series-0); } & .series-1 { --hasim-partition-color: var(--hasim-series-1); }
-  & .series-2 { --hasim-partition-color: var(--hasim-series-2); } & .series-3 { --hasim-partition-color: var(--hasim-series-3); }
-  & .hasim-broken-link { margin-left: .4em; padding: .2em .5em; border: 2px dashed var(--hasim-error); border-radius: .55em; color: var(--hasim-error); font-weight: 600; }
+  & .hasim-partition { display: flex; gap: .4em; justify-content: center; align-items: end; min-width: 0; margin: -.3em -.3em 0; padding: 0 .2em .1em;
+    border: 2px solid transparent; border-radius: .9em; font-size: var(--hasim-small-text); line-height: 1.1; }
+  & .hasim-partition > * { min-height: calc(var(--hasim-vote-lines) * 1.1em); align-content: center; }
+  & .hasim-partition:not(.framed) > * { min-height: 0; margin-bottom: calc((var(--hasim-vote-lines) - 2) * 1.1em); background: var(--hasim-view-background); }
+  & .hasim-partition.framed { border-color: var(--hasim-border); }
+  & .hasim-partition.framed.inquorate { border-color: var(--hasim-warning); }
+  & .hasim-partition-list { grid-area: -2 / 1 / -1 / -1; display: flex; gap: .6em; justify-content: safe center; overflow: auto hidden; }
+  & .hasim-partition-list > .hasim-partition { margin: 0; align-items: center; }
+  & .hasim-partition-label { flex: none; display: inline-grid; place-items: center; width: 1.3em; }
+  & .hasim-broken-link { padding: .1em .3em; border: 2px dashed var(--hasim-error); border-radius: .55em; color: var(--hasim-error); font-weight: 600; }
 
   /* Compact density: resources are side by side, and only abnormal states have a label. */
   &:not([data-density="full"]) {
-    gap: .3em; padding-block: 2px; line-height: 1.2;
-    & .hasim-client { margin-bottom: .2em; }
-    &:has(.hasim-device.fence) .hasim-client { margin-bottom: .6em; } /* room for the label of a fencing request */
-    & .hasim-nodes + .hasim-devices { margin-top: 1em; }
-    & :is(.hasim-client, .hasim-device) { padding-block: .1em; }
-    & .hasim-nodes + .hasim-devices:not(:has(> :nth-child(3))) .hasim-device > div { display: flex; flex-wrap: wrap; gap: 0 .6em; }
-    & .hasim-fact.error.fence { font-weight: 400; } /* bold text would often need a second line */
-    & .hasim-nodes.grid { gap: .35em .5em; }
     & .hasim-node { gap: .15em; padding: 0 .25em .25em; }
     & .hasim-node-header { padding-top: .1em; column-gap: .25em; }
     & :is(.hasim-resource > .hasim-icon, .hasim-node-header > .hasim-icon, .hasim-tag, .hasim-resource-note:empty, .hasim-resource:not(.promoted) .hasim-resource-role),
-    & .hasim-node.online:not(.inquorate, .remote, .guest) > * > .hasim-node-state { display: none; }
+    & .hasim-node.online:not(.remote, .guest) > * > .hasim-node-state { display: none; }
     & :is(.hasim-resources, .hasim-group) { flex-flow: row wrap; gap: .18em; align-items: center; }
     & .hasim-group { padding: .12em; max-width: 100%; }
     & .hasim-resource { padding: 0 .2em; border-left-width: 1px; max-width: 100%; }
     & .dense :is(.hasim-score-term, .hasim-score-total span, .hasim-group-name, .hasim-previous-node, .hasim-fact:not(.ok, .warning, .error), .hasim-resource:not(.dead) .hasim-countdown) { display: none; }
-    & :is(.hasim-node:is(.off, .booting), .hasim-node:is(.fencing, .unclean) .dead) .hasim-resource-note { display: none; }
     & .hasim-vacancy { padding: 0 .2em; }
     & .hasim-vacancy > .hasim-icon { display: none; }
-    & .hasim-resource.dead .hasim-resource-id { text-decoration: line-through; }
-    & .dense + * .hasim-partition:only-child .hasim-partition-members { display: none; }
-    & .dense .hasim-score { position: absolute; top: .1em; right: .2em; padding: 0 .3em; font-size: clamp(.85em, var(--hasim-min-font-size, 11px), 1em); }
+    & .dense .hasim-score { position: absolute; top: .1em; right: .2em; padding: 0 .3em; font-size: var(--hasim-small-text); }
     & .dense .hasim-node:has(.hasim-score) .hasim-node-header { padding-right: 3.2em; }
   }
   &[data-density="minimal"] .hasim-vacancy { width: 1em; height: 1em; padding: 0; }
   /* Minimal density: a healthy resource is a square with a tooltip. */
-  &[data-density="minimal"] .hasim-resource:not(.dead, .failed, .duplicate, .selected, .promoted, .moved) {
+  &[data-density="minimal"] .hasim-resource:is(.running, .pending, .stopped):not(.selected, .promoted, .moved) {
     width: 1em; height: 1em; padding: 0; border-radius: .2em; background: var(--hasim-ok);
     &:is(.pending, .stopped) { background: none; }
     & > * { display: none; }
@@ -541,7 +535,7 @@
   @keyframes hasim-pulse { to { opacity: .55; } }
   @keyframes hasim-flow { to { stroke-dashoffset: -16; } }
 }
-`,""]),i.d(a,{},{A:o})},103(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The panel that shows the Boards beside a notebook. */
+`,""]),i.d(e,{},{A:o})},103(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The panel that shows the Boards beside a notebook. */
 .hasim-dock { display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
 .hasim-dock-split { contain: strict; }
 .hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
@@ -563,7 +557,7 @@
 /* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
 @media screen { [data-jp-theme-light="false"] :is(.hasim-result > img, .hasim-more-plots img) { filter: invert(.93) hue-rotate(180deg); } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }
-`,""]),i.d(a,{},{A:o})},101(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The playground's sliders for failure rates, with the expected downtime and its causes. */
+`,""]),i.d(e,{},{A:o})},101(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The playground's sliders for failure rates, with the expected downtime and its causes. */
 .hasim-downtime {
   --jp-widgets-inline-height: 24px;
   color: var(--hasim-text);
@@ -589,7 +583,7 @@
   & tr:has([aria-current="true"]) { background: var(--hasim-accent-surface); }
   & .hasim-downtime-notes .widget-html-content { margin-top: 4px; color: var(--hasim-muted); }
 }
-`,""]),i.d(a,{},{A:o})},91(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
+`,""]),i.d(e,{},{A:o})},91(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
 .hasim-large {
   --hasim-large-font-size: max(20px, min(3.5vh, 2.4vw));
   --hasim-min-font-size: max(20px, .79 * var(--hasim-large-font-size));
@@ -599,9 +593,10 @@
   background: var(--jp-layout-color1, var(--hasim-background));
 }
 .hasim-large.hasim-controls { height: 100vh; display: grid;
-  grid-template: "note note" auto "diagram plots" minmax(0, 1fr) "log log" auto "bar bar" auto / minmax(0, 58fr) minmax(0, 42fr); }
+  grid-template: "note note" auto "diagram plots" minmax(0, 1fr) "diagram log" auto "bar bar" auto / minmax(0, 58fr) minmax(0, 42fr); }
 .hasim-large > :last-child { position: absolute; } /* the input listener */
-.hasim-large .hasim-note-bar { grid-area: note; }
+.hasim-large.hasim-controls:not(.hasim-what-if-open):has(.hasim-nodes > :nth-child(4 of .hasim-node)) { grid-template-columns: minmax(0, 64fr) minmax(0, 36fr); }
+.hasim-large .hasim-note-bar { grid-area: note; font-size: var(--hasim-large-font-size); }
 .hasim-large > * { margin: 0; }
 .hasim-large.hasim-controls > :is(.hasim-pictures, .hasim-status-bar) { display: contents; }
 .hasim-large :is(.hasim-autosave, .hasim-action-cleanup, .hasim-action-move) { display: none !important; }
@@ -626,37 +621,25 @@
 }
 .hasim-large .hasim-lecture-position { flex: 1 1 0; min-width: 6.5em; height: auto; margin-inline: .6em; }
 .hasim-large .hasim-lecture-position > .widget-html-content { align-self: center; line-height: 1.2; }
-.hasim-large .hasim-note { margin: 0; font-size: var(--hasim-large-font-size); line-height: 1.3; }
-.hasim-large .hasim-output { grid-area: log; margin: 0; max-height: 29vh; overflow: auto; display: flex; flex-direction: column-reverse; }
+.hasim-large .hasim-note { margin: 0; padding-block: 0; line-height: 1.2; }
+/* A short command fits in the reserved height. More takes room from the plot, never from the diagram. */
+.hasim-large .hasim-output { grid-area: log; margin: 0; min-height: 11.5vh; max-height: 36vh; overflow: auto; display: flex; flex-direction: column-reverse; }
 .hasim-large .hasim-log { padding: .2em .6em; border: 1px solid var(--hasim-divider); border-radius: 4px; background: var(--hasim-surface);
   white-space: pre-wrap; overflow-wrap: anywhere; font-size: var(--hasim-min-font-size); line-height: 1.2; }
 /* Long output scrolls below its command. */
-.hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 29vh; overflow: auto; }
+.hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 36vh; overflow: auto; }
 .hasim-large .hasim-log > samp { display: flex; flex-direction: column-reverse; overflow: auto; }
 .hasim-large .hasim-page:not(.hasim-page-terminal, .hasim-page-what_if) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
 .hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
 
 .hasim-large .hasim-cluster-view { height: auto; gap: .8vh; flex: 1; min-width: 0; padding: 0; }
-.hasim-large .hasim-cluster-view .hasim-caption { min-height: 0; flex: none; font-size: var(--hasim-min-font-size); line-height: 1.3; }
+.hasim-large .hasim-cluster-view .hasim-caption { height: 4.8em; font-size: var(--hasim-min-font-size); line-height: 1.2; }
+.hasim-large.hasim-bilingual .hasim-cluster-view .hasim-caption { height: 7.2em; }
 .hasim-large .hasim-cluster-view .hasim-log-line { font-size: 1em; }
 .hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; word-break: keep-all; }
-.hasim-large .hasim-cluster-view .hasim-caption-text:has(> .hasim-headline:empty) { min-height: 0; }
-.hasim-large .hasim-cluster-view .hasim-devices { flex-wrap: wrap; }
-.hasim-large .hasim-cluster-view :is(.hasim-device.unneeded, .hasim-devices:not(:has(> :not(.unneeded)))) { display: none; }
-/* Without its address, the gateway fits in one row with a fence or quorum device. */
-.hasim-large .hasim-cluster-view .hasim-device.gateway:not(:only-child) .hasim-device-name { display: none; }
-/* The button would need a row of its own. A click on a partition opens the same menu. */
-.hasim-large .hasim-cluster-view .hasim-network:has(> .hasim-link) + .hasim-split:not(:focus-visible) { position: absolute; opacity: 0; pointer-events: none; }
-/* A diagram that would have to shrink its text takes more room instead, and as a last resort the full width; see renderer.ts. */
-.hasim-large.hasim-controls:has(.hasim-tall:not(.hasim-crowded)) {
-  grid-template-areas: "note note" "diagram plots" "diagram log" "bar bar";
-  grid-template-columns: minmax(0, 64fr) minmax(0, 36fr);
-}
-.hasim-large.hasim-controls:has(.hasim-crowded) {
-  & > .hasim-pictures > .hasim-diagram-pane { grid-column: 1 / -1; }
-  & .hasim-plots-pane { display: none; }
-}
-`,""]),i.d(a,{},{A:o})},105(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* CodeMirror detects wrapping from the computed style. */
+.hasim-large .hasim-cluster-view .hasim-device.gateway.unneeded:not(:only-child) .hasim-device-title { display: none; }
+.hasim-large .hasim-cluster-view .hasim-diagram:has(.hasim-device.disk) { --hasim-footer-height: 3.7em; }
+`,""]),i.d(e,{},{A:o})},105(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* CodeMirror detects wrapping from the computed style. */
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
   white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
@@ -712,7 +695,7 @@
 .hasim-skip { margin-left: 6px; padding: 0; border: 0; color: inherit; background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 /* JupyterLab adds a blank screen below the last cell, into which the open card could be scrolled out of sight. */
 .hasim-lesson .jp-Notebook.jp-mod-scrollPastEnd > .jp-WindowedPanel-outer::after { min-height: 40%; }
-`,""]),i.d(a,{},{A:o})},99(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
+`,""]),i.d(e,{},{A:o})},99(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* A message about the page itself, with the buttons that act on it. */
 .hasim-notice { display: flex; flex: 1; flex-wrap: wrap; align-items: center; gap: 6px 10px; box-sizing: border-box; padding: 8px 12px;
   border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); font: 14px / 1.4 var(--jp-ui-font-family, sans-serif); }
 .hasim-notice > button { padding: 3px 12px; border: 1px solid var(--hasim-border); border-radius: 6px; color: inherit; background: var(--hasim-background); font: inherit; cursor: pointer; }
@@ -720,7 +703,7 @@
 .hasim-notice > button:disabled { opacity: .5; cursor: progress; }
 /* A notebook's header takes the minimum height of its content. */
 .hasim-notice.hasim-incompatible { min-height: 56px; overflow-y: auto; }
-`,""]),i.d(a,{},{A:o})},86(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
+`,""]),i.d(e,{},{A:o})},86(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
 :root { --hasim-ok: #187d51; --hasim-error: #c4362f; --hasim-warning: #946600; --hasim-accent: #0072b2; --hasim-muted: #5b6770; --hasim-border: #9aa5ad; --hasim-text: #1a1a1a; --hasim-background: #ffffff; --hasim-surface: #f6f7f8; --hasim-divider: #c9ced3; --hasim-accent-surface: #eaf3fc; --hasim-error-surface: #fff2ef; --hasim-warning-surface: #fff0b3; --hasim-series-0: #0072b2; --hasim-series-1: #8338b8; --hasim-series-2: #007c89; --hasim-series-3: #a8327f; --hasim-series-4: #3d45b0; --hasim-series-5: #6e5a4b; --hasim-series-6: #44607a; --hasim-series-7: #6b5a8e; }
 [data-jp-theme-light="false"] { --hasim-ok: #4cc38a; --hasim-error: #ff7b72; --hasim-warning: #e3b341; --hasim-accent: #56b4e9; --hasim-muted: #a0abb4; --hasim-border: #66727b; --hasim-text: #e8eaed; --hasim-background: #212121; --hasim-surface: #2b2e31; --hasim-divider: #4a5259; --hasim-accent-surface: #1c3345; --hasim-error-surface: #422523; --hasim-warning-surface: #453a14; --hasim-series-0: #56b4e9; --hasim-series-1: #cf9bff; --hasim-series-2: #5fd0dc; --hasim-series-3: #f08fcb; --hasim-series-4: #9aa2ff; --hasim-series-5: #c2ae9f; --hasim-series-6: #9fbad1; --hasim-series-7: #bbaedb; }
 [data-hasim-node="online"] { --hasim-state-color: var(--hasim-ok); --hasim-state-line: solid; --hasim-state-hatch: none; }
@@ -753,7 +736,7 @@
 [data-hasim-service="none"] { --hasim-state-color: var(--hasim-muted); --hasim-state-line: dashed; --hasim-state-hatch: none; }
 [data-hasim-service="conflict"] { --hasim-state-color: var(--hasim-error); --hasim-state-line: solid; --hasim-state-hatch: repeating-linear-gradient(135deg, transparent 0 6px, color-mix(in srgb, var(--hasim-error) 14%, transparent) 6px 8px); }
 [data-hasim-service="down"] { --hasim-state-color: var(--hasim-error); --hasim-state-line: dashed; --hasim-state-hatch: repeating-linear-gradient(135deg, transparent 0 6px, color-mix(in srgb, var(--hasim-error) 14%, transparent) 6px 8px); }
-`,""]),i.d(a,{},{A:o})},90(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The placement graph and the timeline; see plot_panel.ts. */
+`,""]),i.d(e,{},{A:o})},90(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The placement graph and the timeline; see plot_panel.ts. */
 .hasim-plots { position: relative; display: flex; flex-direction: column; color: var(--hasim-text); }
 /* If the image is too wide, the reversed row starts scrolled to the newest end of the timeline. */
 .hasim-plot { display: flex; flex-direction: row-reverse; flex: 1 1 0; min-height: 0; overflow: auto; }
@@ -807,7 +790,7 @@
 /* Only the preview is dark. The saved files are meant for documents. */
 [data-jp-theme-light="false"] .hasim-more-plots img { filter: invert(.87) hue-rotate(180deg); }
 .hasim-more-plots img { display: block; max-width: none !important; } /* A wide plot scrolls, so that its text stays legible. */
-`,""]),i.d(a,{},{A:o})},96(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
+`,""]),i.d(e,{},{A:o})},96(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
 .hasim-controls .hasim-terminals.widget-hbox { flex-wrap: nowrap; align-items: stretch; }
 /* A pane needs 52em for 80 columns. */
 @container (width < 105em) { .hasim-terminals > :nth-child(2) { display: none !important; } }
@@ -882,7 +865,7 @@
   padding: 2px 4px; font-weight: 600; color: inherit; background: var(--hasim-accent-surface); overflow-wrap: anywhere;
 }
 .hasim-editor[data-mode="insert"] .hasim-editor-hint { color: inherit; }
-`,""]),i.d(a,{},{A:o})},95(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The What if panel, which covers the diagram and the plots. */
+`,""]),i.d(e,{},{A:o})},95(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The What if panel, which covers the diagram and the plots. */
 .hasim-controls.hasim-what-if-open > .hasim-pictures {
   & > .hasim-panels { grid-area: 1 / 1 / -1 / -1; }
   & > .hasim-plots-pane { display: none; } /* A hidden plot is not drawn. */
@@ -949,5 +932,5 @@
     & > .hasim-what-if-result { align-self: start; align-items: start; max-height: 100%; overflow-y: auto; }
   }
 }
-`,""]),i.d(a,{},{A:o})},83(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=i.n(r),n=i(86),m=i(87),h=i(88),l=i(89),d=i(90),c=i(91),p=i(92),g=i(95),u=i(96),f=i(97),x=i(98),v=i(99),b=i(100),w=i(101),y=o()(s());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(c.A),y.i(p.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([e.id,`
-`,""]),i.d(a,{},{A:y})},85(e){e.exports=function(e){var a=[];return a.toString=function(){return this.map(function(a){var i="",t=void 0!==a[5];return a[4]&&(i+="@supports (".concat(a[4],") {")),a[2]&&(i+="@media ".concat(a[2]," {")),t&&(i+="@layer".concat(a[5].length>0?" ".concat(a[5]):""," {")),i+=e(a),t&&(i+="}"),a[2]&&(i+="}"),a[4]&&(i+="}"),i}).join("")},a.i=function(e,i,t,s,r){"string"==typeof e&&(e=[[null,e,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),a.push(l))}},a}},93(e){e.exports=function(e,a){return(a||(a={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),a.hash&&(e+=a.hash),/["'() \t\n]|(%20)/.test(e)||a.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},84(e){e.exports=function(e){return e[1]}},106(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(107),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},102(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(103),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},104(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(105),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},76(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(83),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},77(e){var a=[];function i(e){for(var i=-1,t=0;t<a.length;t++)if(a[t].identifier===e){i=t;break}return i}function t(e,t){for(var s={},r=[],o=0;o<e.length;o++){var n=e[o],m=t.base?n[0]+t.base:n[0],h=s[m]||0,l="".concat(m," ").concat(h);s[m]=h+1;var d=i(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)a[d].references++,a[d].updater(c);else{var p=function(e,a){var i=a.domAPI(a);return i.update(e),function(a){a?(a.css!==e.css||a.media!==e.media||a.sourceMap!==e.sourceMap||a.supports!==e.supports||a.layer!==e.layer)&&i.update(e=a):i.remove()}}(c,t);t.byIndex=o,a.splice(o,0,{identifier:l,updater:p,references:1})}r.push(l)}return r}e.exports=function(e,s){var r=t(e=e||[],s=s||{});return function(e){e=e||[];for(var o=0;o<r.length;o++){var n=i(r[o]);a[n].references--}for(var m=t(e,s),h=0;h<r.length;h++){var l=i(r[h]);0===a[l].references&&(a[l].updater(),a.splice(l,1))}r=m}}},79(e){var a={};e.exports=function(e,i){var t=function(e){if(void 0===a[e]){var i=document.querySelector(e);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(e){i=null}a[e]=i}return a[e]}(e);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},81(e){e.exports=function(e){var a=document.createElement("style");return e.setAttributes(a,e.attributes),e.insert(a,e.options),a}},80(e,a,i){e.exports=function(e){var a=i.nc;a&&e.setAttribute("nonce",a)}},78(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var a=e.insertStyleElement(e);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),e.styleTagTransform(t,a,e.options)},remove:function(){var e;null===(e=a).parentNode||e.parentNode.removeChild(e)}}}},82(e){e.exports=function(e,a){if(a.styleSheet)a.styleSheet.cssText=e;else{for(;a.firstChild;)a.removeChild(a.firstChild);a.appendChild(document.createTextNode(e))}}},75(e,a,i){i.r(a),i(76),i(102),i(104),i(106)},94(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
+`,""]),i.d(e,{},{A:o})},83(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=i.n(r),n=i(86),m=i(87),h=i(88),l=i(89),d=i(90),c=i(91),p=i(92),g=i(95),u=i(96),f=i(97),x=i(98),v=i(99),b=i(100),w=i(101),y=o()(s());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(c.A),y.i(p.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([a.id,`
+`,""]),i.d(e,{},{A:y})},85(a){a.exports=function(a){var e=[];return e.toString=function(){return this.map(function(e){var i="",t=void 0!==e[5];return e[4]&&(i+="@supports (".concat(e[4],") {")),e[2]&&(i+="@media ".concat(e[2]," {")),t&&(i+="@layer".concat(e[5].length>0?" ".concat(e[5]):""," {")),i+=a(e),t&&(i+="}"),e[2]&&(i+="}"),e[4]&&(i+="}"),i}).join("")},e.i=function(a,i,t,s,r){"string"==typeof a&&(a=[[null,a,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<a.length;h++){var l=[].concat(a[h]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),e.push(l))}},e}},93(a){a.exports=function(a,e){return(e||(e={}),a&&(a=String(a.__esModule?a.default:a),/^['"].*['"]$/.test(a)&&(a=a.slice(1,-1)),e.hash&&(a+=e.hash),/["'() \t\n]|(%20)/.test(a)||e.needQuotes))?'"'.concat(a.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):a}},84(a){a.exports=function(a){return a[1]}},106(a,e,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(107),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},102(a,e,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(103),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},104(a,e,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(105),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},76(a,e,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(83),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},77(a){var e=[];function i(a){for(var i=-1,t=0;t<e.length;t++)if(e[t].identifier===a){i=t;break}return i}function t(a,t){for(var s={},r=[],o=0;o<a.length;o++){var n=a[o],m=t.base?n[0]+t.base:n[0],h=s[m]||0,l="".concat(m," ").concat(h);s[m]=h+1;var d=i(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)e[d].references++,e[d].updater(c);else{var p=function(a,e){var i=e.domAPI(e);return i.update(a),function(e){e?(e.css!==a.css||e.media!==a.media||e.sourceMap!==a.sourceMap||e.supports!==a.supports||e.layer!==a.layer)&&i.update(a=e):i.remove()}}(c,t);t.byIndex=o,e.splice(o,0,{identifier:l,updater:p,references:1})}r.push(l)}return r}a.exports=function(a,s){var r=t(a=a||[],s=s||{});return function(a){a=a||[];for(var o=0;o<r.length;o++){var n=i(r[o]);e[n].references--}for(var m=t(a,s),h=0;h<r.length;h++){var l=i(r[h]);0===e[l].references&&(e[l].updater(),e.splice(l,1))}r=m}}},79(a){var e={};a.exports=function(a,i){var t=function(a){if(void 0===e[a]){var i=document.querySelector(a);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(a){i=null}e[a]=i}return e[a]}(a);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},81(a){a.exports=function(a){var e=document.createElement("style");return a.setAttributes(e,a.attributes),a.insert(e,a.options),e}},80(a,e,i){a.exports=function(a){var e=i.nc;e&&a.setAttribute("nonce",e)}},78(a){a.exports=function(a){if("u"<typeof document)return{update:function(){},remove:function(){}};var e=a.insertStyleElement(a);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),a.styleTagTransform(t,e,a.options)},remove:function(){var a;null===(a=e).parentNode||a.parentNode.removeChild(a)}}}},82(a){a.exports=function(a,e){if(e.styleSheet)e.styleSheet.cssText=a;else{for(;e.firstChild;)e.removeChild(e.firstChild);e.appendChild(document.createTextNode(a))}}},75(a,e,i){i.r(e),i(76),i(102),i(104),i(106)},94(a){a.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
