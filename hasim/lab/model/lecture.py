@@ -205,7 +205,7 @@ class Lecture:
             # The animation already shows settling and faults.
             if not isinstance(step.input.action, SettleAction | FaultAction):
                 state.outcome.add_command(describe_input(step, before, state.lang))
-            # The diagram shows what a change did. Its output stays in the list of commands, unless the script expects it.
+            # The diagram shows what a change did, so its output is routine unless the script expects it.
             is_change = get_current_cib(step.world) != get_current_cib(before)
             is_routine = is_change and not step.result.exit and "prints" not in data
             output = step.result.stderr if is_routine else step.result.stdout + step.result.stderr

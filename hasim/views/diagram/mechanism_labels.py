@@ -277,12 +277,19 @@ def _list_running(view: ClusterView) -> list[str]:
     return [node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")]
 
 
+def _list_disconnected(view: ClusterView, host: HostView) -> list[str]:
+    """Return the running nodes that have lost a host. For a gateway, the card of an unplugged node says enough."""
+    running = _list_running(view)
+    if host.down:
+        return running
+    ignored = frozenset().union(*view.mechanisms.unplugged) if host.gateway else frozenset()
+    return [name for name in running if name in host.unreachable_from and name not in ignored]
+
+
 def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
     """Serialize a host outside the cluster. It has wires if it votes or if a node has lost it."""
     running = _list_running(view)
-    lost = [name for name in running if host.down or name in host.unreachable_from]
-    if host.gateway and not host.down:  # The card of an unplugged node says so already.
-        lost = [name for name in lost if not any(name in unplugged for unplugged in view.mechanisms.unplugged)]
+    lost = _list_disconnected(view, host)
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
     if host.down:
         note, tone = translate("diagram.host.down", lang), "error"
