@@ -231,9 +231,11 @@ class Task:
         """Whether a goal asks for a command to be run, so that a read-only command can be an attempt."""
         return any(_has_key(goal.condition, "ran") for goal in self.goals)
 
-    def list_hints(self, session: Session, lang: str) -> list[str]:
+    def list_hints(self, lang: str, session: Session | None = None) -> list[str]:
         """Return the hints of a step in the language `lang`, except those for what `session` has already done."""
         hints = list_items(self.variant.get("hints", []), lang, self.text.tools)
+        if session is None:
+            return hints
         remaining = []
         for hint, done in zip_longest(hints, self.variant.get("skip_hint_if", ())[: len(hints)]):
             goal = self.goals[done - 1] if isinstance(done, int) else Goal.from_table(done or {})
@@ -325,7 +327,7 @@ class Task:
         unmet = [goal for goal, (_, met) in zip(self.goals, result.goals, strict=False) if not met]
         if not unmet or self.incident or self.is_exam:
             return result
-        result = replace(result, next_hints=tuple(self.list_hints(session, lang)))
+        result = replace(result, next_hints=tuple(self.list_hints(lang, session)))
         if all(is_wait(step.input.to_json()) for step in session.history):
             return result
         diagnoser = self._create_diagnoser(unmet[0], result, session, lang)

@@ -11,8 +11,8 @@ from hasim.i18n import has_message, translate
 from hasim.views.captions.claims import START_KEYS, Claim
 from hasim.views.captions.narrative import Narrative
 
-INSTRUCTION_KEYS: Final = ("move_requested", "ban", "constraint.added")
-"""The causes that are themselves the reason for a placement."""
+REASON_KEYS: Final = ("move_requested", "ban", "constraint.added", "node.standby.on", "failure.threshold")
+"""The claims that are themselves the reason for a placement, which spares running the scheduler again."""
 
 
 class _BriefText(str):
@@ -53,7 +53,7 @@ class _BriefExplainer(ReactionExplainer):
 
 def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:
     """Return a short sentence on what decided the first of the claims for which one exists, or ""."""
-    if any(claim.key in INSTRUCTION_KEYS for claim in claims):
+    if any(claim.key in REASON_KEYS for claim in claims):
         return ""
     explainer = _BriefExplainer(narrative.episodes, narrative.steps[-1].world, lang)
     return next(filter(None, map(explainer.describe_claim, claims)), "")
