@@ -20,6 +20,7 @@ from hasim.lab.notebook import get_cell_id, wait_for_delivery
 from hasim.lab.panels.area import MENU_PANELS, BoardPanel, PanelArea
 from hasim.lab.panels.plots import PlotsPanel
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, handle_key
+from hasim.lab.widgets.base import create_button
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
@@ -124,7 +125,7 @@ class BoardView:
     def show_autosave_notices(self) -> None:
         """Add the autosave bar to the status line once it has something to report."""
         autosave = self.controller.autosave
-        if autosave and not self._autosave_bar and (autosave.messages or autosave.resumable or autosave.error):
+        if autosave and not self._autosave_bar and (autosave.message or autosave.resumable or autosave.error):
             self._autosave_bar = AutosaveBar(self.controller, autosave)
             self._status.children = (self._log, self._autosave_bar.widget)
 
@@ -132,6 +133,17 @@ class BoardView:
         from hasim.lab.panels.registry import PANEL_CLASSES
 
         return PANEL_CLASSES[key](self.controller, self.controller.lang)
+
+    def add_projector_panel(self, key: str, panel: BoardPanel) -> None:
+        """Add a panel, with a button in the bottom row of projector mode that opens and closes it."""
+
+        def toggle() -> None:
+            self._open_panel("" if self.controller.panel == key else key)
+
+        self.panels.add(key, panel)
+        button = create_button(translate(f"panel.{key}", self.controller.lang), toggle, icon="sliders")
+        bar = self._lecture_bar.widget
+        bar.children = (button.add_class("hasim-lecture-panel"), *bar.children)
 
     def observe_embedding(self, callback: Callable[[], None]) -> None:
         """Call `callback` when the page first shows the Board inside an ipywidgets container."""

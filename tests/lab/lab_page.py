@@ -12,6 +12,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
+from hasim.lab.lesson.playground import TABS
 from hasim.lab.model.overflow_menu import SUBMENU_KEYS
 from scripts import browser
 from tests.support.lesson_runner import NOTEBOOKS
@@ -169,6 +170,10 @@ class LabPage:
         else:
             self.choose("overflow", name)
         page.wait_for_selector(content)
+
+    def open_playground_tab(self, name: str) -> None:
+        """Click a tab of the playground's form."""
+        self.page.locator(".hasim-playground [role=tab]").nth(TABS.index(name)).click()
 
     def close_panel(self) -> None:
         """Close the open panel or the Board's terminal."""

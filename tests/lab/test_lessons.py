@@ -154,6 +154,14 @@ def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lessons: 
     assert crm == pcs
 
 
+@pytest.mark.parametrize(("lang", "label"), [("en", "On call"), ("ja", "オンコール")])
+def test_index_links_to_a_page_that_starts_with_the_incidents(lang: str, label: str) -> None:
+    text = "".join("".join(cell["source"]) for cell in read(lang, "00-index.ipynb")["cells"])
+    (name,) = re.findall(rf"\[{label}\]\((.+?)\)", text)
+    first = next(cell for cell in read(lang, name)["cells"] if cell["cell_type"] == "code")
+    assert "".join(first["source"]).endswith("; on_call()")
+
+
 def test_incident_library_does_not_withhold_the_end_of_its_lesson() -> None:
     """The page waits at the open card of any code cell other than an exercise."""
     (library,) = (cell for cell in read("en", "15-incidents.ipynb")["cells"] if cell["id"] == "library")

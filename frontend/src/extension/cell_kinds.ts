@@ -8,7 +8,7 @@ export type CellKind = "text" | CellMetadata["kind"];
 const PATTERNS: [CellKind, RegExp][] = [
   [
     "setup",
-    /^from hasim\.lab import [\w, ]+(; (session, board = start_lesson|show_progress|practice|short_test|open_playground|demo)\([\w"=, -]*\))?$/,
+    /^from hasim\.lab import [\w, ]+(; (session, board = start_lesson|show_progress|practice|on_call|short_test|open_playground|demo)\([\w"=, -]*\))?$/,
   ],
   ["step", /^your_turn\("[\w/-]+"\)$/],
   ["exercise", /^((exercise|incident)\("[\w/-]+"(, \w+=\w+)*\)|on_call\(\))$/],

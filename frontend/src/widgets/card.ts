@@ -57,7 +57,6 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
   function showTerminal(isShown: boolean): void {
     if (isShown && !terminal) {
       terminal = { box: createBox(""), lifetime: new AbortController() };
-      terminal.box.dataset.jpThemeLight = "false"; // selects the dark palette
       footer.before(terminal.box);
       renderTerminal({ model, el: terminal.box, signal: terminal.lifetime.signal } as ViewContext<TerminalPaneState>);
     } else if (!isShown && terminal) {

@@ -96,7 +96,6 @@ class DowntimePanel:
         ).add_class(f"hasim-downtime-{name}")
 
     def _arrange(self) -> widgets.VBox:
-        title = widgets.Label(translate("playground.downtime", self._lang)).add_class("hasim-downtime-title")
         controls = widgets.VBox([*self.sliders.values(), self.compare]).add_class("hasim-downtime-controls")
         parts = {
             "plot": self.plot,
@@ -107,7 +106,7 @@ class DowntimePanel:
         }
         # The work starts when this box, the container of the plot, comes into view.
         result = widgets.VBox([part.add_class(f"hasim-downtime-{name}") for name, part in parts.items()])
-        return widgets.VBox([title, controls, result]).add_class("hasim-downtime")
+        return widgets.VBox([controls, result]).add_class("hasim-downtime")
 
     def _apply_controls(self) -> None:
         rates = {name: slider.value or None for name, slider in self.sliders.items()}

@@ -170,7 +170,7 @@ class ExercisePanel:
         if autosave is not None and autosave.resumable is not None and self._find_variant(autosave.resumable.header):
             autosave.resume(lambda done, of: None)
         self.exercise = self._find_variant(self.session.replay.header) or self.exercise
-        if autosave is not None and autosave.messages:  # The replay was incomplete, so the saved result is stale.
+        if autosave is not None and autosave.message:  # The replay was incomplete, so the saved result is stale.
             self.session.replay.set_metadata(RESULT_KEY, None)
         return bool(
             self.session.history

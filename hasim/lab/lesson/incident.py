@@ -141,7 +141,7 @@ class IncidentPanel(ExercisePanel):
             ATTEMPT_KEY, {"hints": 0}
         )  # This also saves the variant before the first command.
         if autosave := self.board.controller.autosave:
-            autosave.messages.clear()  # The learner expects the previous attempt to be archived.
+            autosave.message = ""  # The learner expects the previous attempt to be archived.
             self.board.controller.refresh()
 
     def open_new_session(self, name: str = "") -> None:

@@ -14,7 +14,7 @@ from hasim.lab.board import Board
 from hasim.lab.lesson.downtime_panel import DowntimePanel
 from hasim.lab.lesson.settings_form import SettingsForm
 from hasim.lab.model.user_actions import StepOutcome
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button
+from hasim.lab.widgets.base import ALERT_STYLE, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.replay.scenarios.config_files import TUTORIAL_RESOURCES
@@ -54,6 +54,7 @@ PLACEHOLDERS: Final = {
 }
 """The text fields of the form, by the name of their `Session` argument."""
 LISTS: Final = ("nodes", "addresses")
+TABS: Final = ("cluster", "build", "settings", "availability")
 
 
 def format_playground_call(environment: Mapping[str, Any]) -> str:
@@ -77,7 +78,7 @@ class ServerForm:
         self._shown: dict[str, Any] | None = None
         self._others = {name: value for name, value in environment.items() if name not in ("os", *PLACEHOLDERS)}
         style: dict[str, Any] = {
-            "style": {"description_width": "16em"},
+            "style": {"description_width": "17.5em"},
             "layout": {"width": "98%", "max_width": "40em"},
         }
         systems = [(translate(f"playground.os.{name}", lang), name) for name in PROFILES]
@@ -126,9 +127,17 @@ class ServerForm:
             value = environment.get(name, DEFAULT_OS if name == "os" else "")
             field.value = value if isinstance(value, str) else " ".join(value)
         hint, call = translate("playground.call", self._lang), format_playground_call(environment)
-        self.message.value = (
-            f'<div role="status" style="{PANEL_STYLE}">{escape(hint)}<br><code>{escape(call)}</code></div>'
-        )
+        self.message.value = f'<div role="status">{escape(hint)}<br><code>{escape(call)}</code></div>'
+
+
+class SettingsPanel:
+    """The node count and the settings as a panel of the Board, because projector mode covers the notebook."""
+
+    def __init__(self, nodes_row: widgets.Widget, settings: SettingsForm) -> None:
+        self.widget = widgets.VBox([nodes_row, settings.widget]).add_class("hasim-builder")
+
+    def refresh(self) -> None:
+        """Do nothing, because the playground refreshes its controls."""
 
 
 class Playground:
@@ -151,7 +160,16 @@ class Playground:
         self.settings = SettingsForm(self.board.controller, self.builder.edit)
         self._start_row = create_row(self.start.description, self.start)
         self._nodes_row = create_row(self.node_count.description, self.node_count)
-        self.widget = widgets.VBox().add_class("hasim-builder")
+        self._cluster_page = widgets.VBox()
+        self._no_cluster = widgets.HTML(escape(translate("panel.configure.no_cluster", lang)))
+        build_page, settings_page = (
+            widgets.VBox([form.widget, self._no_cluster]) for form in (self.builder, self.settings)
+        )
+        pages = self._cluster_page, build_page, settings_page, self.downtime.widget
+        self.tabs = widgets.Tab(pages, titles=[translate(f"playground.tab.{name}", lang) for name in TABS])
+        self.widget = widgets.VBox([self.tabs, self.builder.message])
+        self.widget.add_class("hasim-builder").add_class("hasim-playground")
+        self.board.view.add_projector_panel("settings", SettingsPanel(self._nodes_row, self.settings))
         self._refresh()
         self.start.observe(lambda _: self._change_start(), "value")
         self.node_count.observe(lambda _: self._change_node_count(), "value")
@@ -175,9 +193,10 @@ class Playground:
         self.node_count.disabled = self.start.value == "qdevice"
         self.node_count.value = len(session.nodes) if len(session.nodes) in NODE_COUNTS else None
         self._is_refreshing = False
-        machines = self.servers.widget if session.replay.scenario == "bare" else self._nodes_row
-        forms = self.settings.widget, self.builder.widget, self.downtime.widget
-        self.widget.children = (self._start_row, machines, *forms)
+        is_bare = session.replay.scenario == "bare"
+        self._nodes_row.layout.display = "none" if is_bare else None
+        self._cluster_page.children = (self._start_row, self.servers.widget if is_bare else self._nodes_row)
+        self._no_cluster.layout.display = None if session.cib() is None else "none"
         self.servers.refresh()
         self.settings.refresh()
         self.builder.refresh()
@@ -236,7 +255,7 @@ def _list_node_commands(before: Sequence[str], after: Sequence[str], tools: str)
 
 
 def open_playground(start: str | None = None, *, lang: str | None = None, **environment: Any) -> Playground:
-    """Show a cluster on a Board, with controls for its nodes, settings, resources, constraints, and availability.
+    """Show a cluster on a Board, with tabs for its nodes, resources and constraints, settings, and availability.
 
     Parameters
     ----------

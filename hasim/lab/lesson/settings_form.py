@@ -9,7 +9,6 @@ from hasim.core.settings import Setting, get_settings
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import set_disabled, set_options
-from hasim.lab.widgets.cluster_builder import create_row
 from hasim.replay.editing.alternative import list_possible_values
 from hasim.replay.editing.settings import read_setting
 from hasim.session import Session
@@ -30,7 +29,7 @@ class SettingsForm:
         self.controls = {name: self._create_control(name) for name in get_settings()}
         cluster_wide = [name for name, setting in get_settings().items() if setting.scope == "property"]
         names = [*reversed(cluster_wide), *(name for name in self.controls if name not in cluster_wide)]
-        self.widget = create_row(translate("playground.settings", self._lang), *(self.controls[name] for name in names))
+        self.widget = widgets.VBox([self.controls[name] for name in names])
 
     def _create_control(self, name: str) -> widgets.Dropdown:
         control = widgets.Dropdown(description=translate(f"setting.name.{name}", self._lang))

@@ -11,7 +11,7 @@ from weakref import WeakValueDictionary
 
 from hasim.course.questions.predictions import PredictionLog
 from hasim.host_files import HostStorage, read_text, write_text
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.lab.autosave_folder import (
     HIDDEN_FOLDER,
     get_autosave_folder,
@@ -41,8 +41,8 @@ _autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
 class Autosave:
     """A writer that saves the branches of a Board to a file.
 
-    `resumable` is an earlier session found in the file, `messages` are notices for the user, and `error` is the
-    reason why saving fails, or "".
+    `resumable` is an earlier session found in the file, `message` is the latest notice for the user, and `error`
+    is the reason why saving fails, or "".
     """
 
     def __init__(self, state: ObservableBoardState, path: str, predictions: PredictionLog) -> None:
@@ -51,9 +51,9 @@ class Autosave:
         self._lang = state.lang
         self.journal = autosave_journal.AutosaveJournal(path, HostStorage())
         self.resumable: autosave_journal.JournalContents | None = None
-        self.messages: list[str] = []
+        self.message = ""
         self.is_quiet = False
-        """Whether `messages` are withheld, as in a lesson."""
+        """Whether `message` is withheld, as in a lesson."""
         self.error = ""
         self._watched: list[Session] = []
         self._written = False
@@ -113,7 +113,7 @@ class Autosave:
             self._record_error(error)
         else:
             self.resumable = None
-            self.messages.append(translate(key, self._lang, file=name, **fields))
+            self.message = translate(key, self._lang, file=name, **fields)
 
     # -- saving -----------------------------------------------------------------------------------------------------
 
@@ -133,6 +133,8 @@ class Autosave:
         self._watched.clear()
 
     def _on_change(self) -> None:
+        if self._state.is_in_step:  # The user has moved on.
+            self.message = ""
         # Each tick would rewrite the file, and saving during a step would delay its first frame.
         if self._state.is_ticking or self._state.is_in_step:
             self._has_unsaved_changes = True
@@ -179,7 +181,7 @@ class Autosave:
             self.journal.save(saved)
         except autosave_journal.JournalConflictError:
             self.journal = self.journal.save_to_sibling(saved)
-            self.messages.append(translate("save.locked", self._lang, file=self.file_name))
+            self.message = translate("save.locked", self._lang, file=self.file_name)
 
     def _record_error(self, error: Exception) -> None:
         self.error = str(getattr(error, "strerror", None) or error)
@@ -209,9 +211,11 @@ class Autosave:
             report_error(error)
             self._set_aside("save.backup.unreadable", error=error)
             return
+        problems = [self.message]
         if contents.is_truncated:
-            self.messages.append(translate("save.step_skipped", self._lang))
-        self.messages += describe_replay_mismatch(branches.current, self._lang)
+            problems.append(translate("save.step_skipped", self._lang))
+        problems += describe_replay_mismatch(branches.current, self._lang)
+        self.message = join_sentences(problems, self._lang)
         self._written = True
         self._predictions.load_json(list(contents.predictions))
         self._state.replace_branches(branches)

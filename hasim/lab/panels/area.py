@@ -33,6 +33,7 @@ class PanelArea:
         self._controller, self._create = controller, create
         self._panels: dict[str, BoardPanel] = {}
         self._pages: dict[str, widgets.VBox] = {}
+        self._permanent_keys = {"save", "keys"}
         self.widget = widgets.VBox().add_class("hasim-panels")
         controller.observe(lambda _: self.refresh(), ["panel", "selected", "explained"])
         controller.observe(self._refresh_explanation, ["predicting", "graded"])
@@ -51,6 +52,11 @@ class PanelArea:
     def _message(self) -> widgets.HTML:
         return widgets.HTML().add_class("hasim-page-message")
 
+    def add(self, key: str, panel: BoardPanel) -> None:
+        """Add a panel that its owner keeps up to date for any cluster."""
+        self._panels[key] = panel
+        self._permanent_keys.add(key)
+
     def open(self, key: str) -> Any:
         """Show a panel. Return it, or None if it could not be created."""
         self._controller.panel = key
@@ -63,7 +69,7 @@ class PanelArea:
 
     def reset(self) -> None:
         """Discard the panels that depend on the cluster."""
-        for key in self._panels.keys() - {"save", "keys"}:
+        for key in self._panels.keys() - self._permanent_keys:
             self._pages[key].children = ()
             panel = self._panels.pop(key)
             if hasattr(panel, "dispose"):

@@ -150,7 +150,8 @@ class ConfigurationPanel:
             ]
         )
         self.builder = ClusterBuilder(controller)
-        self.widget = widgets.VBox([self.builder.widget, row, self._note, self._found, self._commands, self._text])
+        builder = widgets.VBox([self.builder.widget, self.builder.message]).add_class("hasim-builder")
+        self.widget = widgets.VBox([builder, row, self._note, self._found, self._commands, self._text])
         self.widget.add_class("hasim-fill")
 
     @property

@@ -51,7 +51,7 @@ class RemovableList:
 class ClusterBuilder:
     """A form for the resources and constraints of a Board's cluster. Its owner calls `refresh` after each step.
 
-    `before_edit` is called before each change.
+    `before_edit` is called before each change. The owner also places `message`, which shows the last change.
     """
 
     def __init__(self, controller: BoardController, before_edit: Callable[[], None] = lambda: None) -> None:
@@ -82,7 +82,7 @@ class ClusterBuilder:
             create_row(translate("builder.resources", lang), self.name, self.resource_button, self.resources.widget),
             create_row(translate("builder.constraints", lang), *sentence, self.constraints.widget),
         ]
-        self.widget = widgets.VBox([*rows, self.message]).add_class("hasim-builder")
+        self.widget = widgets.VBox(rows).add_class("hasim-builder")
         self.name.on_msg(self._on_name_message)
         self.subject.observe(lambda _: self._update_targets(), "value")
         self.relation.observe(lambda _: self._update_targets(), "value")
@@ -93,10 +93,10 @@ class ClusterBuilder:
         session = self._controller.session
         cib = None if self._controller.graded else session.cib()
         self.widget.layout.display = "none" if cib is None else None
-        if cib is None:
-            return
         if self._reported is not self._controller.outcome:
             self.message.value = ""
+        if cib is None:
+            return
         self._suggest_name(cib)
         constraints = session.constraints
         self._existing = {relations.read_relation(each, cib) for each in constraints}

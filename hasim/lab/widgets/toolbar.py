@@ -8,7 +8,7 @@ from html import escape
 import ipywidgets as widgets
 
 from hasim.core.cib import INFINITY
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.context_menu import find_top_level_id
 from hasim.lab.model.controller import BoardController
@@ -177,37 +177,36 @@ NOTE_STYLE = (
 
 
 class AutosaveBar(ObservingView):
-    """A bar with autosave messages and buttons, which is hidden while there is nothing to report."""
+    """One line with the autosave notice and its buttons, which is hidden while there is nothing to report."""
 
     def __init__(self, controller: BoardController, autosave: Autosave) -> None:
         super().__init__(controller)
         lang = controller.lang
         self._autosave, self._lang = autosave, lang
         self._text = widgets.HTML()
-        resume = create_button(translate("save.resume", lang), self._resume, style="primary", icon="play")
-        afresh = create_button(translate("save.start_new", lang), self._decline, icon="file-o")
+        resume = create_button(translate("save.resume", lang), self._resume, style="primary")
+        afresh = create_button(translate("save.start_new", lang), self._decline)
+        afresh.tooltip = translate("save.offer.hint", lang)
         resume.add_class("hasim-resume")
         afresh.add_class("hasim-start-over")
         self._buttons = widgets.HBox([resume, afresh])
-        self.widget = widgets.VBox([self._text, self._buttons])
+        self.widget = widgets.HBox([self._text, self._buttons])
         self.widget.add_class("hasim-autosave")
         self.refresh()
 
     def refresh(self) -> None:
-        """Update the messages and buttons."""
-        lines = [] if self._autosave.is_quiet else list(self._autosave.messages)
-        resumable = self._autosave.resumable
-        if resumable is not None:
-            key = "save.offer.other" if self._autosave.has_other_start else "save.offer"
-            lines.append(
-                translate(key, self._lang, count=resumable.input_count) + " " + translate("save.offer.hint", self._lang)
-            )
-        if self._autosave.error:
-            lines.append(translate("save.stopped", self._lang, reason=self._autosave.error))
-        self._show(lines, resumable is not None)
+        """Update the notice and the buttons."""
+        autosave, lang = self._autosave, self._lang
+        sentences = [] if autosave.is_quiet else [autosave.message]
+        if autosave.resumable is not None:
+            key = "save.offer.other" if autosave.has_other_start else "save.offer"
+            sentences.append(translate(key, lang, count=autosave.resumable.input_count))
+        if autosave.error:
+            sentences.append(translate("save.stopped", lang, reason=autosave.error))
+        self._show(join_sentences(sentences, lang), autosave.resumable is not None)
 
-    def _show(self, lines: list[str], buttons: bool) -> None:
-        text = "<br>".join(map(escape, lines))
+    def _show(self, notice: str, buttons: bool) -> None:
+        text = escape(notice)
         self._text.value = f'<div role="status" lang="{self._lang}" tabindex="0">{text}</div>' if text else ""
         self._buttons.layout.display = None if buttons else "none"
         self.widget.layout.display = None if text else "none"
@@ -216,7 +215,7 @@ class AutosaveBar(ObservingView):
     def _resume(self) -> None:
         def progress(done: int, of: int) -> None:
             if done % 10 == 0 or done == of:
-                self._show([translate("save.resuming", self._lang, done=done, all=of)], False)
+                self._show(translate("save.resuming", self._lang, done=done, all=of), False)
 
         self._autosave.resume(progress)
         self.refresh()

@@ -22,6 +22,10 @@ def test_terminal_and_notices_do_not_move_diagram_or_plots(lab_page: LabPage) ->
     page.wait_for_selector(".hasim-resume")
     lab_page.save_screenshot("laptop-notice")
     assert [part.bounding_box() for part in parts] == boxes
+    plots, notice = (
+        page.locator(f"{part}:visible").bounding_box() for part in (".hasim-plots-pane", ".hasim-autosave")
+    )
+    assert notice["y"] >= plots["y"] + plots["height"] - 1
     page.click(".hasim-resume")
     lab_page.open_tab("terminal")
     PaneDriver(page).run("crm node standby node1")

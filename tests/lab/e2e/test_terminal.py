@@ -24,8 +24,8 @@ HOLD_REQUESTS = """() => {
 }"""
 """JavaScript that queues all messages to the kernel. `releaseRequests` sends the messages and returns their text."""
 RENDER_AGAIN = "() => document.dispatchEvent(new Event('hasim-reconnected'))"
-BACKGROUND = """(dark) => [...document.querySelectorAll('.hasim-terminal-screen')].filter((host) => host.xterm)
-  .every((host) => (host.xterm.options.theme.background !== 'rgb(255, 255, 255)') === dark)"""
+IS_DARK = """() => [...document.querySelectorAll('.hasim-terminal-screen')].filter((host) => host.xterm)
+  .every((host) => host.xterm.options.theme.background.match(/\\d+/g).every((channel) => channel < 64))"""
 
 
 def press(page: Any, *keys: str) -> None:
@@ -128,17 +128,18 @@ def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     page.keyboard.type("crm_mon\n")
     right.wait_for_text("Started node1")
     check_editor(lab_page, left)
-    page.wait_for_function(BACKGROUND, arg=False)
+    assert page.evaluate(IS_DARK)
     page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Dark'})")
     try:
-        page.wait_for_function(BACKGROUND, arg=True)
+        page.wait_for_selector("body[data-jp-theme-light=false]", state="attached")
         page.wait_for_selector("#jupyterlab-splash", state="detached")
+        assert page.evaluate(IS_DARK)
         lab_page.save_screenshot("terminal-editor")
         assert right.root.locator(".hasim-terminal-screen").evaluate("(host) => host.xterm.cols") >= 80
         assert find_violations(page) == []
     finally:  # The server keeps the setting for later tests.
         page.evaluate("() => window.jupyterapp.commands.execute('apputils:change-theme', {theme: 'JupyterLab Light'})")
-    page.wait_for_function(BACKGROUND, arg=False)
+    page.wait_for_selector("body[data-jp-theme-light=true]", state="attached")
 
     lab_page.open_tab("inputs")
     lab_page.open_tab("terminal")

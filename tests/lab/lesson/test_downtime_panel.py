@@ -183,7 +183,7 @@ def test_work_starts_in_view_and_a_cause_opens_by_keyboard(lab_page: Any) -> Non
     page.wait_for_timeout(1000)
     assert not page.query_selector(".hasim-downtime-plot svg")
 
-    page.evaluate("document.querySelector('.hasim-downtime').scrollIntoView()")
+    lab_page.open_playground_tab("availability")
     page.wait_for_selector(".hasim-downtime-plot[aria-busy=false] svg[aria-label*='Largest cause']")
     page.press(".hasim-downtime-node_mttr .noUi-handle", "ArrowLeft")
     lab_page.wait_for_text(".hasim-downtime-notes", "on average, for 1 h")

@@ -14,7 +14,25 @@ from hasim.lab.model.relations import describe_constraint
 from hasim.lab.widgets.cluster_builder import RemovableList
 from hasim.replay.editing.settings import read_setting
 from hasim.views.comparison import format_value
+from scripts import browser
 from tests.support import ROOT
+
+LIST_CONTROLS = """(area) => [...area.querySelectorAll('button, select, input, summary, a[href], [role=tab]')]
+  .filter((each) => each.checkVisibility({visibilityProperty: true, opacityProperty: true}))
+  .map((each) => each.title || each.textContent)"""
+LIST_WORDS = """(area) => {
+  const texts = [], walker = document.createTreeWalker(area, NodeFilter.SHOW_TEXT), range = document.createRange();
+  const isShown = (element) => element.checkVisibility({visibilityProperty: true, opacityProperty: true});
+  while (walker.nextNode()) {
+    const node = walker.currentNode, parent = node.parentElement;
+    range.selectNode(node);
+    const hasRoom = [range, parent].every((each) => each.getBoundingClientRect().width > 1);
+    if (hasRoom && isShown(parent)) texts.push(node.data);
+  }
+  for (const select of area.querySelectorAll('select')) if (isShown(select)) texts.push(select.value);
+  return texts.join(' ').split(/\\s+/).filter((word) => /\\w/.test(word));
+}"""
+"""JavaScript that returns the words and numbers that are displayed, including those in plots and dropdowns."""
 
 
 def test_hasim_lab_finds_the_playground() -> None:
@@ -195,12 +213,14 @@ def test_database_follows_the_web_server_without_typing(lab_page: Any, edition: 
     lab_page.open_lesson("26-playground.ipynb", edition)
     lab_page.run_cell("playground")
     lab_page.wait_for_board()
+    lab_page.open_playground_tab("build")
     page.click(".hasim-builder-add-resource")
     lab_page.wait_for_resource("db", "node2")
     page.click(".hasim-builder-add-constraint")
     lab_page.wait_for_resource("db", "node1")
     lab_page.wait_for_text(".hasim-builder-message", "colocation")
     lab_page.save_screenshot("playground")
+    lab_page.open_playground_tab("cluster")
     page.click(".hasim-playground-nodes button:has-text('3')")
     lab_page.wait_for_text("[data-hasim-stage]", "node3")
     lab_page.wait_for_resource("db", "node1")
@@ -218,8 +238,10 @@ def test_failed_fencing_is_resolved_without_typing(lab_page: Any, edition: str) 
     lab_page.open_lesson("26-playground.ipynb", edition)
     lab_page.run_cell("playground")
     lab_page.wait_for_board()
+    lab_page.open_playground_tab("build")
     page.press(".hasim-builder-name input", "Enter")
     lab_page.wait_for_resource("db", "node2")
+    lab_page.open_playground_tab("settings")
     page.select_option(".hasim-setting-stickiness select", label="100")
     lab_page.wait_for_text(".hasim-builder-message", "resource-stickiness=100")
     lab_page.save_screenshot("playground-settings")
@@ -230,6 +252,47 @@ def test_failed_fencing_is_resolved_without_typing(lab_page: Any, edition: str) 
     lab_page.save_screenshot("playground-warning")
     page.click("[data-hasim-menu-item='confirm-fenced:accept']")
     lab_page.wait_for_resource("httpd", "node2")
+
+
+@pytest.mark.browser
+def test_playground_shows_few_controls_and_words(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1280, "height": 720})
+    lab_page.open_lesson("26-playground.ipynb", "en")
+    lab_page.run_cell("playground")
+    page.wait_for_selector(browser.PLOT)
+    areas = page.locator(".jp-Notebook"), page.locator(".hasim-dock")
+    controls = [control for area in areas for control in area.evaluate(LIST_CONTROLS)]
+    assert {"Settings", "Kill"} <= set(controls)
+    assert len(controls) <= 20, controls
+
+    page.click(".hasim-playground-nodes button:has-text('4')")
+    lab_page.wait_for_text("[data-hasim-stage]", "node4")
+    page.click("[data-hasim-selection^=network]:visible")
+    page.click("[data-hasim-menu-item='sizes:2+2']")
+    lab_page.click("[data-hasim-menu-item='partition:node1,node2|node3,node4']")
+    page.wait_for_selector(f"{browser.PLOT}:has-text('quorum')")
+    lab_page.save_screenshot("playground-split")
+    words = [word for area in areas for word in area.evaluate(LIST_WORDS)]
+    assert {"Playground", "Placement", "quorum"} <= set(words)
+    assert len(words) <= 150, " ".join(words)
+
+
+@pytest.mark.browser
+@pytest.mark.exhaustive
+def test_settings_are_changed_in_projector_mode(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1280, "height": 720})
+    lab_page.open_lesson("26-playground.ipynb", "en")
+    lab_page.run_cell("playground")
+    lab_page.choose("overflow", "large")
+    page.click(".hasim-lecture-panel")
+    page.click(".hasim-page-settings .hasim-playground-nodes button:has-text('3')")
+    lab_page.wait_for_text("[data-hasim-stage]", "node3")
+    page.click(".hasim-lecture-panel")
+    page.select_option(".hasim-page-settings .hasim-setting-fencing select", label="off")
+    lab_page.wait_for_text(".hasim-log", "stonith-enabled=false")
+    lab_page.save_screenshot("playground-projector")
 
 
 def test_form_creates_servers_for_the_cell_magics(capsys: pytest.CaptureFixture[str]) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -257,6 +258,16 @@ def test_truncated_last_line_is_skipped_and_reported(folder: str) -> None:
     again.view._autosave_bar._resume()
     assert "stopped before it finished" in get_status_text(again)
     assert again.session.dumps() == board.session.dumps()
+
+
+def test_notice_replaces_the_previous_one_and_ends_with_the_next_step(folder: str) -> None:
+    board = create_board(folder)
+    for _ in range(2):
+        board.power("node1", False)
+        board.open(Session("two-servers"))
+    assert re.findall(r"earlier-\d", get_status_text(board)) == ["earlier-2"]
+    board.power("node1", False)
+    assert get_status_text(board) == ""
 
 
 def test_unwritable_folder_disables_autosave_with_message(folder: str) -> None:

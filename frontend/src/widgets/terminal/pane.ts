@@ -46,6 +46,7 @@ export class Pane implements InputView {
   ) {
     this.labels = model.get("labels") ?? {};
     el.classList.add("hasim-terminal");
+    el.dataset.jpThemeLight = "false"; // selects the dark palette
     el.dataset.lmSuppressShortcuts = "true";
     el.tabIndex = -1;
     el.setAttribute("role", "group");

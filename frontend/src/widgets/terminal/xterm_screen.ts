@@ -84,7 +84,6 @@ export class XtermScreen implements Screen {
 
   private readonly term: Xterm;
   private readonly log = createLog("hasim-terminal-log");
-  private readonly themeObserver: MutationObserver;
   private display: Display | null = null;
   /** The text on the screen, if the cursor is at its end. */
   private written: string | null = null;
@@ -109,8 +108,6 @@ export class XtermScreen implements Screen {
       if (this.display) this.draw(this.display);
     });
     this.applyTheme();
-    this.themeObserver = new MutationObserver(() => this.applyTheme());
-    this.themeObserver.observe(document.body, { attributeFilter: ["data-jp-theme-name"] });
   }
 
   fit(): void {
@@ -167,7 +164,7 @@ export class XtermScreen implements Screen {
     return { columns: this.term.cols, rowHeightPx: heightPx / this.term.rows };
   }
 
-  /** Use the colors of the pane, which is dark in a card even in a light theme. */
+  /** Use the colors of the pane, which is dark even in a light theme. */
   private applyTheme(): void {
     const { color, backgroundColor } = getComputedStyle(this.host.closest(".hasim-terminal") ?? this.host);
     this.term.options.theme = {
@@ -197,7 +194,6 @@ export class XtermScreen implements Screen {
 
   dispose(): void {
     this.display = null;
-    this.themeObserver.disconnect();
     disposeXterm(this.xterm);
   }
 }
