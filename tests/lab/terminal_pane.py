@@ -145,7 +145,7 @@ def check_vim_commands(page: Any, pane: PaneDriver) -> None:
 
 
 def check_command_and_edit(page: Any, *, uses_jupyterlab_components: bool) -> None:
-    """Edit a file and print it in the open Terminal tab."""
+    """Edit a file and print it in the open terminal."""
     pane = PaneDriver(page)
     pane.append_to_file("/root/note", "first line\n")
     pane.run("vi /root/note")

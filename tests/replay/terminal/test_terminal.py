@@ -423,7 +423,7 @@ def test_sync_restores_scrollback_of_branch_or_loaded_session(session: Session, 
 
 @pytest.mark.parametrize("line", ["crm", "crm configure", "crm configure edit", "vi f", "ssh node2"])
 def test_interactive_command_without_terminal_suggests_terminal_tab(session: Session, line: str) -> None:
-    assert "Terminal tab" in session.run("node1", line).stderr
+    assert "Board's Terminal" in session.run("node1", line).stderr
 
 
 @pytest.mark.parametrize("typed", ["y", [1], [{"text": "a"}]])

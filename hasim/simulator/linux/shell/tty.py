@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 CTRL_C = "\x03"
 CTRL_D = "\x04"
 """The key that ends input at a prompt, or quits an editor without saving."""
-TERMINAL_HINT = "Use the Terminal tab for an interactive session."
+TERMINAL_HINT = "Use the Board's Terminal for an interactive session."
 
 Reply = str | Mapping[str, str]
 """A user's reply: a typed line, a control key, or a saved edit with the keys ``original`` and ``text``."""

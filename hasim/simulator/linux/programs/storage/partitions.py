@@ -210,7 +210,7 @@ def _partition_whole_disk(editor: TableEditor, label: str = "msdos") -> int:
     editor.prepare()
     if editor.table.partitions or read_volume(context.sim, context.node, editor.disk).fstype:
         raise Unsupported(
-            f"the dialog of {editor.program} for a disk that is not blank; use fdisk in the Terminal tab, or parted -s"
+            f"the dialog of {editor.program} for a disk that is not blank; use fdisk in the Board's Terminal, or parted -s"
         )
     editor.table = PartitionTable(editor.table.label or label)
     editor.add_sectors(1, "", "")
