@@ -1,4 +1,4 @@
-"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[0],{107(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
+"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[0],{107(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
 .hasim-notice.hasim-backup-offline {
   position: absolute; top: 72px; right: 4%; z-index: 100;
   display: flex; flex-flow: column nowrap; align-items: flex-start; gap: 12px;
@@ -16,7 +16,7 @@
 .hasim-backup-open .jp-ToolbarButtonComponent .jp-ToolbarButtonComponent-label { color: var(--jp-content-link-color); }
 .hasim-backup-offer { gap: 8px; max-width: 520px; line-height: 1.5; }
 .hasim-backup-offer p { margin: 0; }
-`,""]),a.d(i,{},{A:s})},92(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=a.n(o),n=a(93),m=a.n(n),h=new URL(a(94),a.b),l=s()(r()),d=m()(h);l.push([e.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
+`,""]),a.d(i,{},{A:o})},92(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=a.n(r),n=a(93),m=a.n(n),h=new URL(a(94),a.b),l=o()(s()),d=m()(h);l.push([e.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
 .hasim-controls { box-sizing: border-box; height: clamp(560px, 100vh - 48px, 860px); margin: 0; overflow: hidden;
   width: 100%; color: var(--jp-ui-font-color1, var(--hasim-text)); background: var(--jp-layout-color1, var(--hasim-background)); }
 .hasim-controls:not(.hasim-large) { border: 1px solid var(--hasim-divider); }
@@ -135,7 +135,7 @@
 .hasim-why p { margin: 2px 0 4px; }
 .hasim-why .hasim-cause { font-size: 14px; font-weight: 600; }
 
-/* The status bar has one line. Longer notices extend upward over the plots, so that nothing moves. */
+/* The status bar has one line. An error, or a notice that is pointed at, extends upward, so that nothing moves. */
 .hasim-log { margin: 0; color: var(--hasim-text); font-family: var(--jp-code-font-family, monospace); }
 .hasim-controls .hasim-log samp { font: inherit; }
 .hasim-controls:not(.hasim-large) > .hasim-status-bar {
@@ -149,12 +149,15 @@
   & .hasim-log { color: var(--hasim-muted); cursor: pointer; }
   & .hasim-log:not(.hasim-failed) samp { display: none; }
   & .hasim-log:hover { text-decoration: underline; }
-  & :is(.hasim-log.hasim-failed, [role="status"]:is(:hover, :focus), .hasim-offer [role="status"]) { white-space: pre-wrap; overflow-wrap: anywhere; }
+  & :is(.hasim-log.hasim-failed, [role="status"]:is(:hover, :focus)) { white-space: pre-wrap; overflow-wrap: anywhere; }
   & .hasim-failed samp { color: var(--hasim-error); }
   & [role="alert"] { margin: 0 !important; }
   & > .hasim-autosave { border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); }
-  & > .hasim-offer { flex-grow: 3; padding: 4px 0; }
-  & > .hasim-offer > .widget-hbox { padding: 0 8px; }
+  & > .hasim-autosave { flex-grow: 2; flex-wrap: nowrap; align-items: end; }
+  & > .hasim-autosave > .widget-html { flex: 1 1 0; min-width: 0; }
+  & > .hasim-autosave [role="status"] { font-size: 14px; }
+  & > .hasim-autosave .jupyter-button { height: 21px; margin-block: 0 !important; line-height: 21px; outline-offset: -2px; }
+  &:has(> .hasim-offer) > .hasim-output:not(:has([role="alert"])) { display: none; }
 }
 
 .hasim-menu { position: fixed; z-index: 10000; max-height: 80vh; padding: 4px; overflow: auto; border: 1px solid var(--hasim-border); border-radius: 6px;
@@ -166,21 +169,21 @@
 .hasim-menu button:focus { background: var(--hasim-accent-surface); }
 .hasim-menu [aria-checked="true"]::after { content: "✓" / ""; color: var(--hasim-accent); }
 .hasim-menu :is([role="menuitem"] + [aria-checked], [aria-checked] + [role="menuitem"]) { margin-top: 4px; border-top: 1px solid var(--hasim-divider); border-radius: 0; }
-[data-jp-theme-light="false"] .hasim-controls select { background-image: url(${d}); }
+[data-jp-theme-light="false"] :is(.hasim-controls, .hasim-playground) select { background-image: url(${d}); }
 
 /* The lecture note for the current scene. */
 .hasim-note { border-left: 5px solid var(--hasim-accent); background: var(--hasim-accent-surface); color: var(--hasim-text); margin: 4px 0; padding: 6px 12px; font-size: 17px; }
 .hasim-note p { margin: 0; }
-`,""]),a.d(i,{},{A:l})},100(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
+`,""]),a.d(i,{},{A:l})},100(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
 .hasim-builder {
   margin: 0;
   & .hasim-builder-row { flex-wrap: nowrap; align-items: start; padding: 4px 0; border-bottom: 1px solid var(--hasim-divider); }
   & .hasim-builder-row > .widget-hbox { flex: 1 1 0; flex-wrap: wrap; }
-  & .hasim-builder-title { flex: none; width: 7em; font-weight: 600; }
+  & .hasim-builder-title { flex: none; width: 6.5em; font-weight: 600; }
   & .hasim-unlabeled { position: relative; width: auto; max-width: 98%; }
   & .hasim-unlabeled > select { flex: auto; width: auto; min-width: 4em; }
-  & .hasim-setting { flex: 1 1 16em; width: auto; max-width: 18em; }
-  & .hasim-setting > .widget-label { flex: none; width: 10em; margin-right: 4px; }
+  & .hasim-setting { width: auto; max-width: 22em; }
+  & .hasim-setting > .widget-label { flex: none; width: 12em; text-align: left; }
   & .hasim-setting > select { min-width: 0; }
   & .hasim-builder-name { width: 10em; }
   & .widget-toggle-buttons .widget-toggle-button { width: 3em; margin-block: 0; }
@@ -193,11 +196,22 @@
   & .hasim-builder-message :is(p, pre) { margin: 4px 0; line-height: 1.4; }
   & .hasim-builder-message pre { padding: 4px 8px; background: var(--hasim-surface); white-space: pre-wrap; overflow-wrap: anywhere; }
 }
+.hasim-playground {
+  --jp-widgets-font-size: 15px; --jp-ui-font-size1: 15px; --jp-code-font-size: 14px;
+  --jp-widgets-inline-height: 32px; --jp-widgets-horizontal-tab-height: 32px; --jp-widgets-container-padding: 8px;
+  font-size: var(--jp-widgets-font-size);
+  & .hasim-builder-row:last-child { border-bottom: 0; }
+  & .hasim-builder-row:has(.hasim-builder-list) { display: block; }
+  & .jupyter-widget-tab > .lm-TabBar .lm-TabBar-tab { flex-grow: 1; color: var(--hasim-text); cursor: pointer; }
+  & .widget-tab-contents { overflow: visible; }
+}
 .hasim-fill > .hasim-builder ~ .hasim-configure-text { flex-basis: 14em; }
 .hasim-large .hasim-builder .hasim-builder-row { display: block; }
+.hasim-large .hasim-page-settings .hasim-builder .hasim-builder-row { display: flex; align-items: center; }
+.hasim-lecture > .hasim-lecture-panel { margin-right: auto !important; }
 .hasim-large .hasim-builder-title { height: auto; }
 .hasim-large .hasim-builder-message pre { display: none; } /* The log shows the commands in full. */
-`,""]),a.d(i,{},{A:s})},88(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
+`,""]),a.d(i,{},{A:o})},88(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
 .hasim-cluster-view .hasim-caption { flex: none; font-size: 14px; line-height: 1.35; }
 .hasim-cluster-view .hasim-caption-text { min-height: 2.75em; }
 .hasim-cluster-view .hasim-headline { overflow-wrap: anywhere; }
@@ -207,7 +221,7 @@
 .hasim-cluster-view .hasim-log-line { display: block; padding: 0 .4em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
   font: 11px/1.55 var(--jp-ui-font-family, sans-serif); background: var(--hasim-surface); border-left: 3px solid var(--hasim-border); }
 .hasim-cluster-view .hasim-log-line:empty { display: none; }
-`,""]),a.d(i,{},{A:s})},97(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
+`,""]),a.d(i,{},{A:o})},97(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
 .hasim-card.hasim-card {
   display: flex; flex-direction: column; box-sizing: border-box; margin: 2px 0; overflow: hidden; outline: 0;
   border: 1px solid var(--hasim-divider); border-radius: 8px; color: var(--hasim-text); background: var(--hasim-background);
@@ -269,17 +283,8 @@
   & .hasim-card-note { flex-basis: 100%; }
 }
 
-/* The terminal of a task, in its card or on the Board. */
-:is(.hasim-card, .hasim-terminal-slot) > .hasim-terminal {
-  --jp-layout-color0: var(--hasim-background); --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
-  --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
-  border: 0; border-radius: 0; font-size: 12px; color-scheme: dark;
-  & .hasim-terminal-header { padding: 0 6px; }
-  & .hasim-terminal-hint { text-align: right; }
-  &:not(:focus-within, .hasim-terminal-full) .hasim-terminal-hint, & .hasim-terminal-close { display: none; }
-  & button.hasim-terminal-node { height: 24px; border: 0; border-radius: 0; }
-  & button.hasim-terminal-node[aria-pressed="true"] { background: var(--jp-layout-color0); box-shadow: inset 0 2px var(--hasim-accent); }
-}
+/* The card of a task, or the Board, closes its terminal. */
+:is(.hasim-card, .hasim-terminal-slot) .hasim-terminal-close { display: none; }
 /* The terminal shrinks before the text does, except for a full-screen program. */
 .hasim-card-text:has(~ .hasim-terminal-full) { flex-shrink: 100000; }
 .hasim-card > .hasim-terminal {
@@ -296,7 +301,7 @@
 /* The folded text after a prediction. nbclassic removes the marker of a summary. */
 .rendered_html summary { display: list-item; }
 :is(.hasim-explanation, .hasim-follow-up) > summary { color: var(--hasim-accent); text-decoration: underline; cursor: pointer; }
-`,""]),a.d(i,{},{A:s})},87(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The cluster view. */
+`,""]),a.d(i,{},{A:o})},87(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The cluster view. */
 .hasim-cluster-view {
   --hasim-view-background: var(--jp-layout-color1, var(--hasim-background)); --hasim-view-foreground: var(--jp-ui-font-color1, var(--hasim-text));
   position: relative; display: flex; flex-direction: column; height: 100%; box-sizing: border-box; padding: 4px 8px; outline-offset: -2px;
@@ -315,7 +320,7 @@
   & b { display: block; }
   &.large { font-size: 22px; }
 }
-`,""]),a.d(i,{},{A:s})},98(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
+`,""]),a.d(i,{},{A:o})},98(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
 .hasim-command { display: flex; gap: 8px; align-items: baseline; margin: 2px 0; }
 .hasim-command span { flex: 0 0 6em; color: var(--hasim-muted); }
 .hasim-command code {
@@ -324,7 +329,7 @@
   white-space: pre-wrap; overflow-wrap: anywhere; user-select: all;
 }
 .hasim-command button { flex: 0 0 auto; font-size: 12px; cursor: pointer; }
-`,""]),a.d(i,{},{A:s})},89(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
+`,""]),a.d(i,{},{A:o})},89(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
 .hasim-cluster-view .hasim-viewport { flex: 1 1 auto; height: 340px; min-height: 0; position: relative; overflow: hidden; display: flex;
   flex-direction: column; justify-content: center; }
 .hasim-cluster-view .hasim-diagram-placeholder { flex: 1; display: grid; place-items: center; border: 2px dashed var(--hasim-border);
@@ -541,7 +546,7 @@
   @keyframes hasim-pulse { to { opacity: .55; } }
   @keyframes hasim-flow { to { stroke-dashoffset: -16; } }
 }
-`,""]),a.d(i,{},{A:s})},103(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The panel that shows the Boards beside a notebook. */
+`,""]),a.d(i,{},{A:o})},103(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The panel that shows the Boards beside a notebook. */
 .hasim-dock { display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
 .hasim-dock-split { contain: strict; }
 .hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
@@ -563,14 +568,13 @@
 /* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
 @media screen { [data-jp-theme-light="false"] :is(.hasim-result > img, .hasim-more-plots img) { filter: invert(.93) hue-rotate(180deg); } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }
-`,""]),a.d(i,{},{A:s})},101(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The playground's sliders for failure rates, with the expected downtime and its causes. */
+`,""]),a.d(i,{},{A:o})},101(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The playground's sliders for failure rates, with the expected downtime and its causes. */
 .hasim-downtime {
   --jp-widgets-inline-height: 24px;
   color: var(--hasim-text);
-  & .hasim-downtime-title { font-weight: 600; }
   & .hasim-downtime-controls > * { width: auto; max-width: 42em; margin-block: 0; }
   & .hasim-downtime-controls .widget-label { flex: none; width: 14em; text-align: left; }
-  & .hasim-downtime-controls .widget-readout { flex: none; width: 9em; max-width: none; height: auto; margin-left: 1em; text-align: left; }
+  & .hasim-downtime-controls .widget-readout { flex: none; width: 8.5em; max-width: none; height: auto; margin-left: 1em; text-align: left; }
   & .hasim-downtime-controls select { flex: none; width: auto; }
   & .hasim-downtime-plot { flex: none; max-width: 56em; margin-top: 8px; overflow: hidden; }
   /* The delay keeps the plot from flickering while a slider is dragged. */
@@ -584,12 +588,13 @@
   & :is(th, td) { padding: 1px 4px; text-align: left; }
   & thead th { border-bottom: 1px solid var(--hasim-divider); font-weight: normal; color: var(--hasim-muted); }
   & tr > :not(:first-child) { text-align: right; white-space: nowrap; }
+  & thead tr > :not(:first-child) { white-space: normal; }
   & td button { padding: 1px 0; border: 0; font: inherit; text-align: left; text-decoration: underline; color: var(--hasim-accent); background: none; cursor: pointer; }
   & td button:focus-visible { outline: 2px solid var(--hasim-accent); }
   & tr:has([aria-current="true"]) { background: var(--hasim-accent-surface); }
   & .hasim-downtime-notes .widget-html-content { margin-top: 4px; color: var(--hasim-muted); }
 }
-`,""]),a.d(i,{},{A:s})},91(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
+`,""]),a.d(i,{},{A:o})},91(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
 .hasim-large {
   --hasim-large-font-size: max(20px, min(3.5vh, 2.4vw));
   --hasim-min-font-size: max(20px, .79 * var(--hasim-large-font-size));
@@ -656,7 +661,7 @@
   & > .hasim-pictures > .hasim-diagram-pane { grid-column: 1 / -1; }
   & .hasim-plots-pane { display: none; }
 }
-`,""]),a.d(i,{},{A:s})},105(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* CodeMirror detects wrapping from the computed style. */
+`,""]),a.d(i,{},{A:o})},105(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* CodeMirror detects wrapping from the computed style. */
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
   white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
@@ -712,7 +717,7 @@
 .hasim-skip { margin-left: 6px; padding: 0; border: 0; color: inherit; background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 /* JupyterLab adds a blank screen below the last cell, into which the open card could be scrolled out of sight. */
 .hasim-lesson .jp-Notebook.jp-mod-scrollPastEnd > .jp-WindowedPanel-outer::after { min-height: 40%; }
-`,""]),a.d(i,{},{A:s})},99(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
+`,""]),a.d(i,{},{A:o})},99(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* A message about the page itself, with the buttons that act on it. */
 .hasim-notice { display: flex; flex: 1; flex-wrap: wrap; align-items: center; gap: 6px 10px; box-sizing: border-box; padding: 8px 12px;
   border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); font: 14px / 1.4 var(--jp-ui-font-family, sans-serif); }
 .hasim-notice > button { padding: 3px 12px; border: 1px solid var(--hasim-border); border-radius: 6px; color: inherit; background: var(--hasim-background); font: inherit; cursor: pointer; }
@@ -720,10 +725,10 @@
 .hasim-notice > button:disabled { opacity: .5; cursor: progress; }
 /* A notebook's header takes the minimum height of its content. */
 .hasim-notice.hasim-incompatible { min-height: 56px; overflow-y: auto; }
-`,""]),a.d(i,{},{A:s})},86(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
+`,""]),a.d(i,{},{A:o})},86(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
 :root { --hasim-ok: #187d51; --hasim-error: #c4362f; --hasim-warning: #946600; --hasim-accent: #0072b2; --hasim-muted: #5b6770; --hasim-border: #9aa5ad; --hasim-text: #1a1a1a; --hasim-background: #ffffff; --hasim-surface: #f6f7f8; --hasim-divider: #c9ced3; --hasim-accent-surface: #eaf3fc; --hasim-error-surface: #fff2ef; --hasim-warning-surface: #fff0b3; --hasim-series-0: #0072b2; --hasim-series-1: #8338b8; --hasim-series-2: #007c89; --hasim-series-3: #a8327f; --hasim-series-4: #3d45b0; --hasim-series-5: #6e5a4b; --hasim-series-6: #44607a; --hasim-series-7: #6b5a8e; }
 [data-jp-theme-light="false"] { --hasim-ok: #4cc38a; --hasim-error: #ff7b72; --hasim-warning: #e3b341; --hasim-accent: #56b4e9; --hasim-muted: #a0abb4; --hasim-border: #66727b; --hasim-text: #e8eaed; --hasim-background: #212121; --hasim-surface: #2b2e31; --hasim-divider: #4a5259; --hasim-accent-surface: #1c3345; --hasim-error-surface: #422523; --hasim-warning-surface: #453a14; --hasim-series-0: #56b4e9; --hasim-series-1: #cf9bff; --hasim-series-2: #5fd0dc; --hasim-series-3: #f08fcb; --hasim-series-4: #9aa2ff; --hasim-series-5: #c2ae9f; --hasim-series-6: #9fbad1; --hasim-series-7: #bbaedb; }
-`,""]),a.d(i,{},{A:s})},90(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The placement graph and the timeline; see plot_panel.ts. */
+`,""]),a.d(i,{},{A:o})},90(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The placement graph and the timeline; see plot_panel.ts. */
 .hasim-plots { position: relative; display: flex; flex-direction: column; color: var(--hasim-text); }
 /* If the image is too wide, the reversed row starts scrolled to the newest end of the timeline. */
 .hasim-plot { display: flex; flex-direction: row-reverse; flex: 1 1 0; min-height: 0; overflow: auto; }
@@ -777,33 +782,36 @@
 /* Only the preview is dark. The saved files are meant for documents. */
 [data-jp-theme-light="false"] .hasim-more-plots img { filter: invert(.87) hue-rotate(180deg); }
 .hasim-more-plots img { display: block; max-width: none !important; } /* A wide plot scrolls, so that its text stays legible. */
-`,""]),a.d(i,{},{A:s})},96(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
+`,""]),a.d(i,{},{A:o})},96(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
 .hasim-controls .hasim-terminals.widget-hbox { flex-wrap: nowrap; align-items: stretch; }
 /* A pane needs 52em for 80 columns. */
 @container (width < 105em) { .hasim-terminals > :nth-child(2) { display: none !important; } }
 
+/* A terminal is dark in both themes; see pane.ts. */
 .hasim-terminal {
+  --jp-layout-color0: var(--hasim-background); --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
+  --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
   display: flex; flex: 1 1 0; flex-direction: column; min-width: 0; margin: 0; box-sizing: border-box; overflow: hidden;
-  border: 1px solid var(--jp-border-color1, var(--hasim-divider)); border-radius: 4px;
-  background: var(--jp-layout-color0, var(--hasim-background)); color: var(--jp-ui-font-color0, var(--hasim-text));
-  font: 1em var(--jp-ui-font-family, sans-serif);
+  background: var(--hasim-background); color: var(--hasim-text); color-scheme: dark;
+  font: 12px var(--jp-ui-font-family, sans-serif);
 }
-.hasim-large .hasim-terminals { font-size: 22px; }
-.hasim-terminal:focus-within { border-color: var(--hasim-accent); }
+.hasim-large :is(.hasim-terminals, .hasim-terminal) { font-size: 22px; }
 .hasim-terminal:focus { outline: 2px solid var(--hasim-accent); outline-offset: -2px; }
 .hasim-terminal [hidden] { display: none; }
 .hasim-terminal button {
   flex: none; min-width: 24px; min-height: 20px; padding: 0 6px; font: inherit; color: inherit; cursor: pointer;
-  background: var(--jp-layout-color1, var(--hasim-background)); border: 1px solid var(--jp-border-color1, var(--hasim-divider)); border-radius: 3px;
+  background: var(--hasim-surface); border: 1px solid var(--hasim-border); border-radius: 3px;
 }
 .hasim-terminal-nodes { display: flex; gap: 3px; min-width: 0; overflow-x: auto; scrollbar-width: thin; }
-.hasim-terminal .hasim-terminal-node { padding: 0 10px; outline-offset: -2px; }
-.hasim-terminal .hasim-terminal-node[aria-pressed="true"] { font-weight: 600; }
-.hasim-terminal button[aria-pressed="true"], .hasim-terminal .hasim-editor-save { background: var(--hasim-accent-surface); border-color: var(--hasim-accent); }
+.hasim-terminal .hasim-terminal-node { height: 2em; padding: 0 10px; border: 0; border-radius: 0; outline-offset: -2px; }
+.hasim-terminal .hasim-terminal-node[aria-pressed="true"] { font-weight: 600; background: var(--hasim-background); box-shadow: inset 0 2px var(--hasim-accent); }
+.hasim-terminal .hasim-editor-save { background: var(--hasim-accent-surface); border-color: var(--hasim-accent); }
 
 .hasim-terminal-header, .hasim-editor-footer { display: flex; flex: none; align-items: center; gap: 6px; padding: 2px 4px; background: var(--hasim-surface); }
+.hasim-terminal-header { padding: 0 6px; }
 .hasim-terminal-hint, .hasim-editor-hint { flex: 1 1 0; min-width: 0; color: var(--hasim-muted); }
-.hasim-terminal-hint { font-size: .92em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.hasim-terminal-hint { font-size: .92em; overflow: hidden; text-align: right; text-overflow: ellipsis; white-space: nowrap; }
+.hasim-terminal:not(:focus-within, .hasim-terminal-full) .hasim-terminal-hint { visibility: hidden; }
 .hasim-terminal[data-hasim-mode="editor"] .hasim-terminal-hint { font-weight: 600; color: inherit; }
 
 .hasim-terminal-body { position: relative; flex: 1 1 0; min-height: 0; }
@@ -852,7 +860,7 @@
   padding: 2px 4px; font-weight: 600; color: inherit; background: var(--hasim-accent-surface); overflow-wrap: anywhere;
 }
 .hasim-editor[data-mode="insert"] .hasim-editor-hint { color: inherit; }
-`,""]),a.d(i,{},{A:s})},95(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=(a.n(o))()(r());s.push([e.id,`/* The What if panel, which covers the diagram and the plots. */
+`,""]),a.d(i,{},{A:o})},95(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=(a.n(r))()(s());o.push([e.id,`/* The What if panel, which covers the diagram and the plots. */
 .hasim-controls.hasim-what-if-open > .hasim-pictures {
   & > .hasim-panels { grid-area: 1 / 1 / -1 / -1; }
   & > .hasim-plots-pane { display: none; } /* A hidden plot is not drawn. */
@@ -919,5 +927,5 @@
     & > .hasim-what-if-result { align-self: start; align-items: start; max-height: 100%; overflow-y: auto; }
   }
 }
-`,""]),a.d(i,{},{A:s})},83(e,i,a){var t=a(84),r=a.n(t),o=a(85),s=a.n(o),n=a(86),m=a(87),h=a(88),l=a(89),d=a(90),p=a(91),c=a(92),u=a(95),g=a(96),f=a(97),x=a(98),v=a(99),b=a(100),w=a(101),y=s()(r());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(p.A),y.i(c.A),y.i(u.A),y.i(g.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([e.id,`
-`,""]),a.d(i,{},{A:y})},85(e){e.exports=function(e){var i=[];return i.toString=function(){return this.map(function(i){var a="",t=void 0!==i[5];return i[4]&&(a+="@supports (".concat(i[4],") {")),i[2]&&(a+="@media ".concat(i[2]," {")),t&&(a+="@layer".concat(i[5].length>0?" ".concat(i[5]):""," {")),a+=e(i),t&&(a+="}"),i[2]&&(a+="}"),i[4]&&(a+="}"),a}).join("")},i.i=function(e,a,t,r,o){"string"==typeof e&&(e=[[null,e,void 0]]);var s={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(s[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);t&&s[l[0]]||(void 0!==o&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=o),a&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=a),r&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=r):l[4]="".concat(r)),i.push(l))}},i}},93(e){e.exports=function(e,i){return(i||(i={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),i.hash&&(e+=i.hash),/["'() \t\n]|(%20)/.test(e)||i.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},84(e){e.exports=function(e){return e[1]}},106(e,i,a){var t=a(77),r=a.n(t),o=a(78),s=a.n(o),n=a(79),m=a.n(n),h=a(80),l=a.n(h),d=a(81),p=a.n(d),c=a(82),u=a.n(c),g=a(107),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=s(),f.insertStyleElement=p(),r()(g.A,f),g.A&&g.A.locals&&g.A.locals},102(e,i,a){var t=a(77),r=a.n(t),o=a(78),s=a.n(o),n=a(79),m=a.n(n),h=a(80),l=a.n(h),d=a(81),p=a.n(d),c=a(82),u=a.n(c),g=a(103),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=s(),f.insertStyleElement=p(),r()(g.A,f),g.A&&g.A.locals&&g.A.locals},104(e,i,a){var t=a(77),r=a.n(t),o=a(78),s=a.n(o),n=a(79),m=a.n(n),h=a(80),l=a.n(h),d=a(81),p=a.n(d),c=a(82),u=a.n(c),g=a(105),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=s(),f.insertStyleElement=p(),r()(g.A,f),g.A&&g.A.locals&&g.A.locals},76(e,i,a){var t=a(77),r=a.n(t),o=a(78),s=a.n(o),n=a(79),m=a.n(n),h=a(80),l=a.n(h),d=a(81),p=a.n(d),c=a(82),u=a.n(c),g=a(83),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=s(),f.insertStyleElement=p(),r()(g.A,f),g.A&&g.A.locals&&g.A.locals},77(e){var i=[];function a(e){for(var a=-1,t=0;t<i.length;t++)if(i[t].identifier===e){a=t;break}return a}function t(e,t){for(var r={},o=[],s=0;s<e.length;s++){var n=e[s],m=t.base?n[0]+t.base:n[0],h=r[m]||0,l="".concat(m," ").concat(h);r[m]=h+1;var d=a(l),p={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)i[d].references++,i[d].updater(p);else{var c=function(e,i){var a=i.domAPI(i);return a.update(e),function(i){i?(i.css!==e.css||i.media!==e.media||i.sourceMap!==e.sourceMap||i.supports!==e.supports||i.layer!==e.layer)&&a.update(e=i):a.remove()}}(p,t);t.byIndex=s,i.splice(s,0,{identifier:l,updater:c,references:1})}o.push(l)}return o}e.exports=function(e,r){var o=t(e=e||[],r=r||{});return function(e){e=e||[];for(var s=0;s<o.length;s++){var n=a(o[s]);i[n].references--}for(var m=t(e,r),h=0;h<o.length;h++){var l=a(o[h]);0===i[l].references&&(i[l].updater(),i.splice(l,1))}o=m}}},79(e){var i={};e.exports=function(e,a){var t=function(e){if(void 0===i[e]){var a=document.querySelector(e);if(window.HTMLIFrameElement&&a instanceof window.HTMLIFrameElement)try{a=a.contentDocument.head}catch(e){a=null}i[e]=a}return i[e]}(e);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(a)}},81(e){e.exports=function(e){var i=document.createElement("style");return e.setAttributes(i,e.attributes),e.insert(i,e.options),i}},80(e,i,a){e.exports=function(e){var i=a.nc;i&&e.setAttribute("nonce",i)}},78(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var i=e.insertStyleElement(e);return{update:function(a){var t,r,o;t="",a.supports&&(t+="@supports (".concat(a.supports,") {")),a.media&&(t+="@media ".concat(a.media," {")),(r=void 0!==a.layer)&&(t+="@layer".concat(a.layer.length>0?" ".concat(a.layer):""," {")),t+=a.css,r&&(t+="}"),a.media&&(t+="}"),a.supports&&(t+="}"),(o=a.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(o))))," */")),e.styleTagTransform(t,i,e.options)},remove:function(){var e;null===(e=i).parentNode||e.parentNode.removeChild(e)}}}},82(e){e.exports=function(e,i){if(i.styleSheet)i.styleSheet.cssText=e;else{for(;i.firstChild;)i.removeChild(i.firstChild);i.appendChild(document.createTextNode(e))}}},75(e,i,a){a.r(i),a(76),a(102),a(104),a(106)},94(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
+`,""]),a.d(i,{},{A:o})},83(e,i,a){var t=a(84),s=a.n(t),r=a(85),o=a.n(r),n=a(86),m=a(87),h=a(88),l=a(89),d=a(90),p=a(91),c=a(92),u=a(95),g=a(96),f=a(97),x=a(98),v=a(99),b=a(100),w=a(101),y=o()(s());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(p.A),y.i(c.A),y.i(u.A),y.i(g.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([e.id,`
+`,""]),a.d(i,{},{A:y})},85(e){e.exports=function(e){var i=[];return i.toString=function(){return this.map(function(i){var a="",t=void 0!==i[5];return i[4]&&(a+="@supports (".concat(i[4],") {")),i[2]&&(a+="@media ".concat(i[2]," {")),t&&(a+="@layer".concat(i[5].length>0?" ".concat(i[5]):""," {")),a+=e(i),t&&(a+="}"),i[2]&&(a+="}"),i[4]&&(a+="}"),a}).join("")},i.i=function(e,a,t,s,r){"string"==typeof e&&(e=[[null,e,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),a&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=a),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),i.push(l))}},i}},93(e){e.exports=function(e,i){return(i||(i={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),i.hash&&(e+=i.hash),/["'() \t\n]|(%20)/.test(e)||i.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},84(e){e.exports=function(e){return e[1]}},106(e,i,a){var t=a(77),s=a.n(t),r=a(78),o=a.n(r),n=a(79),m=a.n(n),h=a(80),l=a.n(h),d=a(81),p=a.n(d),c=a(82),u=a.n(c),g=a(107),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(g.A,f),g.A&&g.A.locals&&g.A.locals},102(e,i,a){var t=a(77),s=a.n(t),r=a(78),o=a.n(r),n=a(79),m=a.n(n),h=a(80),l=a.n(h),d=a(81),p=a.n(d),c=a(82),u=a.n(c),g=a(103),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(g.A,f),g.A&&g.A.locals&&g.A.locals},104(e,i,a){var t=a(77),s=a.n(t),r=a(78),o=a.n(r),n=a(79),m=a.n(n),h=a(80),l=a.n(h),d=a(81),p=a.n(d),c=a(82),u=a.n(c),g=a(105),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(g.A,f),g.A&&g.A.locals&&g.A.locals},76(e,i,a){var t=a(77),s=a.n(t),r=a(78),o=a.n(r),n=a(79),m=a.n(n),h=a(80),l=a.n(h),d=a(81),p=a.n(d),c=a(82),u=a.n(c),g=a(83),f={};f.styleTagTransform=u(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(g.A,f),g.A&&g.A.locals&&g.A.locals},77(e){var i=[];function a(e){for(var a=-1,t=0;t<i.length;t++)if(i[t].identifier===e){a=t;break}return a}function t(e,t){for(var s={},r=[],o=0;o<e.length;o++){var n=e[o],m=t.base?n[0]+t.base:n[0],h=s[m]||0,l="".concat(m," ").concat(h);s[m]=h+1;var d=a(l),p={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)i[d].references++,i[d].updater(p);else{var c=function(e,i){var a=i.domAPI(i);return a.update(e),function(i){i?(i.css!==e.css||i.media!==e.media||i.sourceMap!==e.sourceMap||i.supports!==e.supports||i.layer!==e.layer)&&a.update(e=i):a.remove()}}(p,t);t.byIndex=o,i.splice(o,0,{identifier:l,updater:c,references:1})}r.push(l)}return r}e.exports=function(e,s){var r=t(e=e||[],s=s||{});return function(e){e=e||[];for(var o=0;o<r.length;o++){var n=a(r[o]);i[n].references--}for(var m=t(e,s),h=0;h<r.length;h++){var l=a(r[h]);0===i[l].references&&(i[l].updater(),i.splice(l,1))}r=m}}},79(e){var i={};e.exports=function(e,a){var t=function(e){if(void 0===i[e]){var a=document.querySelector(e);if(window.HTMLIFrameElement&&a instanceof window.HTMLIFrameElement)try{a=a.contentDocument.head}catch(e){a=null}i[e]=a}return i[e]}(e);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(a)}},81(e){e.exports=function(e){var i=document.createElement("style");return e.setAttributes(i,e.attributes),e.insert(i,e.options),i}},80(e,i,a){e.exports=function(e){var i=a.nc;i&&e.setAttribute("nonce",i)}},78(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var i=e.insertStyleElement(e);return{update:function(a){var t,s,r;t="",a.supports&&(t+="@supports (".concat(a.supports,") {")),a.media&&(t+="@media ".concat(a.media," {")),(s=void 0!==a.layer)&&(t+="@layer".concat(a.layer.length>0?" ".concat(a.layer):""," {")),t+=a.css,s&&(t+="}"),a.media&&(t+="}"),a.supports&&(t+="}"),(r=a.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),e.styleTagTransform(t,i,e.options)},remove:function(){var e;null===(e=i).parentNode||e.parentNode.removeChild(e)}}}},82(e){e.exports=function(e,i){if(i.styleSheet)i.styleSheet.cssText=e;else{for(;i.firstChild;)i.removeChild(i.firstChild);i.appendChild(document.createTextNode(e))}}},75(e,i,a){a.r(i),a(76),a(102),a(104),a(106)},94(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
