@@ -210,7 +210,7 @@ def _partition_whole_disk(editor: TableEditor, label: str = "msdos") -> int:
     editor.prepare()
     if editor.table.partitions or read_volume(context.sim, context.node, editor.disk).fstype:
         raise Unsupported(
-            f"the dialog of {editor.program} for a disk that is not blank; use fdisk in the Board's Terminal, or parted -s"
+            f"the dialog of {editor.program} for a disk that is not blank; use parted -s, or the Board's Terminal"
         )
     editor.table = PartitionTable(editor.table.label or label)
     editor.add_sectors(1, "", "")
