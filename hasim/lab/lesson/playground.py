@@ -149,7 +149,7 @@ class Playground:
         self._is_refreshing = False
         options = [(translate(f"playground.start.{name}", lang), name) for name in SCENARIOS]
         self.start = widgets.Dropdown(options=options, description=translate("playground.start", lang))
-        self.node_count = widgets.ToggleButtons(options=NODE_COUNTS, description=translate("playground.nodes", lang))
+        self.node_count = widgets.Dropdown(options=NODE_COUNTS, description=translate("playground.nodes", lang))
         self.start.add_class("hasim-unlabeled").add_class("hasim-playground-start")
         self.node_count.add_class("hasim-unlabeled").add_class("hasim-playground-nodes")
         self.downtime = DowntimePanel(self.board.controller)

@@ -221,7 +221,7 @@ def test_database_follows_the_web_server_without_typing(lab_page: Any, edition: 
     lab_page.wait_for_text(".hasim-builder-message", "colocation")
     lab_page.save_screenshot("playground")
     lab_page.open_playground_tab("cluster")
-    page.click(".hasim-playground-nodes button:has-text('3')")
+    page.select_option(".hasim-playground-nodes select", label="3")
     lab_page.wait_for_text("[data-hasim-stage]", "node3")
     lab_page.wait_for_resource("db", "node1")
     lab_page.open_tab("configuration")
@@ -266,7 +266,7 @@ def test_playground_shows_few_controls_and_words(lab_page: Any) -> None:
     assert {"Settings", "Kill"} <= set(controls)
     assert len(controls) <= 20, controls
 
-    page.click(".hasim-playground-nodes button:has-text('4')")
+    page.select_option(".hasim-playground-nodes select", label="4")
     lab_page.wait_for_text("[data-hasim-stage]", "node4")
     page.click("[data-hasim-selection^=network]:visible")
     page.click("[data-hasim-menu-item='sizes:2+2']")
@@ -287,7 +287,7 @@ def test_settings_are_changed_in_projector_mode(lab_page: Any) -> None:
     lab_page.run_cell("playground")
     lab_page.choose("overflow", "large")
     page.click(".hasim-lecture-panel")
-    page.click(".hasim-page-settings .hasim-playground-nodes button:has-text('3')")
+    page.select_option(".hasim-page-settings .hasim-playground-nodes select", label="3")
     lab_page.wait_for_text("[data-hasim-stage]", "node3")
     page.click(".hasim-lecture-panel")
     page.select_option(".hasim-page-settings .hasim-setting-fencing select", label="off")
