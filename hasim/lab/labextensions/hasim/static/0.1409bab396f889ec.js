@@ -186,7 +186,6 @@
   & .hasim-setting > .widget-label { flex: none; width: 12em; text-align: left; }
   & .hasim-setting > select { min-width: 0; }
   & .hasim-builder-name { width: 10em; }
-  & .widget-toggle-buttons .widget-toggle-button { width: 3em; margin-block: 0; }
   & .hasim-builder-list { flex: 0 0 100%; flex-wrap: wrap; }
   & .hasim-builder-list > .widget-hbox { flex-wrap: nowrap; align-items: center; margin: 2px; padding-left: .6em;
     border: 1px solid var(--hasim-divider); border-radius: 1em; }
@@ -208,6 +207,7 @@
 .hasim-fill > .hasim-builder ~ .hasim-configure-text { flex-basis: 14em; }
 .hasim-large .hasim-builder .hasim-builder-row { display: block; }
 .hasim-large .hasim-page-settings .hasim-builder .hasim-builder-row { display: flex; align-items: center; }
+.hasim-page-settings .hasim-builder .hasim-builder-title { width: 12em; margin-right: 6px; font-weight: normal; }
 .hasim-lecture > .hasim-lecture-panel { margin-right: auto !important; }
 .hasim-large .hasim-builder-title { height: auto; }
 .hasim-large .hasim-builder-message pre { display: none; } /* The log shows the commands in full. */
