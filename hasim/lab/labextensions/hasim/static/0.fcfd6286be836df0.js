@@ -803,7 +803,7 @@
   background: var(--hasim-surface); border: 1px solid var(--hasim-border); border-radius: 3px;
 }
 .hasim-terminal-nodes { display: flex; gap: 3px; min-width: 0; overflow-x: auto; scrollbar-width: thin; }
-.hasim-terminal .hasim-terminal-node { height: 2em; padding: 0 10px; border: 0; border-radius: 0; outline-offset: -2px; }
+.hasim-terminal .hasim-terminal-node { height: max(24px, 1.5em); padding: 0 10px; border: 0; border-radius: 0; outline-offset: -2px; }
 .hasim-terminal .hasim-terminal-node[aria-pressed="true"] { font-weight: 600; background: var(--hasim-background); box-shadow: inset 0 2px var(--hasim-accent); }
 .hasim-terminal .hasim-editor-save { background: var(--hasim-accent-surface); border-color: var(--hasim-accent); }
 
