@@ -135,7 +135,7 @@
 .hasim-why p { margin: 2px 0 4px; }
 .hasim-why .hasim-cause { font-size: 14px; font-weight: 600; }
 
-/* The status bar has one line. Longer notices extend upward over the plots, so that nothing moves. */
+/* The status bar has one line. An error, or a notice that is pointed at, extends upward, so that nothing moves. */
 .hasim-log { margin: 0; color: var(--hasim-text); font-family: var(--jp-code-font-family, monospace); }
 .hasim-controls .hasim-log samp { font: inherit; }
 .hasim-controls:not(.hasim-large) > .hasim-status-bar {
@@ -149,12 +149,15 @@
   & .hasim-log { color: var(--hasim-muted); cursor: pointer; }
   & .hasim-log:not(.hasim-failed) samp { display: none; }
   & .hasim-log:hover { text-decoration: underline; }
-  & :is(.hasim-log.hasim-failed, [role="status"]:is(:hover, :focus), .hasim-offer [role="status"]) { white-space: pre-wrap; overflow-wrap: anywhere; }
+  & :is(.hasim-log.hasim-failed, [role="status"]:is(:hover, :focus)) { white-space: pre-wrap; overflow-wrap: anywhere; }
   & .hasim-failed samp { color: var(--hasim-error); }
   & [role="alert"] { margin: 0 !important; }
   & > .hasim-autosave { border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); }
-  & > .hasim-offer { flex-grow: 3; padding: 4px 0; }
-  & > .hasim-offer > .widget-hbox { padding: 0 8px; }
+  & > .hasim-autosave { flex-grow: 2; flex-wrap: nowrap; align-items: end; }
+  & > .hasim-autosave > .widget-html { flex: 1 1 0; min-width: 0; }
+  & > .hasim-autosave [role="status"] { font-size: 14px; }
+  & > .hasim-autosave .jupyter-button { height: 21px; margin-block: 0 !important; line-height: 21px; outline-offset: -2px; }
+  &:has(> .hasim-offer) > .hasim-output:not(:has([role="alert"])) { display: none; }
 }
 
 .hasim-menu { position: fixed; z-index: 10000; max-height: 80vh; padding: 4px; overflow: auto; border: 1px solid var(--hasim-border); border-radius: 6px;
@@ -166,7 +169,7 @@
 .hasim-menu button:focus { background: var(--hasim-accent-surface); }
 .hasim-menu [aria-checked="true"]::after { content: "✓" / ""; color: var(--hasim-accent); }
 .hasim-menu :is([role="menuitem"] + [aria-checked], [aria-checked] + [role="menuitem"]) { margin-top: 4px; border-top: 1px solid var(--hasim-divider); border-radius: 0; }
-[data-jp-theme-light="false"] .hasim-controls select { background-image: url(${d}); }
+[data-jp-theme-light="false"] :is(.hasim-controls, .hasim-playground) select { background-image: url(${d}); }
 
 /* The lecture note for the current scene. */
 .hasim-note { border-left: 5px solid var(--hasim-accent); background: var(--hasim-accent-surface); color: var(--hasim-text); margin: 4px 0; padding: 6px 12px; font-size: 17px; }
@@ -176,14 +179,13 @@
   margin: 0;
   & .hasim-builder-row { flex-wrap: nowrap; align-items: start; padding: 4px 0; border-bottom: 1px solid var(--hasim-divider); }
   & .hasim-builder-row > .widget-hbox { flex: 1 1 0; flex-wrap: wrap; }
-  & .hasim-builder-title { flex: none; width: 7em; font-weight: 600; }
+  & .hasim-builder-title { flex: none; width: 6.5em; font-weight: 600; }
   & .hasim-unlabeled { position: relative; width: auto; max-width: 98%; }
   & .hasim-unlabeled > select { flex: auto; width: auto; min-width: 4em; }
-  & .hasim-setting { flex: 1 1 16em; width: auto; max-width: 18em; }
-  & .hasim-setting > .widget-label { flex: none; width: 10em; margin-right: 4px; }
+  & .hasim-setting { width: auto; max-width: 22em; }
+  & .hasim-setting > .widget-label { flex: none; width: 12em; text-align: left; }
   & .hasim-setting > select { min-width: 0; }
   & .hasim-builder-name { width: 10em; }
-  & .widget-toggle-buttons .widget-toggle-button { width: 3em; margin-block: 0; }
   & .hasim-builder-list { flex: 0 0 100%; flex-wrap: wrap; }
   & .hasim-builder-list > .widget-hbox { flex-wrap: nowrap; align-items: center; margin: 2px; padding-left: .6em;
     border: 1px solid var(--hasim-divider); border-radius: 1em; }
@@ -193,8 +195,20 @@
   & .hasim-builder-message :is(p, pre) { margin: 4px 0; line-height: 1.4; }
   & .hasim-builder-message pre { padding: 4px 8px; background: var(--hasim-surface); white-space: pre-wrap; overflow-wrap: anywhere; }
 }
+.hasim-playground {
+  --jp-widgets-font-size: 15px; --jp-ui-font-size1: 15px; --jp-code-font-size: 14px;
+  --jp-widgets-inline-height: 32px; --jp-widgets-horizontal-tab-height: 32px; --jp-widgets-container-padding: 8px;
+  font-size: var(--jp-widgets-font-size);
+  & .hasim-builder-row:last-child { border-bottom: 0; }
+  & .hasim-builder-row:has(.hasim-builder-list) { display: block; }
+  & .jupyter-widget-tab > .lm-TabBar .lm-TabBar-tab { flex-grow: 1; color: var(--hasim-text); cursor: pointer; }
+  & .widget-tab-contents { overflow: visible; }
+}
 .hasim-fill > .hasim-builder ~ .hasim-configure-text { flex-basis: 14em; }
 .hasim-large .hasim-builder .hasim-builder-row { display: block; }
+.hasim-large .hasim-page-settings .hasim-builder .hasim-builder-row { display: flex; align-items: center; }
+.hasim-page-settings .hasim-builder .hasim-builder-title { width: 12em; margin-right: 6px; font-weight: normal; }
+.hasim-lecture > .hasim-lecture-panel { margin-right: auto !important; }
 .hasim-large .hasim-builder-title { height: auto; }
 .hasim-large .hasim-builder-message pre { display: none; } /* The log shows the commands in full. */
 `,""]),i.d(a,{},{A:o})},88(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([e.id,`/* The caption of the cluster view; see caption.ts. It reserves two lines of text, so that the diagram does not move. */
@@ -269,17 +283,8 @@
   & .hasim-card-note { flex-basis: 100%; }
 }
 
-/* The terminal of a task, in its card or on the Board. */
-:is(.hasim-card, .hasim-terminal-slot) > .hasim-terminal {
-  --jp-layout-color0: var(--hasim-background); --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
-  --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
-  border: 0; border-radius: 0; font-size: 12px; color-scheme: dark;
-  & .hasim-terminal-header { padding: 0 6px; }
-  & .hasim-terminal-hint { text-align: right; }
-  &:not(:focus-within, .hasim-terminal-full) .hasim-terminal-hint, & .hasim-terminal-close { display: none; }
-  & button.hasim-terminal-node { height: 24px; border: 0; border-radius: 0; }
-  & button.hasim-terminal-node[aria-pressed="true"] { background: var(--jp-layout-color0); box-shadow: inset 0 2px var(--hasim-accent); }
-}
+/* The card of a task, or the Board, closes its terminal. */
+:is(.hasim-card, .hasim-terminal-slot) .hasim-terminal-close { display: none; }
 /* The terminal shrinks before the text does, except for a full-screen program. */
 .hasim-card-text:has(~ .hasim-terminal-full) { flex-shrink: 100000; }
 .hasim-card > .hasim-terminal {
@@ -567,10 +572,9 @@
 .hasim-downtime {
   --jp-widgets-inline-height: 24px;
   color: var(--hasim-text);
-  & .hasim-downtime-title { font-weight: 600; }
   & .hasim-downtime-controls > * { width: auto; max-width: 42em; margin-block: 0; }
   & .hasim-downtime-controls .widget-label { flex: none; width: 14em; text-align: left; }
-  & .hasim-downtime-controls .widget-readout { flex: none; width: 9em; max-width: none; height: auto; margin-left: 1em; text-align: left; }
+  & .hasim-downtime-controls .widget-readout { flex: none; width: 8.5em; max-width: none; height: auto; margin-left: 1em; text-align: left; }
   & .hasim-downtime-controls select { flex: none; width: auto; }
   & .hasim-downtime-plot { flex: none; max-width: 56em; margin-top: 8px; overflow: hidden; }
   /* The delay keeps the plot from flickering while a slider is dragged. */
@@ -584,6 +588,7 @@
   & :is(th, td) { padding: 1px 4px; text-align: left; }
   & thead th { border-bottom: 1px solid var(--hasim-divider); font-weight: normal; color: var(--hasim-muted); }
   & tr > :not(:first-child) { text-align: right; white-space: nowrap; }
+  & thead tr > :not(:first-child) { white-space: normal; }
   & td button { padding: 1px 0; border: 0; font: inherit; text-align: left; text-decoration: underline; color: var(--hasim-accent); background: none; cursor: pointer; }
   & td button:focus-visible { outline: 2px solid var(--hasim-accent); }
   & tr:has([aria-current="true"]) { background: var(--hasim-accent-surface); }
@@ -812,28 +817,31 @@
 /* A pane needs 52em for 80 columns. */
 @container (width < 105em) { .hasim-terminals > :nth-child(2) { display: none !important; } }
 
+/* A terminal is dark in both themes; see pane.ts. */
 .hasim-terminal {
+  --jp-layout-color0: var(--hasim-background); --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
+  --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
   display: flex; flex: 1 1 0; flex-direction: column; min-width: 0; margin: 0; box-sizing: border-box; overflow: hidden;
-  border: 1px solid var(--jp-border-color1, var(--hasim-divider)); border-radius: 4px;
-  background: var(--jp-layout-color0, var(--hasim-background)); color: var(--jp-ui-font-color0, var(--hasim-text));
-  font: 1em var(--jp-ui-font-family, sans-serif);
+  background: var(--hasim-background); color: var(--hasim-text); color-scheme: dark;
+  font: 12px var(--jp-ui-font-family, sans-serif);
 }
-.hasim-large .hasim-terminals { font-size: 22px; }
-.hasim-terminal:focus-within { border-color: var(--hasim-accent); }
+.hasim-large :is(.hasim-terminals, .hasim-terminal) { font-size: 22px; }
 .hasim-terminal:focus { outline: 2px solid var(--hasim-accent); outline-offset: -2px; }
 .hasim-terminal [hidden] { display: none; }
 .hasim-terminal button {
   flex: none; min-width: 24px; min-height: 20px; padding: 0 6px; font: inherit; color: inherit; cursor: pointer;
-  background: var(--jp-layout-color1, var(--hasim-background)); border: 1px solid var(--jp-border-color1, var(--hasim-divider)); border-radius: 3px;
+  background: var(--hasim-surface); border: 1px solid var(--hasim-border); border-radius: 3px;
 }
 .hasim-terminal-nodes { display: flex; gap: 3px; min-width: 0; overflow-x: auto; scrollbar-width: thin; }
-.hasim-terminal .hasim-terminal-node { padding: 0 10px; outline-offset: -2px; }
-.hasim-terminal .hasim-terminal-node[aria-pressed="true"] { font-weight: 600; }
-.hasim-terminal button[aria-pressed="true"], .hasim-terminal .hasim-editor-save { background: var(--hasim-accent-surface); border-color: var(--hasim-accent); }
+.hasim-terminal .hasim-terminal-node { height: max(24px, 1.5em); padding: 0 10px; border: 0; border-radius: 0; outline-offset: -2px; }
+.hasim-terminal .hasim-terminal-node[aria-pressed="true"] { font-weight: 600; background: var(--hasim-background); box-shadow: inset 0 2px var(--hasim-accent); }
+.hasim-terminal .hasim-editor-save { background: var(--hasim-accent-surface); border-color: var(--hasim-accent); }
 
 .hasim-terminal-header, .hasim-editor-footer { display: flex; flex: none; align-items: center; gap: 6px; padding: 2px 4px; background: var(--hasim-surface); }
+.hasim-terminal-header { padding: 0 6px; }
 .hasim-terminal-hint, .hasim-editor-hint { flex: 1 1 0; min-width: 0; color: var(--hasim-muted); }
-.hasim-terminal-hint { font-size: .92em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.hasim-terminal-hint { font-size: .92em; overflow: hidden; text-align: right; text-overflow: ellipsis; white-space: nowrap; }
+.hasim-terminal:not(:focus-within, .hasim-terminal-full) .hasim-terminal-hint { visibility: hidden; }
 .hasim-terminal[data-hasim-mode="editor"] .hasim-terminal-hint { font-weight: 600; color: inherit; }
 
 .hasim-terminal-body { position: relative; flex: 1 1 0; min-height: 0; }
@@ -949,5 +957,5 @@
     & > .hasim-what-if-result { align-self: start; align-items: start; max-height: 100%; overflow-y: auto; }
   }
 }
-`,""]),i.d(a,{},{A:o})},83(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=i.n(r),n=i(86),m=i(87),h=i(88),l=i(89),d=i(90),c=i(91),p=i(92),g=i(95),u=i(96),f=i(97),x=i(98),v=i(99),b=i(100),w=i(101),y=o()(s());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(c.A),y.i(p.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([e.id,`
-`,""]),i.d(a,{},{A:y})},85(e){e.exports=function(e){var a=[];return a.toString=function(){return this.map(function(a){var i="",t=void 0!==a[5];return a[4]&&(i+="@supports (".concat(a[4],") {")),a[2]&&(i+="@media ".concat(a[2]," {")),t&&(i+="@layer".concat(a[5].length>0?" ".concat(a[5]):""," {")),i+=e(a),t&&(i+="}"),a[2]&&(i+="}"),a[4]&&(i+="}"),i}).join("")},a.i=function(e,i,t,s,r){"string"==typeof e&&(e=[[null,e,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),a.push(l))}},a}},93(e){e.exports=function(e,a){return(a||(a={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),a.hash&&(e+=a.hash),/["'() \t\n]|(%20)/.test(e)||a.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},84(e){e.exports=function(e){return e[1]}},106(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(107),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},102(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(103),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},104(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(105),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},76(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),c=i.n(d),p=i(82),g=i.n(p),u=i(83),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},77(e){var a=[];function i(e){for(var i=-1,t=0;t<a.length;t++)if(a[t].identifier===e){i=t;break}return i}function t(e,t){for(var s={},r=[],o=0;o<e.length;o++){var n=e[o],m=t.base?n[0]+t.base:n[0],h=s[m]||0,l="".concat(m," ").concat(h);s[m]=h+1;var d=i(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)a[d].references++,a[d].updater(c);else{var p=function(e,a){var i=a.domAPI(a);return i.update(e),function(a){a?(a.css!==e.css||a.media!==e.media||a.sourceMap!==e.sourceMap||a.supports!==e.supports||a.layer!==e.layer)&&i.update(e=a):i.remove()}}(c,t);t.byIndex=o,a.splice(o,0,{identifier:l,updater:p,references:1})}r.push(l)}return r}e.exports=function(e,s){var r=t(e=e||[],s=s||{});return function(e){e=e||[];for(var o=0;o<r.length;o++){var n=i(r[o]);a[n].references--}for(var m=t(e,s),h=0;h<r.length;h++){var l=i(r[h]);0===a[l].references&&(a[l].updater(),a.splice(l,1))}r=m}}},79(e){var a={};e.exports=function(e,i){var t=function(e){if(void 0===a[e]){var i=document.querySelector(e);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(e){i=null}a[e]=i}return a[e]}(e);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},81(e){e.exports=function(e){var a=document.createElement("style");return e.setAttributes(a,e.attributes),e.insert(a,e.options),a}},80(e,a,i){e.exports=function(e){var a=i.nc;a&&e.setAttribute("nonce",a)}},78(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var a=e.insertStyleElement(e);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),e.styleTagTransform(t,a,e.options)},remove:function(){var e;null===(e=a).parentNode||e.parentNode.removeChild(e)}}}},82(e){e.exports=function(e,a){if(a.styleSheet)a.styleSheet.cssText=e;else{for(;a.firstChild;)a.removeChild(a.firstChild);a.appendChild(document.createTextNode(e))}}},75(e,a,i){i.r(a),i(76),i(102),i(104),i(106)},94(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
+`,""]),i.d(a,{},{A:o})},83(e,a,i){var t=i(84),s=i.n(t),r=i(85),o=i.n(r),n=i(86),m=i(87),h=i(88),l=i(89),d=i(90),p=i(91),c=i(92),g=i(95),u=i(96),f=i(97),x=i(98),v=i(99),b=i(100),w=i(101),y=o()(s());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(p.A),y.i(c.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([e.id,`
+`,""]),i.d(a,{},{A:y})},85(e){e.exports=function(e){var a=[];return a.toString=function(){return this.map(function(a){var i="",t=void 0!==a[5];return a[4]&&(i+="@supports (".concat(a[4],") {")),a[2]&&(i+="@media ".concat(a[2]," {")),t&&(i+="@layer".concat(a[5].length>0?" ".concat(a[5]):""," {")),i+=e(a),t&&(i+="}"),a[2]&&(i+="}"),a[4]&&(i+="}"),i}).join("")},a.i=function(e,i,t,s,r){"string"==typeof e&&(e=[[null,e,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<e.length;h++){var l=[].concat(e[h]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),a.push(l))}},a}},93(e){e.exports=function(e,a){return(a||(a={}),e&&(e=String(e.__esModule?e.default:e),/^['"].*['"]$/.test(e)&&(e=e.slice(1,-1)),a.hash&&(e+=a.hash),/["'() \t\n]|(%20)/.test(e)||a.needQuotes))?'"'.concat(e.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):e}},84(e){e.exports=function(e){return e[1]}},106(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),p=i.n(d),c=i(82),g=i.n(c),u=i(107),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},102(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),p=i.n(d),c=i(82),g=i.n(c),u=i(103),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},104(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),p=i.n(d),c=i(82),g=i.n(c),u=i(105),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},76(e,a,i){var t=i(77),s=i.n(t),r=i(78),o=i.n(r),n=i(79),m=i.n(n),h=i(80),l=i.n(h),d=i(81),p=i.n(d),c=i(82),g=i.n(c),u=i(83),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},77(e){var a=[];function i(e){for(var i=-1,t=0;t<a.length;t++)if(a[t].identifier===e){i=t;break}return i}function t(e,t){for(var s={},r=[],o=0;o<e.length;o++){var n=e[o],m=t.base?n[0]+t.base:n[0],h=s[m]||0,l="".concat(m," ").concat(h);s[m]=h+1;var d=i(l),p={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)a[d].references++,a[d].updater(p);else{var c=function(e,a){var i=a.domAPI(a);return i.update(e),function(a){a?(a.css!==e.css||a.media!==e.media||a.sourceMap!==e.sourceMap||a.supports!==e.supports||a.layer!==e.layer)&&i.update(e=a):i.remove()}}(p,t);t.byIndex=o,a.splice(o,0,{identifier:l,updater:c,references:1})}r.push(l)}return r}e.exports=function(e,s){var r=t(e=e||[],s=s||{});return function(e){e=e||[];for(var o=0;o<r.length;o++){var n=i(r[o]);a[n].references--}for(var m=t(e,s),h=0;h<r.length;h++){var l=i(r[h]);0===a[l].references&&(a[l].updater(),a.splice(l,1))}r=m}}},79(e){var a={};e.exports=function(e,i){var t=function(e){if(void 0===a[e]){var i=document.querySelector(e);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(e){i=null}a[e]=i}return a[e]}(e);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},81(e){e.exports=function(e){var a=document.createElement("style");return e.setAttributes(a,e.attributes),e.insert(a,e.options),a}},80(e,a,i){e.exports=function(e){var a=i.nc;a&&e.setAttribute("nonce",a)}},78(e){e.exports=function(e){if("u"<typeof document)return{update:function(){},remove:function(){}};var a=e.insertStyleElement(e);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),e.styleTagTransform(t,a,e.options)},remove:function(){var e;null===(e=a).parentNode||e.parentNode.removeChild(e)}}}},82(e){e.exports=function(e,a){if(a.styleSheet)a.styleSheet.cssText=e;else{for(;a.firstChild;)a.removeChild(a.firstChild);a.appendChild(document.createTextNode(e))}}},75(e,a,i){i.r(a),i(76),i(102),i(104),i(106)},94(e){e.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
