@@ -142,7 +142,7 @@
 .hasim-why p { margin: 2px 0 4px; }
 .hasim-why .hasim-cause { font-size: 14px; font-weight: 600; }
 
-/* The status bar has one line. Longer notices extend upward over the plots, so that nothing moves. */
+/* The status bar has one line. An error, or a notice that is pointed at, extends upward, so that nothing moves. */
 .hasim-log { margin: 0; color: var(--hasim-text); font-family: var(--jp-code-font-family, monospace); }
 .hasim-controls .hasim-log samp { font: inherit; }
 .hasim-controls:not(.hasim-large) > .hasim-status-bar {
@@ -156,12 +156,15 @@
   & .hasim-log { color: var(--hasim-muted); cursor: pointer; }
   & .hasim-log:not(.hasim-failed) samp { display: none; }
   & .hasim-log:hover { text-decoration: underline; }
-  & :is(.hasim-log.hasim-failed, [role="status"]:is(:hover, :focus), .hasim-offer [role="status"]) { white-space: pre-wrap; overflow-wrap: anywhere; }
+  & :is(.hasim-log.hasim-failed, [role="status"]:is(:hover, :focus)) { white-space: pre-wrap; overflow-wrap: anywhere; }
   & .hasim-failed samp { color: var(--hasim-error); }
   & [role="alert"] { margin: 0 !important; }
   & > .hasim-autosave { border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); }
-  & > .hasim-offer { flex-grow: 3; padding: 4px 0; }
-  & > .hasim-offer > .widget-hbox { padding: 0 8px; }
+  & > .hasim-autosave { flex-grow: 2; flex-wrap: nowrap; align-items: end; }
+  & > .hasim-autosave > .widget-html { flex: 1 1 0; min-width: 0; }
+  & > .hasim-autosave [role="status"] { font-size: 14px; }
+  & > .hasim-autosave .jupyter-button { height: 21px; margin-block: 0 !important; line-height: 21px; outline-offset: -2px; }
+  &:has(> .hasim-offer) > .hasim-output:not(:has([role="alert"])) { display: none; }
 }
 
 .hasim-menu { position: fixed; z-index: 10000; max-height: 80vh; padding: 4px; overflow: auto; border: 1px solid var(--hasim-border); border-radius: 6px;
@@ -173,7 +176,7 @@
 .hasim-menu button:focus { background: var(--hasim-accent-surface); }
 .hasim-menu [aria-checked="true"]::after { content: "✓" / ""; color: var(--hasim-accent); }
 .hasim-menu :is([role="menuitem"] + [aria-checked], [aria-checked] + [role="menuitem"]) { margin-top: 4px; border-top: 1px solid var(--hasim-divider); border-radius: 0; }
-[data-jp-theme-light="false"] .hasim-controls select { background-image: url(${d}); }
+[data-jp-theme-light="false"] :is(.hasim-controls, .hasim-playground) select { background-image: url(${d}); }
 
 /* The lecture note for the current scene. A lecture reserves two lines, so that the diagram does not move. */
 .hasim-note-bar { font-size: 17px; }
@@ -186,14 +189,13 @@
   margin: 0;
   & .hasim-builder-row { flex-wrap: nowrap; align-items: start; padding: 4px 0; border-bottom: 1px solid var(--hasim-divider); }
   & .hasim-builder-row > .widget-hbox { flex: 1 1 0; flex-wrap: wrap; }
-  & .hasim-builder-title { flex: none; width: 7em; font-weight: 600; }
+  & .hasim-builder-title { flex: none; width: 6.5em; font-weight: 600; }
   & .hasim-unlabeled { position: relative; width: auto; max-width: 98%; }
   & .hasim-unlabeled > select { flex: auto; width: auto; min-width: 4em; }
-  & .hasim-setting { flex: 1 1 16em; width: auto; max-width: 18em; }
-  & .hasim-setting > .widget-label { flex: none; width: 10em; margin-right: 4px; }
+  & .hasim-setting { width: auto; max-width: 22em; }
+  & .hasim-setting > .widget-label { flex: none; width: 12em; text-align: left; }
   & .hasim-setting > select { min-width: 0; }
   & .hasim-builder-name { width: 10em; }
-  & .widget-toggle-buttons .widget-toggle-button { width: 3em; margin-block: 0; }
   & .hasim-builder-list { flex: 0 0 100%; flex-wrap: wrap; }
   & .hasim-builder-list > .widget-hbox { flex-wrap: nowrap; align-items: center; margin: 2px; padding-left: .6em;
     border: 1px solid var(--hasim-divider); border-radius: 1em; }
@@ -203,8 +205,20 @@
   & .hasim-builder-message :is(p, pre) { margin: 4px 0; line-height: 1.4; }
   & .hasim-builder-message pre { padding: 4px 8px; background: var(--hasim-surface); white-space: pre-wrap; overflow-wrap: anywhere; }
 }
+.hasim-playground {
+  --jp-widgets-font-size: 15px; --jp-ui-font-size1: 15px; --jp-code-font-size: 14px;
+  --jp-widgets-inline-height: 32px; --jp-widgets-horizontal-tab-height: 32px; --jp-widgets-container-padding: 8px;
+  font-size: var(--jp-widgets-font-size);
+  & .hasim-builder-row:last-child { border-bottom: 0; }
+  & .hasim-builder-row:has(.hasim-builder-list) { display: block; }
+  & .jupyter-widget-tab > .lm-TabBar .lm-TabBar-tab { flex-grow: 1; color: var(--hasim-text); cursor: pointer; }
+  & .widget-tab-contents { overflow: visible; }
+}
 .hasim-fill > .hasim-builder ~ .hasim-configure-text { flex-basis: 14em; }
 .hasim-large .hasim-builder .hasim-builder-row { display: block; }
+.hasim-large .hasim-page-settings .hasim-builder .hasim-builder-row { display: flex; align-items: center; }
+.hasim-page-settings .hasim-builder .hasim-builder-title { width: 12em; margin-right: 6px; font-weight: normal; }
+.hasim-lecture > .hasim-lecture-panel { margin-right: auto !important; }
 .hasim-large .hasim-builder-title { height: auto; }
 .hasim-large .hasim-builder-message pre { display: none; } /* The log shows the commands in full. */
 `,""]),i.d(e,{},{A:o})},88(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The caption of the cluster view; see caption.ts. It reserves a fixed height, so that the diagram does not move. */
@@ -279,17 +293,8 @@
   & .hasim-card-note { flex-basis: 100%; }
 }
 
-/* The terminal of a task, in its card or on the Board. */
-:is(.hasim-card, .hasim-terminal-slot) > .hasim-terminal {
-  --jp-layout-color0: var(--hasim-background); --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
-  --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
-  border: 0; border-radius: 0; font-size: 12px; color-scheme: dark;
-  & .hasim-terminal-header { padding: 0 6px; }
-  & .hasim-terminal-hint { text-align: right; }
-  &:not(:focus-within, .hasim-terminal-full) .hasim-terminal-hint, & .hasim-terminal-close { display: none; }
-  & button.hasim-terminal-node { height: 24px; border: 0; border-radius: 0; }
-  & button.hasim-terminal-node[aria-pressed="true"] { background: var(--jp-layout-color0); box-shadow: inset 0 2px var(--hasim-accent); }
-}
+/* The card of a task, or the Board, closes its terminal. */
+:is(.hasim-card, .hasim-terminal-slot) .hasim-terminal-close { display: none; }
 /* The terminal shrinks before the text does, except for a full-screen program. */
 .hasim-card-text:has(~ .hasim-terminal-full) { flex-shrink: 100000; }
 .hasim-card > .hasim-terminal {
@@ -561,10 +566,9 @@
 .hasim-downtime {
   --jp-widgets-inline-height: 24px;
   color: var(--hasim-text);
-  & .hasim-downtime-title { font-weight: 600; }
   & .hasim-downtime-controls > * { width: auto; max-width: 42em; margin-block: 0; }
   & .hasim-downtime-controls .widget-label { flex: none; width: 14em; text-align: left; }
-  & .hasim-downtime-controls .widget-readout { flex: none; width: 9em; max-width: none; height: auto; margin-left: 1em; text-align: left; }
+  & .hasim-downtime-controls .widget-readout { flex: none; width: 8.5em; max-width: none; height: auto; margin-left: 1em; text-align: left; }
   & .hasim-downtime-controls select { flex: none; width: auto; }
   & .hasim-downtime-plot { flex: none; max-width: 56em; margin-top: 8px; overflow: hidden; }
   /* The delay keeps the plot from flickering while a slider is dragged. */
@@ -578,6 +582,7 @@
   & :is(th, td) { padding: 1px 4px; text-align: left; }
   & thead th { border-bottom: 1px solid var(--hasim-divider); font-weight: normal; color: var(--hasim-muted); }
   & tr > :not(:first-child) { text-align: right; white-space: nowrap; }
+  & thead tr > :not(:first-child) { white-space: normal; }
   & td button { padding: 1px 0; border: 0; font: inherit; text-align: left; text-decoration: underline; color: var(--hasim-accent); background: none; cursor: pointer; }
   & td button:focus-visible { outline: 2px solid var(--hasim-accent); }
   & tr:has([aria-current="true"]) { background: var(--hasim-accent-surface); }
@@ -795,28 +800,31 @@
 /* A pane needs 52em for 80 columns. */
 @container (width < 105em) { .hasim-terminals > :nth-child(2) { display: none !important; } }
 
+/* A terminal is dark in both themes; see pane.ts. */
 .hasim-terminal {
+  --jp-layout-color0: var(--hasim-background); --jp-layout-color1: var(--hasim-surface); --jp-ui-font-color0: var(--hasim-text);
+  --jp-content-font-color1: var(--hasim-text); --jp-editor-cursor-color: var(--hasim-text);
   display: flex; flex: 1 1 0; flex-direction: column; min-width: 0; margin: 0; box-sizing: border-box; overflow: hidden;
-  border: 1px solid var(--jp-border-color1, var(--hasim-divider)); border-radius: 4px;
-  background: var(--jp-layout-color0, var(--hasim-background)); color: var(--jp-ui-font-color0, var(--hasim-text));
-  font: 1em var(--jp-ui-font-family, sans-serif);
+  background: var(--hasim-background); color: var(--hasim-text); color-scheme: dark;
+  font: 12px var(--jp-ui-font-family, sans-serif);
 }
-.hasim-large .hasim-terminals { font-size: 22px; }
-.hasim-terminal:focus-within { border-color: var(--hasim-accent); }
+.hasim-large :is(.hasim-terminals, .hasim-terminal) { font-size: 22px; }
 .hasim-terminal:focus { outline: 2px solid var(--hasim-accent); outline-offset: -2px; }
 .hasim-terminal [hidden] { display: none; }
 .hasim-terminal button {
   flex: none; min-width: 24px; min-height: 20px; padding: 0 6px; font: inherit; color: inherit; cursor: pointer;
-  background: var(--jp-layout-color1, var(--hasim-background)); border: 1px solid var(--jp-border-color1, var(--hasim-divider)); border-radius: 3px;
+  background: var(--hasim-surface); border: 1px solid var(--hasim-border); border-radius: 3px;
 }
 .hasim-terminal-nodes { display: flex; gap: 3px; min-width: 0; overflow-x: auto; scrollbar-width: thin; }
-.hasim-terminal .hasim-terminal-node { padding: 0 10px; outline-offset: -2px; }
-.hasim-terminal .hasim-terminal-node[aria-pressed="true"] { font-weight: 600; }
-.hasim-terminal button[aria-pressed="true"], .hasim-terminal .hasim-editor-save { background: var(--hasim-accent-surface); border-color: var(--hasim-accent); }
+.hasim-terminal .hasim-terminal-node { height: max(24px, 1.5em); padding: 0 10px; border: 0; border-radius: 0; outline-offset: -2px; }
+.hasim-terminal .hasim-terminal-node[aria-pressed="true"] { font-weight: 600; background: var(--hasim-background); box-shadow: inset 0 2px var(--hasim-accent); }
+.hasim-terminal .hasim-editor-save { background: var(--hasim-accent-surface); border-color: var(--hasim-accent); }
 
 .hasim-terminal-header, .hasim-editor-footer { display: flex; flex: none; align-items: center; gap: 6px; padding: 2px 4px; background: var(--hasim-surface); }
+.hasim-terminal-header { padding: 0 6px; }
 .hasim-terminal-hint, .hasim-editor-hint { flex: 1 1 0; min-width: 0; color: var(--hasim-muted); }
-.hasim-terminal-hint { font-size: .92em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.hasim-terminal-hint { font-size: .92em; overflow: hidden; text-align: right; text-overflow: ellipsis; white-space: nowrap; }
+.hasim-terminal:not(:focus-within, .hasim-terminal-full) .hasim-terminal-hint { visibility: hidden; }
 .hasim-terminal[data-hasim-mode="editor"] .hasim-terminal-hint { font-weight: 600; color: inherit; }
 
 .hasim-terminal-body { position: relative; flex: 1 1 0; min-height: 0; }
