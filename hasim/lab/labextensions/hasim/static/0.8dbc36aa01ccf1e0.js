@@ -1,4 +1,4 @@
-"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[7],{107(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
+"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[0],{107(a,e,i){var t=i(84),s=i.n(t),r=i(85),o=(i.n(r))()(s());o.push([a.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
 .hasim-notice.hasim-backup-offline {
   position: absolute; top: 72px; right: 4%; z-index: 100;
   display: flex; flex-flow: column nowrap; align-items: flex-start; gap: 12px;
