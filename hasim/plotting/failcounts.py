@@ -228,7 +228,7 @@ def _add_title(
 
 
 def _list_blocks(nodes: Sequence[NodeSeries]) -> list[_Block]:
-    """Return the periods in which nodes were not online, joining the simultaneous ones of neighboring lanes."""
+    """Return the periods in which nodes were not online, joining those that neighbors had as a partition."""
     blocks: list[_Block] = []
     for index, node in enumerate(nodes):
         for period in node.state.list_periods():
@@ -244,7 +244,8 @@ def _list_blocks(nodes: Sequence[NodeSeries]) -> list[_Block]:
 def _are_alike(one: Period[str], other: Period[str]) -> bool:
     pairs = (one.start, other.start), (one.end, other.end)
     is_simultaneous = all(isclose(*pair, abs_tol=_SIMULTANEOUS_SECONDS) for pair in pairs)
-    return one.value == other.value and is_simultaneous
+    # Any other state has its own cause on each node, however soon one follows the other.
+    return one.value == other.value and one.value in ("inquorate", "split") and is_simultaneous
 
 
 class LaneChart(TimeChart):

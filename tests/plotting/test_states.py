@@ -81,6 +81,14 @@ def test_even_split_says_no_quorum_once_in_each_plot() -> None:
     assert len([word for word in text.split() if any(map(str.isalpha, word))]) <= 50
 
 
+def test_nodes_that_enter_standby_in_turn_keep_their_own_periods() -> None:
+    session = create_session()
+    session.standby("node4")
+    session.standby("node3")
+    _, timeline = plot_board(session)
+    assert read_labels(timeline, "state") == ["standby", "standby"]
+
+
 def test_boxes_and_names_keep_their_places() -> None:
     def locate() -> dict[str, object]:
         ax, _ = plot_board(session)
