@@ -489,6 +489,7 @@ class LaneChart(TimeChart):
             if series.resource and self.has_counts:
                 self._add_counts(scene, scale, node, lane, series.threshold)
         self._add_states(scene, scale, nodes, lanes)
+        self._label_returns(scene, scale, nodes, lanes)
         heights = self.lanes_top - _LANE_GAP_EM - STRIP_HEIGHT_EM, self.lanes_bottom - _LANE_GAP_EM
         self.add_present(scene, scale, heights)
         self.add_actions(scene, scale, series.actions, self.list_changes(series), heights, self.action_rows)
@@ -549,6 +550,17 @@ class LaneChart(TimeChart):
             for place, align in product(places, ("left", "center", "right")):
                 if self.label_bar(scene, place, [self._label_state(state)], align=align, gid="state"):
                     break
+
+    def _label_returns(
+        self, scene: Scene, scale: TimeScale, nodes: Sequence[NodeSeries], lanes: Sequence[_Lane]
+    ) -> None:
+        """Say which nodes are online again. Otherwise, the last word in their lanes would be a past state."""
+        for node, lane in zip(nodes, lanes, strict=True):
+            *earlier, current = node.state.list_periods()
+            if current.value == "online" and earlier and earlier[-1].end > scale.start:
+                left = scale.locate(current.start)
+                rect = Rect((left + scale.width) / 2, lane.label_y, scale.width - left, 1)
+                self.label_bar(scene, rect, [self._label_state("online")], self.palette.muted, "left", gid="return")
 
     def list_links(self, scale: TimeScale, later: TimeScale | None) -> list[Mark]:
         """Return links to the neighboring pages. The gid of a link has the time to show, in milliseconds."""

@@ -89,6 +89,14 @@ def test_nodes_that_enter_standby_in_turn_keep_their_own_periods() -> None:
     assert read_labels(timeline, "state") == ["standby", "standby"]
 
 
+def test_lane_says_that_its_node_is_back() -> None:
+    session = create_session()
+    session.standby("node4")
+    assert read_labels(plot_board(session)[1], "return") == []
+    session.online("node4")
+    assert read_labels(plot_board(session)[1], "return") == ["online"]
+
+
 def test_boxes_and_names_keep_their_places() -> None:
     def locate() -> dict[str, object]:
         ax, _ = plot_board(session)
