@@ -90,11 +90,12 @@ def test_nodes_that_enter_standby_in_turn_keep_their_own_periods() -> None:
 
 
 def test_lane_says_that_its_node_is_back() -> None:
-    session = create_session()
-    session.standby("node4")
-    assert read_labels(plot_board(session)[1], "return") == []
-    session.online("node4")
-    assert read_labels(plot_board(session)[1], "return") == ["online"]
+    session = Session("tutorial")
+    session.standby("node2")
+    assert read_labels(session.plot.failcounts(), "return") == []
+    session.online("node2")
+    session.wait(60)
+    assert read_labels(session.plot.failcounts(), "return") == ["online"]
 
 
 def test_boxes_and_names_keep_their_places() -> None:
