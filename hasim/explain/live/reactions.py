@@ -330,7 +330,10 @@ class ReactionExplainer:
             return [Clause(self._say("takeover.watchdog", node=node))]
         race = self._describe_race(episode, fencing)
         ring = episode.before.stacks[node].corosync if node in episode.before.stacks else None
-        if ring is not None and triggers and all(trigger.kind.startswith(_SILENCES) for trigger in triggers):
+        follows_silence = triggers and all(trigger.kind.startswith(_SILENCES) for trigger in triggers)
+        # A node that fences itself for lack of quorum has not been silent.
+        was_lost = fencing.decision is not None and is_outside_partition(fencing.decision.cib, node)
+        if ring is not None and follows_silence and was_lost:
             silence = Clause(self._say("fenced.silent", node=node, seconds=f"{ring.conf.token / 1000:g}"))
             return [silence, race or Clause(self._say("fenced.necessary", node=node), "stonith-enabled")]
         if race:
