@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from html import escape
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Unpack
 
 from hasim.core import configuration
 from hasim.core.errors import check_name
+from hasim.core.setting_keywords import ClusterSettings, show_keywords
 from hasim.i18n import LANGUAGES, translate
 from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.log.inputs import CLUSTER_KEY
@@ -67,7 +68,8 @@ class Cluster(Session):
 
     _HEADER: ClassVar[Mapping[str, Any]] = {CLUSTER_KEY: True}
 
-    def __init__(self, nodes: Iterable[str], *, lang: str = "en", **settings: Any) -> None:
+    @show_keywords(ClusterSettings)
+    def __init__(self, nodes: Iterable[str], *, lang: str = "en", **settings: Unpack[ClusterSettings]) -> None:
         """Start the nodes."""
         check_name("language", lang, LANGUAGES, "en")
         names = configuration.convert_names(nodes, lang)

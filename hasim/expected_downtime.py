@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 import warnings
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
@@ -33,6 +32,7 @@ from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
+from hasim.util.numpy_values import convert_timedelta64
 from hasim.views import expected_downtime as wording
 from hasim.views.expected_downtime import YEAR_SECONDS, DowntimeRow, PlotText
 from hasim.views.progress import ProgressLine
@@ -498,9 +498,7 @@ def simulate_history(session: ReplayT, duration: object, seed: object, rates: Ma
 
 
 def _convert_seconds(name: str, value: object, lang: str) -> float:
-    numpy = sys.modules.get("numpy")
-    if numpy and isinstance(value, numpy.timedelta64):  # It would pass for a number, whatever its unit.
-        value = value.astype("timedelta64[ms]").item()
+    value = convert_timedelta64(value)
     seconds = value.total_seconds() if isinstance(value, timedelta) else value
     if isinstance(seconds, Real) and not isinstance(seconds, bool) and isfinite(seconds) and float(seconds) >= 1:
         return round(float(seconds), 3)

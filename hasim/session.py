@@ -9,12 +9,19 @@ from copy import copy
 from dataclasses import replace
 from datetime import timedelta
 from os import PathLike
-from typing import TYPE_CHECKING, Any, ClassVar, Self, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack, overload
 
 from hasim.core import configuration
 from hasim.core.cib import INFINITY
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.failcount import sum_fail_counts
+from hasim.core.setting_keywords import (
+    ClusterSettings,
+    ComparedSettings,
+    ResourceSettings,
+    WhatIfSettings,
+    show_keywords,
+)
 from hasim.core.settings import (
     check_setting_name,
     convert_settings,
@@ -289,7 +296,8 @@ class Session(Replay):
 
     # Configuration. Each method records crm or pcs commands as one undo step, or raises and records nothing.
 
-    def add_resource(self, id: str, **settings: Any) -> None:
+    @show_keywords(ResourceSettings)
+    def add_resource(self, id: str, **settings: Unpack[ResourceSettings]) -> None:
         """Add a monitored resource, and let the cluster start it.
 
         The resource uses the agent ``ocf:pacemaker:Dummy``, which stands for any service. Without constraints, it
@@ -505,7 +513,8 @@ class Session(Replay):
             editor.commit(configuration.remove_constraints(editor.cib, ids))
 
     @document_settings
-    def configure(self, resource: str | None = None, **settings: Any) -> None:
+    @show_keywords(ClusterSettings)
+    def configure(self, resource: str | None = None, **settings: Unpack[ClusterSettings]) -> None:
         """Change settings from now on, and let the cluster react.
 
         Parameters
@@ -1404,7 +1413,8 @@ class Session(Replay):
 
         return PlotAccessor(self)
 
-    def what_if(self, resource: str | None = None, **settings: Any) -> Comparison[Self]:
+    @show_keywords(WhatIfSettings)
+    def what_if(self, resource: str | None = None, **settings: Unpack[WhatIfSettings]) -> Comparison[Self]:
         """Repeat everything that was done to this cluster with other settings, and compare the results.
 
         The settings are in force from the start, or from the creation of the resource, even if a later command changes
@@ -1457,6 +1467,7 @@ class Session(Replay):
                 pass
         return Comparison(builder, trial)
 
+    @show_keywords(ComparedSettings)
     def expected_downtime(
         self,
         resource: str | None = None,
@@ -1469,7 +1480,7 @@ class Session(Replay):
         response_time: MeanTimes = 3600,
         duration: float | timedelta = timedelta(days=365),
         executor: Executor | None = None,
-        **settings: Any,
+        **settings: Unpack[ComparedSettings],
     ) -> ExpectedDowntime[Self]:
         """Compute how long this cluster's services are down on average, and why, and compare it with other designs.
 

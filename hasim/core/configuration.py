@@ -13,6 +13,7 @@ from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.score import format_score
 from hasim.core.errors import VerbError, check_name
 from hasim.i18n import translate
+from hasim.util.numpy_values import convert_timedelta64
 
 MONITOR_SECONDS: Final = 10
 """The default monitor interval of a new resource."""
@@ -147,6 +148,7 @@ def read_whole_number(value: Any) -> float | None:
     """Return an integer or an infinity of any numeric type as a built-in number, and None for other values."""
     if isinstance(value, str):
         return {"INFINITY": inf, "-INFINITY": -inf}.get(value)
+    value = convert_timedelta64(value)
     if isinstance(value, bool) or not isinstance(value, Real):
         return None
     if abs(value) == inf:

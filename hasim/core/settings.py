@@ -27,6 +27,7 @@ from hasim.core.moves import is_from_move
 from hasim.core.resource import Resource
 from hasim.data import load_toml
 from hasim.i18n import translate
+from hasim.util.numpy_values import convert_timedelta64
 
 PREFERENCE_SCORE: Final = 100
 """The score of a preferred node, unless the resource already prefers a node by another score."""
@@ -101,6 +102,7 @@ class Setting:
         return max(-INFINITY, min(number, INFINITY))
 
     def _read_seconds(self, value: Any) -> float | None:
+        value = convert_timedelta64(value)
         if isinstance(value, timedelta):
             value = value.total_seconds()
         if isinstance(value, str) and re.fullmatch(r"\d+ ?(s|m|min|h)", value):

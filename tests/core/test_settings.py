@@ -1,7 +1,9 @@
 """Tests of the table of settings. Each row is checked, so a new setting needs no test of its own."""
 
+from inspect import signature
 from typing import Any
 
+import numpy as np
 import pytest
 
 from hasim import INFINITY, Cluster, Session
@@ -23,6 +25,29 @@ def test_row_is_labeled_documented_and_simulated(name: str) -> None:
     assert f"- ``{name}`` (" in (Session.configure.__doc__ or "")
     if setting.scope in SCOPES:
         assert SETTINGS[SCOPES[setting.scope]][setting.option].support not in WARNED
+
+
+@pytest.mark.parametrize(
+    ("method", "expected"),
+    [
+        (Cluster, [*get_settings()]),
+        (Cluster.add_resource, settings.list_resource_settings()),
+        (Cluster.configure, [*get_settings()]),
+        (Cluster.what_if, [*get_settings(), "node_count", "command"]),
+        (Cluster.expected_downtime, [*get_settings(), "node_count", "command"]),
+    ],
+)
+def test_signature_lists_the_rows(method: Any, expected: list[str]) -> None:
+    parameters = signature(method).parameters.values()
+    assert {each.name for each in parameters if repr(each.default) == "..."} == set(expected)
+
+
+def test_numpy_timedelta_is_a_duration_and_not_a_count() -> None:
+    minutes = np.timedelta64(2, "m")
+    assert settings.convert_settings({"monitor_interval": minutes}, [], "en") == {"monitor_interval": 120}
+    for name, value in (("stickiness", minutes), ("failure_timeout", np.timedelta64("NaT", "s"))):
+        with pytest.raises(ValueError, match=name):
+            settings.convert_settings({name: value}, [], "en")
 
 
 @pytest.mark.parametrize("name", get_settings())

@@ -14,6 +14,7 @@ from numbers import Integral, Real
 from typing import TYPE_CHECKING, Any
 
 from hasim.core.errors import SessionError
+from hasim.util.numpy_values import convert_timedelta64
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.shell.tty import Reply
@@ -277,6 +278,7 @@ def repair_surrogates(text: str) -> str:
 
 
 def _parse_seconds(value: Any) -> float:
+    value = convert_timedelta64(value)
     if isinstance(value, Real) and not isinstance(value, bool):  # NumPy's numbers cannot be saved as JSON.
         value = int(value) if isinstance(value, Integral) else float(value)
     if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value <= MAX_WAIT_SECONDS:
