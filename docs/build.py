@@ -4,7 +4,7 @@ Only --live and --intersphinx use the network.
 
 Examples:
 
-    python docs/build.py                 the documentation and all lessons, which takes several minutes
+    python docs/build.py                 the documentation and all lessons
     python docs/build.py --live          also the JupyterLite site, in the folder `live` (requires npm)
     python docs/build.py --intersphinx   link types such as pandas.DataFrame to their own documentation
     python docs/build.py --lessons 01,05 only the lessons whose names start with these prefixes; "" for none

@@ -1,14 +1,13 @@
-"""Execute the lesson notebooks and convert them to static pages.
+"""Save a preview in each lesson notebook, and convert the notebooks to the pages of the site.
 
-Each cell that changes the cluster is followed by its caption and figure. Widgets require a kernel, so only the text of
-each question is included, and a note at the top of the page explains how to run the lesson.
+``python -m docs.lessons [NUMBER ...]`` runs the lessons and updates their previews. Building the site runs no lesson.
 """
 
 from __future__ import annotations
 
+import argparse
 import os
 import re
-import shutil
 import tempfile
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -20,7 +19,9 @@ import nbformat
 from nbclient import NotebookClient
 
 from docs import front
+from docs.previews import build_previews, render_preview
 from hasim.course.authoring.notebook import PREVIEW_NOTE
+from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS
 from hasim.lab.lesson.project import PROJECT_FILE
 
 NOTEBOOKS = Path(__file__).resolve().parent.parent / "notebooks"
@@ -42,9 +43,8 @@ TRANSCRIPT = {
 }
 HIDDEN_KINDS = ("setup", "step", "exercise")
 """The kinds of cell whose code a running lesson hides."""
-FOLD = re.compile(r'\A<details class="hasim-(?:explanation|follow-up)">.*\n\n|\n\n</details>(?=\Z|\n\n#)')
-"""The markup that folds the explanation of a prediction. A page shows the answers, so it needs no folding."""
-PLOT = {"en": "The plot that the preceding code draws", "ja": "直前のコードで描画したグラフ"}
+PREVIEWED = [lesson.name for lesson in GUIDED_NOTEBOOKS]
+"""The notebooks that have a preview. The exam and the short test must not reveal their tasks."""
 
 
 def list_names(lang: str = "en") -> list[str]:
@@ -53,7 +53,7 @@ def list_names(lang: str = "en") -> list[str]:
 
 
 def write(folder: Path, lessons: Iterable[str], live: bool = False) -> None:
-    """Run the lessons in each language, and write their pages, images, and index to `folder`.
+    """Write the pages of the lessons in each language, and their index, to `folder`.
 
     If `live` is true, each page has a button that opens the lesson in JupyterLite.
     """
@@ -63,10 +63,8 @@ def write(folder: Path, lessons: Iterable[str], live: bool = False) -> None:
         directory.mkdir(parents=True)
         listed = "\n".join(["```{toctree}", ":maxdepth: 1", "", *chosen, "```"])
         (directory / "index.md").write_text(f"# {title}\n\n{listed}\n", encoding="utf-8")
-    jobs = [(folder / lang, lang, name, chosen, live) for name in chosen for lang in LANGUAGES]
-    with ThreadPoolExecutor(MAX_KERNELS) as pool:
-        for _ in pool.map(lambda job: Lesson(*job).write(), jobs):
-            pass
+        for name in chosen:
+            Lesson(directory, lang, name, chosen, live).write()
 
 
 @dataclass
@@ -80,30 +78,16 @@ class Lesson:
     live: bool = False
 
     def write(self) -> None:
-        """Run the lesson and write its page."""
+        """Write the page of the lesson."""
         notebook = nbformat.read(NOTEBOOKS / self.lang / f"{self.name}.ipynb", as_version=4)
-        self._run(notebook)
         text = "\n\n".join(part for part in self._render_cells(notebook) if part.strip())
+        text = re.sub(r'(href="[\w-]+)\.ipynb"', r'\1.html"', text)
         text = re.sub(r"\[([^\]]+)\]\(([\w-]+)\.ipynb\)", self._rewrite_link, text)
         (self.folder / f"{self.name}.md").write_text(text + "\n", encoding="utf-8")
 
     def _rewrite_link(self, link: re.Match[str]) -> str:
         """Rewrite a notebook link to point to its page, or return only the link text if that lesson is not built."""
         return f"[{link[1]}]({link[2]}.md)" if link[2] in self.chosen else link[1]
-
-    def _run(self, notebook: Any) -> None:
-        with tempfile.TemporaryDirectory() as folder:
-            directory = Path(folder, self.lang)  # The folder name determines the lesson's language.
-            directory.mkdir()
-            shutil.copy(NOTEBOOKS / self.lang / PROJECT_FILE, directory)  # A later lesson reports it if it is missing.
-            client = NotebookClient(
-                notebook,
-                timeout=CELL_TIMEOUT_SECONDS,
-                kernel_name="python3",
-                resources={"metadata": {"path": str(directory)}},
-            )
-            # Prediction questions cannot be answered in a batch run.
-            client.execute(env=os.environ | {"HASIM_PREDICT": "off"})
 
     def _render_cells(self, notebook: Any) -> Iterator[str]:
         live = f"```{{note}}\n{LIVE[self.lang].format(name=self.name)}\n```"
@@ -112,32 +96,13 @@ class Lesson:
         for index, cell in enumerate(notebook.cells):
             if cell.cell_type == "markdown":
                 head, line, rest = PREVIEW_NOTE.sub("", cell.source).partition("\n")
-                yield FOLD.sub("", cell.source) if index else f"{head}\n\n{live}{line}{rest}"
+                yield cell.source if index else f"{head}\n\n{live}{line}{rest}"
             elif cell.cell_type == "code":
                 source = re.sub(r"\A%%predict .*\n", "", cell.source)  # The output has the question.
                 # The output of a shell cell already shows each command after its prompt.
-                if cell.metadata["hasim"]["kind"] not in HIDDEN_KINDS and not source.startswith("%%on "):
+                if cell.metadata["hasim"]["kind"] not in HIDDEN_KINDS and not cell.source.startswith("%%on "):
                     yield _format_code(source)
-                yield from self._render_outputs(cell.outputs)
-
-    def _render_outputs(self, outputs: Iterable[Any]) -> Iterator[str]:
-        for output in outputs:
-            data = output.get("data", {})
-            if output.output_type == "stream":
-                yield _format_fenced(output.text, "text")
-            elif "application/vnd.jupyter.widget-view+json" in data:
-                continue
-            elif re.search(r"<a [^>]*\bdownload=", data.get("text/html", "")):  # The plain text is not Markdown.
-                yield _format_raw_html(data["text/html"])
-            elif data.get("text/plain") and "hasim-markdown" in data.get("text/html", ""):
-                yield "\n".join(f"> {line}" for line in data["text/plain"].splitlines())
-            elif re.search("<table|hasim-result|hasim-card", data.get("text/html", "")):
-                yield _format_raw_html(data["text/html"])
-            elif "image/png" in data:
-                source = f"data:image/png;base64,{data['image/png'].strip()}"
-                yield _format_raw_html(f'<p><img src="{source}" alt="{PLOT[self.lang]}"></p>')
-            elif data.get("text/plain"):
-                yield _format_fenced(data["text/plain"], "text")
+                yield from (_format_raw_html(render_preview(output)) for output in cell.outputs)
 
 
 def _format_code(source: str) -> str:
@@ -152,3 +117,42 @@ def _format_fenced(text: str, language: str) -> str:
 
 def _format_raw_html(text: str) -> str:
     return f"```{{raw}} html\n{text}\n```"
+
+
+def run_lesson(lang: str, name: str) -> Any:
+    """Return a lesson with the outputs of an unattended run."""
+    notebook = nbformat.read(NOTEBOOKS / lang / f"{name}.ipynb", as_version=4)
+    with tempfile.TemporaryDirectory() as folder:
+        directory = Path(folder, lang)  # The folder name determines the lesson's language.
+        directory.mkdir()
+        client = NotebookClient(notebook, timeout=CELL_TIMEOUT_SECONDS, kernel_name="python3")
+        return client.execute(cwd=str(directory), env=os.environ | {"HASIM_PREDICT": "off"})
+
+
+def update_preview(lang: str, name: str) -> None:
+    """Run a lesson, and rewrite its notebook if the preview has changed."""
+    path = NOTEBOOKS / lang / f"{name}.ipynb"
+    previews = build_previews(run_lesson(lang, name), lang, is_graded=path.name == PROJECT_FILE)
+    notebook = nbformat.read(path, as_version=4)
+    for cell in notebook.cells:
+        if cell.id in previews:
+            cell.outputs = previews[cell.id]
+    content = f"{nbformat.writes(notebook)}\n".encode()
+    if content != path.read_bytes():
+        path.write_bytes(content)
+        print(f"Updated {path}")
+
+
+def main() -> None:
+    """Update the previews of the lessons named on the command line, or of all lessons."""
+    parser = argparse.ArgumentParser(description="Run the lessons and save their previews.")
+    parser.add_argument("numbers", nargs="*", type=int, metavar="NUMBER", help="lesson numbers (default: all)")
+    numbers = parser.parse_args().numbers
+    names = [name for name in PREVIEWED if not numbers or int(name[:2]) in numbers]
+    with ThreadPoolExecutor(MAX_KERNELS) as pool:
+        for job in [pool.submit(update_preview, lang, name) for name in names for lang in LANGUAGES]:
+            job.result()
+
+
+if __name__ == "__main__":
+    main()

@@ -6,13 +6,10 @@ import os
 import re
 import runpy
 import tomllib
-import xml.etree.ElementTree as ET
 from importlib import import_module
 from pathlib import Path
-from unittest.mock import patch
 from urllib.parse import unquote, urlsplit
 
-import nbformat
 import pytest
 from markdown_it import MarkdownIt
 
@@ -25,7 +22,6 @@ from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.notebooks import resolve_lesson_language
 from hasim.course.lessons.selections import list_incident_ids
 from hasim.i18n import LANGUAGES
-from hasim.lab import export_project
 from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
@@ -236,15 +232,6 @@ def test_site_lists_lessons_in_every_language() -> None:
     assert [f"lessons/{lang}/index" for lang in languages] == re.findall(r"(?m)^lessons/\w+/index$", menu)
 
 
-@pytest.mark.slow
-def test_exported_script_is_not_rendered_as_markdown(tmp_path: Path) -> None:
-    with patch("hasim.lab.lesson.project.display_output") as display:
-        export_project(lang="en", tools="crm")
-    output = nbformat.v4.new_output("display_data", display.call_args.args[0])
-    (markdown,) = lessons.Lesson(tmp_path, "en", "", [])._render_outputs([output])
-    assert [token.type for token in MarkdownIt().parse(markdown)] == ["fence"]
-
-
 @pytest.mark.packaging
 def test_site_builds_with_lesson_in_each_language(built_site: Path) -> None:
     """Sphinx warnings, such as broken links, invalid pages, and missing API names, are treated as errors."""
@@ -260,13 +247,11 @@ def test_site_builds_with_lesson_in_each_language(built_site: Path) -> None:
     )
     for lang in lessons.LANGUAGES:
         text = (built_site / "lessons" / lang / "05-scores-and-constraints.html").read_text(encoding="utf-8")
-        shown = re.findall(r'<figure class="hasim-result".*?</figure>', text)
-        assert len(shown) > 4
-        assert {ET.fromstring(each)[1].tag for each in shown} == {"img"}
+        assert text.count('<img src="data:image/png') > 2
         assert "[root@node1 ~]# " in text
         assert 'class="hasim-preview-note"' not in text
         assert "your_turn" not in text
-        assert 'class="hasim-card-title"' in text  # The statement of an exercise.
+        assert re.search("<b>(Exercise|演習) ?1", text)  # The statement of an exercise.
 
 
 @pytest.mark.packaging

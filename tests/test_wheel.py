@@ -82,9 +82,11 @@ def test_installed_wheel_includes_lessons(wheel: Path, tmp_path: Path) -> None:
     asked = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
     where, *lessons = asked.stdout.splitlines()
     assert where.startswith(str(tmp_path))
-    assert (
-        sorted(path.relative_to(ROOT / "notebooks").as_posix() for path in ROOT.glob("notebooks/*/*.ipynb")) == lessons
-    )
+    expected = [path.relative_to(ROOT / "notebooks").as_posix() for path in ROOT.glob("notebooks/*/*.ipynb")]
+    assert lessons == sorted([*expected, "tour.ipynb", "tour-ja.ipynb"])
+    for path in (tmp_path / "site").rglob("*.ipynb"):
+        assert b"hasim_preview" not in path.read_bytes()
+        assert b"image/png" not in path.read_bytes()
 
 
 def test_wheel_contains_only_package_files(wheel: Path) -> None:

@@ -17,6 +17,7 @@ import argparse
 import hashlib
 import json
 import re
+import runpy
 import shutil
 import subprocess
 import sys
@@ -174,11 +175,13 @@ def download_pyodide(work: Path, version: str) -> Path:
 
 
 def copy_lessons(folder: Path) -> Path:
-    """Copy the lesson notebooks to `folder`."""
+    """Copy the lesson notebooks to `folder`, without their previews."""
+    remove_previews = runpy.run_path(str(ROOT / "hasim" / "course" / "lessons" / "previews.py"))["remove_previews"]
     for source in sorted((ROOT / "notebooks").glob("*/*.ipynb")):
         target = folder / source.relative_to(ROOT / "notebooks")
         target.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(source, target)
+        notebook = remove_previews(json.loads(source.read_bytes()))
+        target.write_text(json.dumps(notebook, ensure_ascii=False), encoding="utf-8")
     return folder
 
 

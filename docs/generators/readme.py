@@ -14,7 +14,6 @@ from typing import Any
 
 from PIL import Image
 
-from docs import publisher
 from hasim.course.lessons.compiled import LESSONS
 from hasim.i18n import translate
 from scripts import ROOT, browser
@@ -24,10 +23,10 @@ IMAGES = ROOT / "docs" / "images"
 
 
 def render_lessons(lang: str) -> Iterator[str]:
-    """Yield the lines of the table of lessons. A title links to its executed page once the site has an address."""
+    """Yield the lines of the table of lessons. A title links to its notebook."""
     columns = [
         [
-            f'{lesson.number}. <a data-page="lessons/{lang}/{lesson.name}">{lesson.title.render(lang)}</a>'
+            f"{lesson.number}. [{lesson.title.render(lang)}](notebooks/{lang}/{lesson.name}.ipynb)"
             for lesson in LESSONS
             if lesson.is_core == is_core
         ]
@@ -35,7 +34,7 @@ def render_lessons(lang: str) -> Iterator[str]:
     ]
     yield from (f"| {translate('course.core', lang)} | {translate('course.optional', lang)} |", "| :-- | :-- |")
     for core, optional in zip_longest(*columns, fillvalue=""):
-        yield publisher.link_pages(f"| {core} | {optional} |", publisher.address())
+        yield f"| {core} | {optional} |"
 
 
 def save_example_plot(lang: str) -> None:

@@ -18,7 +18,6 @@ from hasim.cli.hosted_lesson_links import (
     build_pages_url,
     find_repository,
 )
-from hasim.course.lessons.compiled import LESSONS
 from tests.support import ROOT
 
 LESSON = "ja/05-scores-and-constraints.ipynb"
@@ -99,8 +98,7 @@ def test_badges_and_site_links_require_repository_address(tmp_path: Path) -> Non
             assert not re.search(r"<a (?![^>]*href=)", readme)
             pages = dict(re.findall(r'<(?:a|span) data-page="(.*?)"(?: href="(.*?)")?>', readme))
             assert pages == {page: f"{build_pages_url(*given)}{page}.html" if is_set else "" for page in pages}
-            others = {page for page in pages if (ROOT / "docs" / f"{page}.md").exists()}
-            assert pages.keys() - others == {f"lessons/{lang}/{lesson.name}" for lesson in LESSONS}
+            assert all((ROOT / "docs" / f"{page}.md").exists() for page in pages)
     assert PLACEHOLDER == find_repository("no link here")
 
 

@@ -8,6 +8,7 @@ import pytest
 from nbformat import NotebookNode
 
 from hasim.course.lessons.notebooks import resolve_lesson_language
+from hasim.course.lessons.previews import remove_previews
 from hasim.course.questions.question import KINDS, is_correct
 from hasim.i18n import LANGUAGES
 from tests.support.lesson_runner import NOTEBOOKS, LessonRunner, get_cell_output
@@ -81,8 +82,8 @@ def _text(cell: dict[str, Any]) -> str:
 
 @pytest.mark.parametrize("lang", FOLDERS)
 @pytest.mark.parametrize("lesson", LESSONS)
-def test_lessons_are_shipped_without_outputs(lesson: str, lang: str) -> None:
-    cells = [cell for cell in read(lang, lesson)["cells"] if cell["cell_type"] == "code"]
+def test_lessons_are_shipped_without_outputs_except_previews(lesson: str, lang: str) -> None:
+    cells = [cell for cell in remove_previews(read(lang, lesson))["cells"] if cell["cell_type"] == "code"]
     expected = ["progress"] if lesson == "00-index.ipynb" else []  # The table of lessons must show without a kernel.
     assert [cell["id"] for cell in cells if cell["outputs"] or cell["execution_count"]] == expected
 

@@ -18,6 +18,7 @@ import { attachNextLesson } from "./next_lesson";
 import { attachNotebookState } from "./notebook_state";
 import { createCloseSignal, getLanguage, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
+import { removePreviews } from "./previews";
 import { attachRecord } from "./record";
 import { usesHasim } from "./usage";
 import { widgetsPlugin } from "./widgets";
@@ -58,6 +59,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   if (layout) registerPlaceholder(panel.content.rendermime); // before the first rendering of the cells
   await waitForHasim(panel);
   if (panel.isDisposed) return;
+  removePreviews(panel.context.model);
   attachCompatibilityNotice(panel);
   if (!layout) return; // the kernel then shows the Board below a cell, as in a page without the extension
   panel.addClass("hasim-notebook");

@@ -113,10 +113,11 @@ class LessonBuild(Build):
     def render(self, course: Sequence[Lesson]) -> dict[Path, str]:
         """Return the notebooks, the stamped source, and the compiled file."""
         source, lesson = self._source, self.lesson
-        files = {
-            self._get_notebook_path(each): format_notebook(source, each, course, _read_reference_page)
-            for each in lesson.editions
-        }
+        files = {}
+        for edition in lesson.editions:
+            path = self._get_notebook_path(edition)
+            previous = read_text(str(path)) if path.exists() and not lesson.folder else ""
+            files[path] = format_notebook(source, edition, course, _read_reference_page, previous)
         if self._stamp and (text := write_stamps(source.text, source.cells, lesson.languages[0])) != source.text:
             files[self.path] = text
         return files | super().render(course)

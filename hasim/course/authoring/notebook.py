@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from typing import Any, Final
 
 import nbformat
@@ -13,6 +14,7 @@ from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify
 from hasim.course.lessons.compiled import Edition, Lesson
 from hasim.course.lessons.navigation import format_header, format_index, format_next_steps
 from hasim.course.lessons.notebooks import INDEX_CALL
+from hasim.course.lessons.previews import is_preview
 from hasim.course.variants import select_variant
 from hasim.export.markdown import render_code_spans, render_markdown
 from hasim.i18n import translate
@@ -23,6 +25,7 @@ LANGUAGE_KEY: Final = "hasim_language"
 PREVIEW_NOTE: Final = re.compile(r'<blockquote class="hasim-preview-note">.*\n*')
 """The line that tells the reader of a preview how to run the notebook. hasim's style sheet hides it."""
 _PAGE: Final = re.compile(r"\{page ([\w-]+)\}")
+_HEADING: Final = re.compile(r"(?:\A|\n\n)(##+ .*)(?:\n\n|\Z)")
 _KANA: Final = re.compile("[\u3040-\u30ff]")
 METADATA: Final = {
     "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
@@ -31,11 +34,16 @@ METADATA: Final = {
 
 
 def format_notebook(
-    source: LessonSource, edition: Edition, course: Sequence[Lesson], read_page: Callable[[str], str]
+    source: LessonSource,
+    edition: Edition,
+    course: Sequence[Lesson],
+    read_page: Callable[[str], str],
+    previous: str = "",
 ) -> str:
     """Return the content of a notebook file.
 
     A built-in notebook links to the lessons of `course`, and can include a documentation page that `read_page` returns.
+    Its unchanged cells keep the previews that they have in `previous`, the present content of the file.
     """
     cells = [nbformat.from_dict(_describe_cell(cell, source, edition)) for cell in source.list_cells(edition)]
     _fold_explanations(cells, edition.lang)
@@ -43,6 +51,7 @@ def format_notebook(
         _add_navigation(cells, source.lesson, course, edition.lang)
         for cell in cells:
             cell.source = _PAGE.sub(lambda match: _select_sections(read_page(match[1]), edition.lang), cell.source)
+    _keep_previews(cells, previous)
     _add_preview_note(cells, source.lesson, edition)
     role = {"kind": "lesson" if source.lesson.setups else "page", "language": edition.lang}
     metadata: dict[str, Any] = {**METADATA, METADATA_KEY: role}
@@ -67,6 +76,15 @@ def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) ->
     return data | {"cell_type": "code", "execution_count": None, "outputs": []}
 
 
+def _keep_previews(cells: Sequence[Any], previous: str) -> None:
+    saved = {}
+    with suppress(ValueError):  # The file is new, or has a merge conflict.
+        saved = {(cell.id, cell.source): cell.get("outputs", []) for cell in nbformat.v4.reads(previous).cells}
+    for cell in cells:
+        for output in filter(is_preview, saved.get((cell.id, cell.source), [])):
+            cell.outputs.append(output)
+
+
 def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
     """Fold the text after each prediction, and the next text up to its heading, which often reveals the result too."""
     kinds = ""  # One letter for each cell so far: "p" for a prediction, "c" for other code, and "m" for Markdown.
@@ -81,9 +99,13 @@ def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
 
 
 def _fold(text: str, lang: str, css_class: str) -> str:
-    """Wrap Markdown in an element that every notebook viewer shows collapsed, and that an answer unfolds."""
-    summary = translate("predict.folded", lang)
-    return f'<details class="{css_class}"><summary>{summary}</summary>\n\n{text}\n\n</details>'
+    """Wrap Markdown in an element that every notebook viewer shows collapsed, and that an answer unfolds.
+
+    Headings stay outside, so that a reader sees the outline of the lesson.
+    """
+    opening = f'<details class="{css_class}"><summary>{translate("predict.folded", lang)}</summary>'
+    parts = filter(None, _HEADING.split(text))
+    return "\n\n".join(part if _HEADING.match(part) else f"{opening}\n\n{part}\n\n</details>" for part in parts)
 
 
 def _add_preview_note(cells: Sequence[Any], lesson: Lesson, edition: Edition) -> None:

@@ -12,6 +12,7 @@ from typing import Any
 import hasim
 from hasim.course.learner.record import METADATA_KEY
 from hasim.course.lessons.compiled import LESSONS, Edition
+from hasim.course.lessons.previews import remove_previews
 from hasim.host_files import write_bytes, write_text
 from hasim.i18n import LANGUAGES
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
@@ -119,7 +120,7 @@ def copy_lessons(folder: Path) -> LessonCopyReport:
                 edition = lang + path.parent.name.removeprefix("en")
                 sources[Path(edition, path.name)] = path
     for name, source in sorted(sources.items()):
-        lesson = json.loads(source.read_bytes())
+        lesson = remove_previews(json.loads(source.read_bytes()))
         target = folder / name
         try:
             exists = os.path.lexists(target)
@@ -152,7 +153,7 @@ def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyRe
         copy = json.loads(data)
         current_hash = _hash_cells(copy)
         original_hash = copy["metadata"].get(COPY_KEY)
-        was_run = _was_run(copy)
+        was_run = _was_run(remove_previews(copy))
     except (ValueError, RecursionError):  # It is not valid JSON.
         is_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
         if is_truncated and data:

@@ -46,6 +46,7 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     sources, explanation = page.evaluate(SOURCES), page.get_by_text("This is called a failover")
     page.wait_for_selector(".hasim-preview-note", state="attached")
     assert page.locator(".hasim-preview-note").is_hidden()
+    assert page.locator(".jp-OutputArea-child").count() == 0  # The file has a preview.
     page.get_by_role("button", name="Start", exact=True).click()
     lab_page.wait_for_board()
     lab_page.save_screenshot("flow-start")
