@@ -1924,7 +1924,7 @@ class Session(Replay):
         Returns
         -------
         str
-            Compressed text for `from_link`.
+            Compressed text for `from_link`. To get a URL that contains it, use the Board or ``hasim link --session``.
 
         Raises
         ------

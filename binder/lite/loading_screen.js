@@ -5,11 +5,11 @@
   const MESSAGES = {
     en: {
       title: "Starting your cluster in the browser",
-      steps: ["Downloading files", "Starting Python", "Starting two servers"], skip: "Read the lesson while you wait",
+      steps: ["Downloading files", "Starting Python", "Starting the servers"], skip: "Read the lesson while you wait",
     },
     ja: {
       title: "ブラウザ上でクラスタを起動しています",
-      steps: ["ファイルをダウンロードしています", "Python を起動しています", "サーバを 2 台起動しています"], skip: "先にレッスンを読む",
+      steps: ["ファイルをダウンロードしています", "Python を起動しています", "サーバを起動しています"], skip: "先にレッスンを読む",
     },
   };
   const STYLE = `
@@ -25,8 +25,9 @@
   const TIMEOUT_SECONDS = 180; // close the screen after this time, so that JupyterLite's own errors are visible
   const MAX_IDLE_SECONDS = 4; // the kernel stays idle if the lesson has been run before and is not run automatically
 
-  const lesson = new URLSearchParams(location.search).get("path") ?? "";
-  const lang = lesson.slice(0, 2), messages = MESSAGES[lang];
+  const query = new URLSearchParams(location.search), isShareLink = query.has("hasim");
+  const lesson = query.get("path") ?? "";
+  const lang = (query.get("edition") ?? lesson).slice(0, 2), messages = MESSAGES[lang];
   const scriptUrl = document.currentScript.src;
 
   // JupyterLite identifies a kernel session by file name, so a lesson would never start beside the restored tab of
@@ -51,7 +52,7 @@
   const showLoadingScreen = () => {
     const overlay = createElement("div", { id: "hasim-loading", lang }), step = createElement("p"), bar = createElement("progress", { max: 100, value: 0 });
     const figure = createElement("img", { src: new URL(`failover-${lang}.webp`, scriptUrl), alt: "" });
-    const skip = createElement("button", { type: "button", textContent: messages.skip });
+    const skip = createElement("button", { type: "button", textContent: messages.skip, hidden: isShareLink });
     step.setAttribute("role", "status");
     overlay.append(createElement("style", { textContent: STYLE }), createElement("h1", { textContent: messages.title }), figure, bar, step, skip);
     document.body.append(overlay);
@@ -68,10 +69,10 @@
       if (step.textContent !== messages.steps[phase] + counter) step.textContent = messages.steps[phase] + counter;
       bar.value = Math.max(bar.value, isReady ? 90 : fetchedAt ? 40 + 50 * (1 - Math.exp(-secondsSinceFetch / 10)) : 40 * loadedBytes / totalBytes);
       const isIdle = performance.now() - busyAt > MAX_IDLE_SECONDS * 1000, isLate = performance.now() - startedAt > TIMEOUT_SECONDS * 1000;
-      if (document.querySelector(".hasim-diagram") || isIdle || isLate) close();
+      if (document.querySelector(".hasim-diagram, .jp-Dialog") || isIdle || isLate) close();
     }, 200);
     const close = () => { clearInterval(timer); overlay.remove(); };
     skip.onclick = close;
   };
-  if (messages && lesson.endsWith(".ipynb")) addEventListener("DOMContentLoaded", showLoadingScreen);
+  if (messages && (isShareLink || lesson.endsWith(".ipynb"))) addEventListener("DOMContentLoaded", showLoadingScreen);
 }

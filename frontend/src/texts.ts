@@ -30,6 +30,15 @@ const en = {
   reset: "Reset the cluster and continue",
   skip: "Skip",
   terminal: "Terminal",
+  link: {
+    introduction:
+      "# Shared cluster\n\nThis is your own copy. Changes are saved in this notebook and affect no one else.",
+    errorTitle: "The link could not be opened",
+    malformed:
+      "The link is incomplete, altered, or too long. Copy the whole link and try again, or ask the sender for the session file. Your work has not changed.",
+    cannotSave: (error: string) =>
+      `A notebook for the cluster could not be created. Check that you can save files here, and open the link again. (${error})`,
+  },
   magics: {
     on: "Shell on ",
     write: "File on ",
@@ -70,6 +79,15 @@ const ja: typeof en = {
   reset: "クラスタを戻して続ける",
   skip: "スキップ",
   terminal: "ターミナル",
+  link: {
+    introduction:
+      "# 共有されたクラスタ\n\nこれは自分専用のコピーです。変更はこのノートブックに保存され、ほかの人には影響しません。",
+    errorTitle: "リンクを開けませんでした",
+    malformed:
+      "リンクが途中で切れているか、書き換えられているか、長すぎます。リンク全体をコピーして開き直すか、送信者にセッションファイルを依頼してください。作業内容は変更されていません。",
+    cannotSave: (error) =>
+      `クラスタ用のノートブックを作成できませんでした。ファイルを保存できることを確認して、リンクを開き直してください（${error}）。`,
+  },
   magics: {
     on: "シェル: ",
     write: "ファイル: ",

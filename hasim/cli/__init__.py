@@ -23,7 +23,7 @@ from hasim.core.cib import CibError, Unsupported
 logger = logging.getLogger(__name__)
 
 COMMANDS = {
-    "lab": ("lab", "Open a lesson, or your own configuration, in JupyterLab."),
+    "lab": ("lab", "Open a lesson, a session, or your own configuration in JupyterLab."),
     "why": ("why", "Explain the state of a resource or node in a CIB file."),
     "check": ("check", "Find the faults that cause an outage."),
     "play": ("play", "Replay a saved session and print its output."),
@@ -32,7 +32,7 @@ COMMANDS = {
     "class": ("class_progress", "Show each learner's progress based on their autosaved sessions."),
     "new": ("new", "Create the source file of your own lesson."),
     "build": ("build", "Verify a lesson source and build its notebook."),
-    "link": ("link", "Print links that open a lesson without installing hasim."),
+    "link": ("link", "Print links that open a lesson or a session without installing hasim."),
 }
 """The module and the summary of each subcommand."""
 

@@ -1,4 +1,4 @@
-"""URLs that open a lesson on Binder, a JupyterHub or the JupyterLite site."""
+"""URLs that open a lesson or a session on Binder, a JupyterHub or the JupyterLite site."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 from urllib.parse import quote, urlencode
 
 BINDER: Final = "https://mybinder.org"
+LOCAL_SERVER: Final = "http://localhost:8888"
 GITHUB: Final = "https://github.com"
 PAGES_DOMAIN: Final = "github.io"
 PLACEHOLDER: Final = ("OWNER", "NAME")
@@ -38,9 +39,19 @@ def build_launch_links(
     """
     lesson = f"lab/tree/notebooks/{notebook}"
     binder = _build_binder_url(owner, name, branch, lesson)
-    live = _validate_url(site) if site else f"{build_pages_url(owner, name)}live"
+    live = list_service_urls(owner, name, branch, site=site)["lite"]
     lite = f"{live}/lab/index.html?{urlencode({'path': notebook}, safe='/')}"
     return LaunchLinks(binder, _build_nbgitpuller_url(owner, name, branch, lesson, hub) if hub else "", lite)
+
+
+def list_service_urls(owner: str, name: str, branch: str, *, hub: str = "", site: str = "") -> dict[str, str]:
+    """Return the base URL of each available service. Raises `LaunchLinkError`."""
+    urls = {"binder": _build_binder_base_url(owner, name, branch)}
+    if hub:
+        urls["hub"] = _validate_url(hub)
+    urls["lite"] = _validate_url(site) if site else f"{build_pages_url(owner, name)}live"
+    urls["local"] = LOCAL_SERVER
+    return urls
 
 
 def build_content_links(
@@ -65,11 +76,15 @@ def build_content_links(
 
 
 def _build_binder_url(owner: str, name: str, branch: str, path: str) -> str:
+    return f"{_build_binder_base_url(owner, name, branch)}?{urlencode({'urlpath': path}, safe='/')}"
+
+
+def _build_binder_base_url(owner: str, name: str, branch: str) -> str:
     for part in (owner, name):
         if not _NAME.fullmatch(part):
             raise LaunchLinkError(f"invalid owner or repository name: {part!r}")
     reference = quote(_validate_branch(branch), safe="")
-    return f"{BINDER}/v2/gh/{owner}/{name}/{reference}?{urlencode({'urlpath': path}, safe='/')}"
+    return f"{BINDER}/v2/gh/{owner}/{name}/{reference}"
 
 
 def _validate_branch(branch: str) -> str:

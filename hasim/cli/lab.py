@@ -1,4 +1,4 @@
-"""``hasim lab``: open a lesson, or the user's own configuration, in JupyterLab."""
+"""``hasim lab``: open a lesson, a session, or the user's own configuration in JupyterLab."""
 
 from __future__ import annotations
 
@@ -21,12 +21,17 @@ from hasim.cli.console import (
     CommandError,
     ExitStatus,
     print_error,
+    report_read_errors,
+    report_write_errors,
 )
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.notebooks import detect_system_language, get_learner_folder
+from hasim.course.lessons.shared_session import SHARED_FOLDER, format_session_cell
 from hasim.host_files import read_bytes, write_bytes, write_text
 from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config
+from hasim.replay.files.share_link import is_link
+from hasim.replay.log.inputs import parse_session_file
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
 if TYPE_CHECKING:
@@ -41,6 +46,7 @@ CRITICAL_LOG_ENTRY = re.compile(r"^\[C [^]]*\] (?:ERROR: )?(.+)", re.MULTILINE)
 STDERR_FILENO = 2
 NO_LANGUAGE_SERVERS_OPTION = "--LanguageServerManager.autodetect=False"
 """The search for language servers runs npm in a thread that can outlive the server."""
+SESSION_SUFFIXES = (".jsonl", ".jsonl.gz", ".jsonl.bz2")
 LESSON_HELP = "name or number of the lesson (default: the first)"
 
 EXAMPLES = (
@@ -49,13 +55,20 @@ EXAMPLES = (
     "hasim lab playground",
     "hasim lab demo",
     "hasim lab week3.ipynb",
+    "hasim lab session.jsonl",
     "hasim lab --cib cib.xml",
 )
 
 
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
-    parser.add_argument("lesson", metavar="LESSON", nargs="?", default="", help=f"{LESSON_HELP}, or a notebook file")
+    parser.add_argument(
+        "lesson",
+        metavar="LESSON",
+        nargs="?",
+        default="",
+        help=f"{LESSON_HELP}, a notebook, a session file, or a share link",
+    )
     parser.add_argument("--tools", choices=(CRM, PCS), default=CRM, help="cluster shell (default: %(default)s)")
     source = parser.add_mutually_exclusive_group()
     source.add_argument("--cib", metavar="FILE", help="open this CIB instead of a lesson")
@@ -74,7 +87,8 @@ def run(args: Namespace) -> ExitStatus:
     if args.lesson.endswith(".ipynb") and not (os.path.exists(args.lesson) or notebooks.find_lesson(args.lesson, lang)):
         message = translate("launch.no_file", lang, file=args.lesson, reason=os.strerror(errno.ENOENT))
         raise CommandError(message, ExitStatus.NO_INPUT)
-    lesson = resolve_lesson(args.lesson, lang)
+    is_session = args.lesson.endswith(SESSION_SUFFIXES) or is_link(args.lesson)
+    lesson = resolve_lesson("" if is_session else args.lesson, lang)
     folder = get_learner_folder()
     report = notebooks.copy_lessons(folder)
     notebook = Path(lang if args.tools == CRM else f"{lang}-{args.tools}") / f"{lesson}.ipynb"
@@ -82,6 +96,8 @@ def run(args: Namespace) -> ExitStatus:
         _report_copy_failure(report, folder, notebook, lang)
     if source := args.cib or args.configure:
         notebook = _import_configuration(folder, source, lang)
+    elif is_session:
+        notebook = _create_session_notebook(folder / SHARED_FOLDER / notebook.parent, args.lesson).relative_to(folder)
     _print_copy_report(report, folder, lang)
     open_lab(folder, notebook, lang, verbose=args.verbose)
     return ExitStatus.OK
@@ -106,6 +122,19 @@ def _import_configuration(folder: Path, source: str, lang: str) -> Path:
         raise CommandError(message, ExitStatus.NO_INPUT) from error
     except ConfigImportError as error:
         raise CommandError(f"{source}: {error.describe(lang)}", ExitStatus.INVALID_DATA) from error
+
+
+def _create_session_notebook(folder: Path, source: str) -> Path:
+    """Return a notebook that opens a copy of a session file or link in the playground. Raise CommandError."""
+    from hasim.cli.input_files import derive_output_path, read_session_text
+
+    with report_read_errors(source, ValueError):
+        text = read_session_text(source)
+        parse_session_file(text)
+    stem = re.sub(r"[^\w-]", "_", Path(derive_output_path(source, "")).name)
+    with report_write_errors(str(folder)):
+        copy = _write_copy(folder / f"{stem}.jsonl", text.encode(), [] if is_link(source) else [source])
+        return _write_notebook(copy, format_session_cell(copy.name))
 
 
 def _print_copy_report(report: notebooks.LessonCopyReport, folder: Path, lang: str) -> None:
@@ -136,28 +165,34 @@ def create_import_notebook(folder: Path, source: Path, lang: str) -> Path:
     original = str(source)
     data = read_bytes(original)
     sanitized = parse_config(data).dump_sanitized()
-    target_folder = folder / lang / "own"
-    target_folder.mkdir(parents=True, exist_ok=True)
     content = data if sanitized is None else sanitized.encode()
     if source.suffix in (".bz2", ".gz"):  # The copy is decompressed.
         source = source.with_suffix("" if source.stem.endswith((".xml", ".txt")) else ".xml")
-    names = (source.name if number == 1 else f"{source.stem}-{number}{source.suffix}" for number in count(1))
-    copy = next(
-        target_folder / name
-        for name in names
-        if not (target_folder / name).exists() or (target_folder / name).read_bytes() == content
-    )
-    if not (copy.exists() and copy.samefile(original)):
-        write_bytes(str(copy), content, sources=[original])
-    notebook = target_folder / f"{copy.stem}.ipynb"
-    if not notebook.exists():
-        write_text(str(notebook), json.dumps(_build_notebook(copy.name, lang), ensure_ascii=False, indent=1) + "\n")
-    return notebook.relative_to(folder)
-
-
-def _build_notebook(file: str, lang: str) -> dict[str, Any]:
+    copy = _write_copy(folder / lang / "own" / source.name, content, [original])
     imports = "from pathlib import Path\n\nfrom hasim.lab import import_cluster"
-    code = f"{imports}\n\nimport_cluster(Path({file!r}), lang={lang!r})"
+    code = f"{imports}\n\nimport_cluster(Path({copy.name!r}), lang={lang!r})"
+    return _write_notebook(copy, code).relative_to(folder)
+
+
+def _write_copy(target: Path, content: bytes, sources: list[str]) -> Path:
+    """Write a file with the permissions of its sources. Number its name if a different file already has it."""
+    target.parent.mkdir(parents=True, exist_ok=True)
+    paths = (target if number == 1 else target.with_stem(f"{target.stem}-{number}") for number in count(1))
+    copy = next(path for path in paths if not path.exists() or path.read_bytes() == content)
+    if not (copy.exists() and any(map(copy.samefile, sources))):
+        write_bytes(str(copy), content, sources=sources)
+    return copy
+
+
+def _write_notebook(file: Path, code: str) -> Path:
+    """Create a notebook with one cell beside a file, unless it exists."""
+    notebook = file.with_suffix(".ipynb")
+    if not notebook.exists():
+        write_text(str(notebook), json.dumps(_build_notebook(code), ensure_ascii=False, indent=1) + "\n")
+    return notebook
+
+
+def _build_notebook(code: str) -> dict[str, Any]:
     cell: dict[str, Any] = {
         "cell_type": "code",
         "id": "board",

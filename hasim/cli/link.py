@@ -1,4 +1,4 @@
-"""``hasim link``: print the URLs that open a lesson without an installation."""
+"""``hasim link``: print the URLs that open a lesson or a session without an installation."""
 
 from __future__ import annotations
 
@@ -17,19 +17,26 @@ from hasim.cli.hosted_lesson_links import (
     build_content_links,
     build_launch_links,
     find_repository,
+    list_service_urls,
 )
+from hasim.cli.input_files import load_session
 from hasim.cli.lab import LESSON_HELP, resolve_lesson
+from hasim.course.lessons.compiled import Edition
 from hasim.course.lessons.notebooks import (
     detect_system_language,
     find_lesson,
     find_lessons_folder,
     resolve_lesson_language,
 )
+from hasim.course.lessons.shared_session import build_session_url
 from hasim.host_files import read_text
 from hasim.i18n import translate
+from hasim.replay.files.share_link import LinkError, encode_link
+from hasim.simulator.tools.equivalents.verbs import CRM
 
 EXAMPLES = (
     "hasim link --lesson 5",
+    "hasim link --session session.jsonl",
     "hasim link --lang ja --hub https://hub.example.org",
     "hasim link --content-repo https://github.com/you/lessons --lesson week3.ipynb",
 )
@@ -41,9 +48,10 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_argument("--name", default="", help="name of the repository (default: from pyproject.toml)")
     parser.add_argument("--branch", default="main", help="branch to open (default: %(default)s)")
     parser.add_argument("--lesson", default="", help=f"{LESSON_HELP}; with --content-repo, a notebook's path in it")
+    parser.add_argument("--session", default="", metavar="FILE", help="session file or link to open in the playground")
     parser.add_argument("--content-repo", default="", metavar="URL", help="public Git repository with your own lessons")
     parser.add_argument("--content-branch", default="", metavar="BRANCH", help="branch of --content-repo to open")
-    parser.add_argument("--hub", default="", metavar="URL", help="URL of a JupyterHub that has nbgitpuller")
+    parser.add_argument("--hub", default="", metavar="URL", help="URL of a JupyterHub (lessons need nbgitpuller)")
     parser.add_argument("--site", default="", metavar="URL", help="URL of the JupyterLite site (default: GitHub Pages)")
     parser.add_language_option(None, "the system language")
 
@@ -51,11 +59,16 @@ def add_arguments(parser: CommandParser) -> None:
 def run(args: Namespace) -> ExitStatus:
     """Print one link per service."""
     lang = args.lang or detect_system_language()
+    if args.session and (args.lesson or args.content_repo):
+        raise CommandError("--session cannot be combined with --lesson or --content-repo", ExitStatus.USAGE)
     if args.lesson.endswith((".md", ".ipynb")) and not (args.content_repo or find_lesson(args.lesson, lang)):
         raise CommandError(f"{args.lesson}: for your own lesson, add --content-repo URL", ExitStatus.USAGE)
     owner, name = args.owner or _find_repository()[0], args.name or _find_repository()[1]
     try:
-        if args.content_repo:
+        if args.session:
+            services = list_service_urls(owner, name, args.branch, hub=args.hub, site=args.site)
+            links = _build_session_links(args.session, services, lang)
+        elif args.content_repo:
             links = build_content_links(
                 owner,
                 name,
@@ -64,18 +77,34 @@ def run(args: Namespace) -> ExitStatus:
                 args.lesson,
                 content_branch=args.content_branch,
                 hub=args.hub,
-            )
+            )._asdict()
         else:
             notebook = f"{resolve_lesson_language(lang)}/{resolve_lesson(args.lesson, lang)}.ipynb"
-            links = build_launch_links(owner, name, args.branch, notebook, hub=args.hub, site=args.site)
+            links = build_launch_links(owner, name, args.branch, notebook, hub=args.hub, site=args.site)._asdict()
     except LaunchLinkError as error:
         raise CommandError(str(error), ExitStatus.USAGE) from error
-    for service, url in links._asdict().items():
+    for service, url in links.items():
         if url:
             print(f"{translate(f'link.{service}', lang)}: {url}")
     if PLACEHOLDER == (owner, name):
         print_error(translate("link.placeholder", lang))
     return ExitStatus.OK
+
+
+def _build_session_links(source: str, services: dict[str, str], lang: str) -> dict[str, str]:
+    """Return the URL for each service that can carry the session, and report the others."""
+    text = load_session(source).dumps()
+    links = {}
+    for service, base_url in services.items():
+        try:
+            links[service] = build_session_url(service, base_url, encode_link(text), Edition(lang, CRM))
+        except LinkError:
+            print_error(f"{translate(f'link.{service}', lang)}: {translate('save.link.too_large', lang)}")
+    if not links:
+        raise CommandError(translate("link.use_file", lang), ExitStatus.INVALID_DATA)
+    if len(links) < len(services):
+        print_error(translate("link.use_file", lang))
+    return links
 
 
 def _find_repository() -> tuple[str, str]:

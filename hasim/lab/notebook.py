@@ -31,9 +31,12 @@ class CellState:
 
 @dataclass(slots=True)
 class PageState:
-    """Whether the JupyterLab extension has connected to this kernel."""
+    """Whether the JupyterLab extension has connected to this kernel, and from where."""
 
     has_extension: bool = False
+    service: str = ""
+    """The kind of server that the page sees: "hub" or "local"."""
+    server_url: str = ""
 
 
 CELL = CellState()

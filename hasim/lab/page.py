@@ -8,6 +8,7 @@ from pathlib import Path
 import ipywidgets as widgets
 
 from hasim.course.lessons.notebooks import is_installed_lesson
+from hasim.course.lessons.shared_session import is_session_notebook
 from hasim.lab import kernel
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
@@ -18,11 +19,12 @@ from hasim.lab.record import RECORD
 from hasim.lab.widgets.static_copy import LIVE_WIDGETS
 
 
-def connect(saved_json: str, notebook_path: str = "") -> None:
+def connect(saved_json: str, notebook_path: str = "", service: str = "", server_url: str = "") -> None:
     """Adopt the notebook's record, let a lesson continue from any cell, and send the state to the page."""
     if notebook_path:  # Jupyter Server sets this variable, which names the autosave files, but JupyterLite does not.
         os.environ.setdefault("JPY_SESSION_NAME", notebook_path)
     PAGE.has_extension = True
+    PAGE.service, PAGE.server_url = service, server_url
     register_magics()
     register_cell_hook()
     RECORD.connect(saved_json)
@@ -78,7 +80,8 @@ def check_autorun(path: str, sources: list[str]) -> None:
     A cell's imports search the notebook's folder first, so that folder must not contain any modules.
     """
     suffixes = tuple(all_suffixes())
-    if is_installed_lesson(path, sources) and not any(
+    is_known = is_installed_lesson(path, sources) or is_session_notebook(sources)
+    if is_known and not any(
         file.name.lower().endswith(suffixes) or file.is_symlink() for file in Path.cwd().rglob("*")
     ):
         send_to_page("hasim.autorun", {})

@@ -19,6 +19,8 @@ from hasim.cli.hosted_lesson_links import (
     find_repository,
 )
 from hasim.course.lessons.compiled import LESSONS
+from hasim.replay.files.share_link import decode_link, is_link
+from hasim.session import Session
 from tests.support import ROOT
 
 LESSON = "ja/05-scores-and-constraints.ipynb"
@@ -39,6 +41,37 @@ def test_hub_link_pulls_repository_and_opens_lesson() -> None:
     assert ["try/this"] == query["branch"]
     assert query["repo"][0].endswith("/some-one/hasim")
     assert [f"lab/tree/hasim/notebooks/{LESSON}"] == query["urlpath"]
+
+
+def print_session_links(session: Session, folder: Path) -> int:
+    session.save(folder / "s.jsonl")
+    options = ["--owner", "o", "--name", "n", "--hub", "https://hub.example.org", "--lang", "en"]
+    return main(["link", "--session", str(folder / "s.jsonl"), *options])
+
+
+def test_session_links_carry_masked_session(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    session = Session("bare")
+    session.run("node1", "mysql -pCANARY")
+    assert print_session_links(session, tmp_path) == 0
+    urls = [line.split()[-1] for line in capsys.readouterr().out.splitlines()]
+    assert all(is_link(url) and "-pREDACTED1" in decode_link(url) for url in urls)
+    binder, hub, lite, local = map(urlsplit, urls)
+    assert (hub.path, lite.path, local.path) == ("/hub/user-redirect/lab", "/n/live/lab/index.html", "/lab")
+    # BinderHub resolves `urlpath` against the URL of the new server, and adds a token to its query.
+    assert parse_qs(binder.query) == {"urlpath": [f"lab?{local.query}"]}
+
+
+@pytest.mark.parametrize(("size", "link_count", "status"), [(300, 2, 0), (1000, 0, 65)])
+def test_large_session_is_offered_as_file(
+    size: int, link_count: int, status: int, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    session = Session("bare")
+    session.write("node1", "/root/x", str([hash((1, each)) for each in range(size)]))
+    assert print_session_links(session, tmp_path) == status
+    out, err = capsys.readouterr()
+    assert len(out.splitlines()) == link_count
+    assert "Binder" in err
+    assert "hasim lab FILE" in err
 
 
 def test_own_lesson_is_pulled_into_the_binder_image(capsys: pytest.CaptureFixture[str]) -> None:

@@ -17,7 +17,9 @@ from jupyter_client.manager import start_new_kernel
 
 from hasim.cli import lab, main
 from hasim.course.lessons import notebooks
+from hasim.course.lessons.shared_session import is_session_notebook
 from hasim.importers import parse_config
+from hasim.session import Session
 from scripts.browser import find_free_port
 
 
@@ -70,6 +72,30 @@ def test_existing_copy_is_not_overwritten(opened: list[tuple[Path, str]], tmp_pa
     assert main(["lab"]) == 0
     assert edited.read_text(encoding="utf-8") == "my own notes"
     assert (tmp_path / "mine" / "ja" / "01-failover.ipynb").exists()  # Missing lessons are restored.
+
+
+@pytest.mark.slow
+def test_each_session_gets_its_own_notebook(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
+    file = tmp_path / "週 3's.jsonl"
+    for scenario in ("bare", "tutorial"):
+        Session(scenario).save(file)
+        assert main(["lab", str(file)]) == 0
+    assert main(["lab", f"https://example.org/lab?hasim={Session('two-servers').to_link()}"]) == 0
+    scenarios = []
+    for folder, name in opened:
+        [cell] = json.loads((folder / name).read_bytes())["cells"]
+        assert is_session_notebook([cell["source"]])
+        assert not is_session_notebook([cell["source"] + "; exit()"])
+        scenarios.append(Session.load((folder / name).with_name(cell["source"].split('"')[1])).replay.scenario)
+    assert scenarios == ["bare", "tutorial", "two-servers"]
+
+
+@pytest.mark.slow
+def test_unreadable_session_is_not_opened(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
+    (tmp_path / "bad.jsonl").write_text("nonsense\n")
+    sources = tmp_path / "missing.jsonl", tmp_path / "bad.jsonl", "https://example.org/lab?hasim=hasim1.abc"
+    assert [main(["lab", str(source)]) for source in sources] == [66, 65, 65]
+    assert opened == []
 
 
 LESSON = Path("en", "01-failover.ipynb")

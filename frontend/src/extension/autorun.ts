@@ -1,6 +1,7 @@
 // Runs the set-up cell of an installed lesson when it opens, so that the cluster appears without a key press.
 // The course index runs whenever it comes to the front, because the progress that it shows would be out of date.
 // Enabled by the page option `hasimAutorun`, which `hasim lab`, Binder and the JupyterLite site set.
+// The notebook of a share link runs without that option.
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import { PageConfig } from "@jupyterlab/coreutils";
@@ -10,6 +11,7 @@ import type { Connection } from "./connection";
 import type { LessonFlow } from "./lesson_flow";
 import { isCodeCell, listOutputs } from "./notebooks";
 import { RECORD_KEY } from "./record";
+import { isFromLink } from "./share_link";
 
 const VISIBILITY_POLL_MS = 200;
 
@@ -21,7 +23,7 @@ export async function attachAutorun(
   flow: LessonFlow,
   ready: Promise<void>,
 ): Promise<void> {
-  if (PageConfig.getOption("hasimAutorun") !== "true") return;
+  if (PageConfig.getOption("hasimAutorun") !== "true" && !isFromLink(panel.context.path)) return;
   const { content: notebook, context } = panel;
   const listSources = () => [...context.model.cells].filter(isCodeCell).map((cell) => cell.sharedModel.getSource());
   const isIndex = () => listSources()[0]?.endsWith("; show_progress()");

@@ -5,7 +5,6 @@ import { Dialog, showDialog, ToolbarButton } from "@jupyterlab/apputils";
 import { PageConfig, PathExt } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
-import type { Contents } from "@jupyterlab/services";
 import { Widget } from "@lumino/widgets";
 import { createBox, createElement } from "../dom";
 import { hasWork, isCopyOf, listExtraCells, parseNotebook } from "./backup_content";
@@ -13,7 +12,7 @@ import { MESSAGES } from "./backup_messages";
 import { attachOfflineNotice } from "./backup_offline";
 import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
 import type { Connection } from "./connection";
-import { getLanguage } from "./notebooks";
+import { getLanguage, saveNewNotebook } from "./notebooks";
 
 const COPY_DELAY_MS = 2000;
 const OPEN_COMMAND = "hasim:continue-from-file";
@@ -148,14 +147,7 @@ class Backup {
   private async saveBeside(content: INotebookContent, name: string, suffix = ""): Promise<string> {
     const { contents } = this.app.serviceManager;
     const folder = PathExt.dirname(this.panel.context.path);
-    const files: Contents.IModel[] = (await contents.get(folder)).content;
-    const names = new Set(files.map((file) => file.name.toLowerCase()));
-    const stem = PathExt.basename(name, PathExt.extname(name)) + suffix;
-    let unused = `${stem}.ipynb`;
-    for (let number = 2; names.has(unused.toLowerCase()); number++) unused = `${stem}-${number}.ipynb`;
-    const path = PathExt.join(folder, unused);
-    await contents.save(path, { type: "notebook", format: "json", content });
-    return path;
+    return saveNewNotebook(contents, folder, PathExt.basename(name, PathExt.extname(name)) + suffix, content);
   }
 
   async deleteAllCopies(): Promise<void> {

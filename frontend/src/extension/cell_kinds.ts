@@ -10,6 +10,7 @@ const PATTERNS: [CellKind, RegExp][] = [
     "setup",
     /^from hasim\.lab import [\w, ]+(; (session, board = start_lesson|show_progress|practice|on_call|short_test|open_playground|demo)\([\w"=, -]*\))?$/,
   ],
+  ["setup", /^from hasim\.lab import open_playground; open_playground\(session="[\p{L}\p{N}_.-]+"\)$/u],
   ["step", /^your_turn\("[\w/-]+"\)$/],
   ["exercise", /^((exercise|incident)\("[\w/-]+"(, \w+=\w+)*\)|on_call\(\))$/],
   ["question", /^%%predict /],

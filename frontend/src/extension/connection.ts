@@ -6,6 +6,7 @@ import type { Contents, Kernel } from "@jupyterlab/services";
 import { Signal } from "@lumino/signaling";
 import { RECONNECTED_EVENT } from "../widgets/host";
 import { RECORD_KEY } from "./record";
+import { locateServer } from "./share_link";
 
 /** `offline` means that the server or the kernel cannot be reached, and `stopped` that the notebook has no kernel. */
 export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped";
@@ -112,11 +113,11 @@ export class Connection {
     this.kernel?.requestExecute(request).done.catch(() => {}); // the kernel may end before it answers
   }
 
-  /** Pass the notebook's record and path to the kernel, and request its state. */
+  /** Pass the notebook's record and location to the kernel, and request its state. */
   sendHandshake(): void {
     if (!this.kernel) return;
     const { model, path } = this.panel.context;
-    this.call("connect", JSON.stringify(model.getMetadata(RECORD_KEY) ?? null), path);
+    this.call("connect", JSON.stringify(model.getMetadata(RECORD_KEY) ?? null), path, ...locateServer());
   }
 
   private attachKernel(): void {

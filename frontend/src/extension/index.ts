@@ -19,6 +19,7 @@ import { attachNotebookState } from "./notebook_state";
 import { createCloseSignal, getLanguage, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { attachRecord } from "./record";
+import { shareLinkPlugin } from "./share_link";
 import { usesHasim } from "./usage";
 import { widgetsPlugin } from "./widgets";
 
@@ -94,4 +95,4 @@ const notebookPlugin: JupyterFrontEndPlugin<void> = {
   },
 };
 
-export default [widgetsPlugin, notebookPlugin];
+export default [widgetsPlugin, notebookPlugin, shareLinkPlugin];

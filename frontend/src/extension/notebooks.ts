@@ -1,7 +1,10 @@
-// Queries on an open notebook.
+// Queries on an open notebook, and the creation of a new one.
 
 import type { ICellModel, ICodeCellModel } from "@jupyterlab/cells";
+import { PathExt } from "@jupyterlab/coreutils";
+import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { INotebookModel, NotebookPanel } from "@jupyterlab/notebook";
+import type { Contents } from "@jupyterlab/services";
 import { chooseLanguage, type Language } from "../texts";
 
 export const WIDGET_MIME_TYPE = "application/vnd.jupyter.widget-view+json";
@@ -28,4 +31,20 @@ export function createCloseSignal(panel: NotebookPanel): AbortSignal {
   const controller = new AbortController();
   panel.disposed.connect(() => controller.abort());
   return controller.signal;
+}
+
+/** Save a notebook under an unused name that starts with `stem`, and return its path. */
+export async function saveNewNotebook(
+  contents: Contents.IManager,
+  folder: string,
+  stem: string,
+  content: INotebookContent,
+): Promise<string> {
+  const files: Contents.IModel[] = (await contents.get(folder, { content: true })).content;
+  const names = new Set(files.map((file) => file.name.toLowerCase()));
+  let unused = `${stem}.ipynb`;
+  for (let number = 2; names.has(unused.toLowerCase()); number++) unused = `${stem}-${number}.ipynb`;
+  const path = PathExt.join(folder, unused);
+  await contents.save(path, { type: "notebook", format: "json", content });
+  return path;
 }

@@ -3,20 +3,27 @@
 import json
 from collections.abc import Callable, Mapping, Sequence
 from html import escape
+from pathlib import Path
 from typing import Any, Final
 
 import ipywidgets as widgets
+from IPython.core.error import UsageError
 
+from hasim.core.cib import CibError
 from hasim.course.lessons.notebooks import language
 from hasim.explain.live.preventions import QUORUM_DEVICE
+from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab.board import Board
+from hasim.lab.dock import DOCK
 from hasim.lab.lesson.downtime_panel import DowntimePanel
 from hasim.lab.lesson.settings_form import SettingsForm
 from hasim.lab.model.user_actions import StepOutcome
+from hasim.lab.panels.save_open import replay_session_file
 from hasim.lab.widgets.base import ALERT_STYLE, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
+from hasim.replay.files.share_link import decode_link, is_link
 from hasim.replay.scenarios.config_files import TUTORIAL_RESOURCES
 from hasim.replay.scenarios.site_network import QNETD_ADDRESS
 from hasim.session import Session
@@ -143,9 +150,13 @@ class SettingsPanel:
 class Playground:
     """The controls that build the cluster on `board` and measure its availability."""
 
-    def __init__(self, start: str, environment: Mapping[str, Any], lang: str) -> None:
+    def __init__(self, start: str, environment: Mapping[str, Any], lang: str, shared: Session | None = None) -> None:
         self._lang, self._environment = lang, {"os": DEFAULT_OS, **environment}
-        self.board = Board(self._create_session(start), title=translate("playground.title", lang))
+        # The inputs of a shared session would displace the saved work that the Board is about to resume.
+        initial = self._create_session(start) if shared is None or DOCK.resuming else shared
+        self.board = Board(initial, lang=lang, title=translate("playground.title", lang))
+        if shared is not None and DOCK.resuming and self.board.session is initial:  # Nothing was saved.
+            self.board.open(shared)
         self._is_refreshing = False
         options = [(translate(f"playground.start.{name}", lang), name) for name in SCENARIOS]
         self.start = widgets.Dropdown(options=options, description=translate("playground.start", lang))
@@ -254,7 +265,23 @@ def _list_node_commands(before: Sequence[str], after: Sequence[str], tools: str)
     return commands + [remove.format(first=before[0], node=node) for node in before if node not in after]
 
 
-def open_playground(start: str | None = None, *, lang: str | None = None, **environment: Any) -> Playground:
+def _open_shared(source: str, lang: str) -> Playground:
+    try:
+        text = decode_link(source) if is_link(source) else read_text(source, cut=True)
+        session, problems = replay_session_file(text, lang)
+    except (OSError, ValueError, CibError) as error:
+        # IPython shows this error without a traceback.
+        raise UsageError(translate("playground.unreadable", lang, error=error)) from error
+    playground = Playground("web", {}, lang, session)
+    if problems:
+        message = escape(" ".join(problems))
+        playground.builder.message.value = f'<div role="alert" style="{ALERT_STYLE}">{message}</div>'
+    return playground
+
+
+def open_playground(
+    start: str | None = None, *, session: str | Path | None = None, lang: str | None = None, **environment: Any
+) -> Playground:
     """Show a cluster on a Board, with tabs for its nodes, resources and constraints, settings, and availability.
 
     Parameters
@@ -263,6 +290,8 @@ def open_playground(start: str | None = None, *, lang: str | None = None, **envi
         The web cluster of lesson 1, a cluster without services, the web cluster with a quorum device, or freshly
         installed servers. The clusters have a fence device and respect quorum. The default is "bare" if `environment`
         is given, and otherwise "web".
+    session : str or pathlib.Path, optional
+        A share link or the path of a session file to open instead of `start`. The file is not modified.
     lang : str, optional
         The interface language. Defaults to the notebook's language.
     **environment
@@ -278,6 +307,8 @@ def open_playground(start: str | None = None, *, lang: str | None = None, **envi
     ------
     ValueError
         If an argument is invalid, or if `environment` is combined with a running cluster.
+    IPython.core.error.UsageError
+        If `session` cannot be read or replayed.
 
     Examples
     --------
@@ -286,6 +317,10 @@ def open_playground(start: str | None = None, *, lang: str | None = None, **envi
     >>> open_playground(os="ubuntu", nodes=["web1", "web2"]).board.session.nodes
     ('web1', 'web2')
     """
+    if session is not None:
+        if start or environment:
+            raise ValueError("session cannot be combined with start or with the options of bare servers")
+        return _open_shared(str(session), lang or language())
     start = start or ("bare" if environment else "web")
     if start not in SCENARIOS:
         raise ValueError(f"start must be one of {', '.join(SCENARIOS)}, not {start!r}")

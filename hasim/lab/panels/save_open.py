@@ -1,24 +1,56 @@
 """The panel for saving a session as a file, link or report, and for opening a session."""
 
+import os
+import sys
+import warnings
 from html import escape
 from typing import Any
+from urllib.parse import urlsplit
 
 import ipywidgets as widgets
 
 from hasim.core.cib import CibError
 from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.course.lessons.compiled import Edition
+from hasim.course.lessons.shared_session import build_session_url
 from hasim.export.report import PredictionRow, render_report
-from hasim.i18n import translate
-from hasim.lab.model.autosave import describe_replay_mismatch
+from hasim.i18n import join_sentences, translate
+from hasim.lab.model.autosave import ProgressCallback, describe_replay_mismatch
 from hasim.lab.model.controller import BoardController
+from hasim.lab.notebook import PAGE
 from hasim.lab.widgets.base import PANEL_STYLE, create_button
+from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.files.autosave_journal import drop_partial_line
-from hasim.replay.files.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
-from hasim.session import ReplayError, Session
+from hasim.replay.files.share_link import LinkError
+from hasim.session import ReplayError, Session, SessionError
 
 MAX_MEBIBYTES = 16
 """The maximum size of a session file that can be opened."""
+LOOPBACK_HOSTS = ("localhost", "127.0.0.1", "::1")
+
+
+def replay_session_file(text: str, lang: str, progress: ProgressCallback | None = None) -> tuple[Session, list[str]]:
+    """Replay as much of a file as possible, and list what went wrong. Raise ValueError or CibError if nothing works."""
+    if len(text) > MAX_MEBIBYTES * 2**20:
+        raise SessionError(translate("save.too_large", lang, most=MAX_MEBIBYTES))
+    problems = []
+    try:
+        session = Session.loads(drop_partial_line(text.strip() + "\n"), progress)
+    except ReplayError as error:
+        session = error.partial_session
+        if not session.history:
+            raise
+        problems.append(translate("save.opened.partial", lang, count=len(session.history), error=error))
+    return session, [*problems, *describe_replay_mismatch(session, lang)]
+
+
+def _locate_service() -> tuple[str, str]:
+    """Return the service that runs this kernel and its URL, which is empty in a page without the extension."""
+    host, request = os.environ.get("BINDER_LAUNCH_HOST"), os.environ.get("BINDER_PERSISTENT_REQUEST")
+    if host and request:  # This server is private and temporary, so the link launches the same commit again.
+        return "binder", f"{host.rstrip('/')}/{request}"
+    return "lite" if sys.platform == "emscripten" else PAGE.service, PAGE.server_url
 
 
 class SaveOpenPanel:
@@ -28,15 +60,8 @@ class SaveOpenPanel:
         self._controller, self._lang = controller, lang
         self._shown = ""
         self._file, self._report, self._note = widgets.HTML(), widgets.HTML(), widgets.HTML()
-        self._link = widgets.Textarea(
-            description=translate("save.link.label", lang), rows=3, layout=widgets.Layout(width="98%", display="none"),
-            style={"description_width": "initial"},
-        )  # fmt: skip
+        self._link = CommandList(lang)
         self._hint = widgets.HTML()
-        self._paste = widgets.Textarea(
-            description=translate("save.paste", lang), rows=3, layout=widgets.Layout(width="98%"),
-            style={"description_width": "initial"},
-        )  # fmt: skip
         self._upload = widgets.FileUpload(
             accept=".jsonl,.txt",
             description=translate("save.upload", lang),
@@ -46,14 +71,12 @@ class SaveOpenPanel:
         self._upload.observe(self._on_upload, "value")
         as_link = create_button(translate("save.link", lang), self._make_link, icon="link")
         as_report = create_button(translate("save.report", lang), self._make_report, icon="file-text-o")
-        opens = create_button(translate("save.open", lang), self._open_pasted, icon="folder-open-o")
-        named = {"link": as_link, "link-text": self._link, "report": as_report, "paste": self._paste, "open": opens}
-        for key, made in {**named, "upload": self._upload}.items():
+        for key, made in {"link": as_link, "url": self._link, "report": as_report, "upload": self._upload}.items():
             made.add_class(f"hasim-save-{key}")
         out = widgets.HBox([self._file, as_link, as_report, self._report])
-        into = widgets.HBox([self._upload, opens])
+        into = widgets.HBox([self._upload])
         self._where = widgets.HTML()
-        self.widget = widgets.VBox([self._where, out, self._link, self._hint, self._paste, into, self._note])
+        self.widget = widgets.VBox([self._where, out, self._link, self._hint, into, self._note])
 
     def refresh(self) -> None:
         """Offer the current session for download, and hide any link or report generated from an earlier state."""
@@ -64,7 +87,7 @@ class SaveOpenPanel:
         self._file.value = render_download_link(
             text, "session.jsonl", "text/plain", translate("save.export", self._lang), "save-file"
         )
-        self._link.layout.display = "none"
+        self._link.lines = []
         self._hint.value = ""
         self._report.value = ""
         autosave = self._controller.autosave
@@ -79,16 +102,28 @@ class SaveOpenPanel:
         return f'<div role="{role}" lang="{self._lang}" style="{PANEL_STYLE}">{escape(text)}</div>' if text else ""
 
     def _make_link(self) -> None:
-        try:
-            link = self._controller.session.to_link()
-        except LinkError:
-            self._link.layout.display = "none"
-            self._hint.value = self._sheet(translate("save.link.too_large", self._lang, most=MAX_CHARACTERS), "alert")
+        service, base_url = _locate_service()
+        if not base_url:
+            self._offer_file(translate("save.link.unavailable", self._lang))
             return
-        self._link.value = link
-        self._link.layout.display = None
-        hint = translate("save.link.hint", self._lang, count=len(link), most=MAX_CHARACTERS)
-        self._hint.value = self._sheet(hint)
+        try:
+            with warnings.catch_warnings(record=True, action="always", category=UserWarning) as unmasked:
+                encoded = self._controller.session.to_link()
+            url = build_session_url(service, base_url, encoded, Edition(self._lang, self._controller.tools))
+        except LinkError:
+            self._offer_file(translate("save.link.too_large", self._lang))
+        except SessionError:
+            self._offer_file(translate("save.link.cannot_mask", self._lang))
+        else:
+            self._link.lines = [{"tool": "", "text": url}]
+            is_private = urlsplit(url).hostname in LOOPBACK_HOSTS
+            self._hint.value = self._sheet(translate("save.link.local" if is_private else "save.link.hint", self._lang))
+            if unmasked:
+                self._hint.value += self._sheet(translate("save.link.unmasked", self._lang), "alert")
+
+    def _offer_file(self, reason: str) -> None:
+        message = join_sentences([reason, translate("save.link.use_file", self._lang)], self._lang)
+        self._hint.value = self._sheet(message, "alert")
 
     def _make_report(self) -> None:
         predictions = [PredictionRow(*judged.to_row()) for judged in self._controller.prediction_log.graded]
@@ -116,31 +151,14 @@ class SaveOpenPanel:
                 self._open(text)
         self._upload.value = ()
 
-    def _open_pasted(self) -> None:
-        if self._paste.value.strip():
-            self._open(self._paste.value)
-        else:
-            self._note.value = self._sheet(translate("save.empty", self._lang), "alert")
-
     def _open(self, text: str) -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
-        if len(text) > MAX_MEBIBYTES * 2**20:
-            self._show_error(translate("save.too_large", self._lang, most=MAX_MEBIBYTES))
-            return
         try:
-            kept = decode_link(text) if is_link(text) else drop_partial_line(text.strip() + "\n")
-            session = Session.loads(kept, self._progress("save.opening"))
-            opened = translate("save.opened", self._lang, count=len(session.history))
-        except ReplayError as error:
-            session = error.partial_session
-            if not session.history:
-                self._show_error(str(error))
-                return
-            opened = translate("save.opened.partial", self._lang, count=len(session.history), error=error)
+            session, problems = replay_session_file(text, self._lang, self._progress("save.opening"))
         except (ValueError, CibError) as error:
             self._show_error(str(error))
-            return
-        self._controller.open(session, note="\n".join([opened, *describe_replay_mismatch(session, self._lang)]))
+        else:
+            self._controller.open(session, note="\n".join(problems))
 
     def _show_error(self, reason: str) -> None:
         self._note.value = self._sheet(translate("save.unreadable", self._lang, error=reason), "alert")

@@ -42,6 +42,7 @@ _DICTIONARY: Final = (
 
 _LINK_PATTERN: Final = re.compile(r"hasim(\d+)\.([\w-]+)\.([\w-]{6})(?![\w-])", re.ASCII)
 _PREFIX_PATTERN: Final = re.compile(r"hasim\d+\.", re.ASCII)
+_START_PATTERN: Final = re.compile(r"(https?://\S*(#|=|%3D))?hasim\d+\.", re.ASCII)
 
 
 class LinkError(SessionError):
@@ -49,8 +50,8 @@ class LinkError(SessionError):
 
 
 def is_link(text: str) -> bool:
-    """Return whether a string or its URL fragment starts with the session link prefix."""
-    return _PREFIX_PATTERN.match(text.strip().rpartition("#")[2]) is not None
+    """Return whether a string is an encoded session or a URL with one, even if it is truncated."""
+    return _START_PATTERN.match(text.strip()) is not None
 
 
 def encode_link(session_file: str) -> str:

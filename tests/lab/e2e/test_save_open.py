@@ -58,8 +58,7 @@ def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Pa
     lab_page.click(".hasim-action-kill")
     lab_page.open_tab("save")
     page.click(".hasim-save-link")
-    page.wait_for_function("() => document.querySelector('.hasim-save-link-text textarea').value.startsWith('hasim1.')")
-    link = page.input_value(".hasim-save-link-text textarea")
+    link = page.inner_text(".hasim-save-url code")
     saved = download(lab_page, ".hasim-save-file", tmp_path / "session.jsonl")
     assert Session.loads(saved).world == Session.from_link(link).world
     page.click(".hasim-save-report")
@@ -68,12 +67,6 @@ def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Pa
     report = download(lab_page, ".hasim-save-report-file", tmp_path / "report.html")
     assert '<html lang="ja">' in report
     assert "httpd は node1 で 1 回故障しました" in report
-    lab_page.click(".hasim-action-undo")
-    lab_page.open_tab("save")
-    page.fill(".hasim-save-paste textarea", f"https://example.org/#{link}")
-    lab_page.click(".hasim-save-open")
-    lab_page.wait_for_resource("httpd", "node1", "1/3")
-    lab_page.open_tab("save")
     three = Session("two-servers", nodes=["x", "y", "z"])
     (tmp_path / "three.jsonl").write_text(three.dumps(), encoding="utf-8")
     choose_file(lab_page, ".hasim-save-upload", tmp_path / "three.jsonl")

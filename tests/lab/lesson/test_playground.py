@@ -1,9 +1,11 @@
 """Tests for the playground notebook and its form."""
 
 import re
+from pathlib import Path
 from typing import Any
 
 import pytest
+from IPython.core.error import UsageError
 
 from hasim import Session
 from hasim.core.settings import get_settings
@@ -13,6 +15,7 @@ from hasim.lab.magics.shell import on
 from hasim.lab.model.relations import describe_constraint
 from hasim.lab.widgets.cluster_builder import RemovableList
 from hasim.replay.editing.settings import read_setting
+from hasim.replay.files.share_link import encode_link
 from hasim.views.comparison import format_value
 from scripts import browser
 from tests.support import ROOT
@@ -363,3 +366,21 @@ def test_infinite_location_score_against_infinite_stickiness(relation: str, node
     assert playground.board.session.running()["httpd"] == [host]
     assert ("stickiness" in builder.message.value) == (relation == "always")
     assert builder.constraint_button.disabled
+
+
+@pytest.mark.parametrize(
+    "source",
+    ["hasim1.abc", "hasim1.abcdef.abcdef", "missing.jsonl", encode_link('{"hasim": 1, "scenario": "nowhere"}')],
+)
+def test_unreadable_session_says_what_to_do(source: str) -> None:
+    with pytest.raises(UsageError, match="Ask the sender"):
+        open_playground(session=source, lang="en")
+
+
+def test_hostile_link_affects_only_simulation(tmp_path: Path) -> None:
+    session = Session("tutorial")
+    session.run("node1", f"touch {tmp_path.as_posix()}/canary")
+    playground = open_playground(session=encode_link(session.dumps() + '{"at": "<script>", "run": "ls"}\n'))
+    assert len(playground.board.session.history) == 1
+    assert "&lt;script&gt;" in playground.builder.message.value
+    assert not (tmp_path / "canary").exists()

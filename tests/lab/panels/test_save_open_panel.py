@@ -11,8 +11,10 @@ import pytest
 
 from hasim.course.questions.predictions import Prediction
 from hasim.course.questions.question import ClusterQuestion
-from hasim.i18n import LANGUAGES
-from hasim.lab import Board, import_cluster, kernel
+from hasim.i18n import LANGUAGES, translate
+from hasim.lab import Board, import_cluster, kernel, open_playground
+from hasim.lab.notebook import PAGE
+from hasim.replay.files.share_link import decode_link
 from hasim.session import Session
 from tests.lab.board_inspection import get_items
 from tests.lab.sample_cibs import LIVE_CIB, STATIC_CIB
@@ -43,29 +45,61 @@ def test_download_contains_current_session(board: Board) -> None:
     assert read_download(panel._file.value) == ("session.jsonl", board.session.dumps())
 
 
-def test_link_restores_session_on_another_board(board: Board) -> None:
-    board.power("node1", False)
+@pytest.fixture
+def on_hub(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(PAGE, "service", "hub")
+    monkeypatch.setattr(PAGE, "server_url", "https://hub.example.org/")
+
+
+def make_link(board: Board) -> tuple[str, str]:
+    """Return the URL, if any, and the text below it."""
     panel = open_panel(board, "save")
     panel._make_link()
-    other = Board(Session("bare", lang=board.lang))
-    box = open_panel(other, "save")
-    box._paste.value = f"https://example.org/#{panel._link.value}"
-    box._open_pasted()
+    return "".join(row["text"] for row in panel._link.lines), panel._hint.value
+
+
+@pytest.mark.usefixtures("on_hub")
+def test_link_restores_session_in_playground(board: Board) -> None:
+    board.power("node1", False)
+    url, _ = make_link(board)
+    assert url.startswith(f"https://hub.example.org/hub/user-redirect/lab?edition={board.lang}&")
+    other = open_playground(session=url).board
     assert other.session.world == board.session.world
-    assert other.session.nodes == board.session.nodes
     assert kernel.get_session() is other.session
     board.undo()
-    assert open_panel(board, "save")._link.layout.display == "none"  # The link is stale after the undo.
+    assert open_panel(board, "save")._link.lines == []  # The link is stale after the undo.
 
 
-def test_oversized_link_shows_error(board: Board) -> None:
-    for number in range(30):
-        board.session.write("node1", "/root/x", str([hash((number, each)) for each in range(60)]))
-    board.controller.refresh()
-    panel = open_panel(board, "save")
-    panel._make_link()
-    assert "8000" in panel._hint.value
-    assert 'role="alert"' in panel._hint.value
+@pytest.mark.usefixtures("on_hub")
+def test_link_on_binder_launches_new_server(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("BINDER_LAUNCH_HOST", "https://binder.example.org/")
+    monkeypatch.setenv("BINDER_PERSISTENT_REQUEST", "v2/gh/o/n/1234")
+    assert make_link(board)[0].startswith("https://binder.example.org/v2/gh/o/n/1234?urlpath=lab%3F")
+
+
+@pytest.mark.usefixtures("on_hub")
+def test_link_masks_passwords_or_warns(board: Board) -> None:
+    board.session.run("node1", "mysql -pCANARY")
+    url, hint = make_link(board)
+    assert "CANARY" not in decode_link(url)
+    assert 'role="alert"' not in hint
+    board.session.run("node1", "key=/etc/hosts; test -f $key")
+    assert 'role="alert"' in make_link(board)[1]
+
+
+@pytest.mark.usefixtures("on_hub")
+def test_file_is_offered_if_link_is_too_long_for_platform(board: Board) -> None:
+    board.session.write("node1", "/root/x", str([hash((1, each)) for each in range(300)]))
+    assert board.session.to_link()
+    url, hint = make_link(board)
+    assert not url
+    assert translate("save.export", board.lang) in hint
+
+
+def test_file_is_offered_without_extension(board: Board) -> None:
+    url, hint = make_link(board)
+    assert not url
+    assert translate("save.export", board.lang) in hint
 
 
 def test_report_includes_predictions(board: Board) -> None:
@@ -104,8 +138,7 @@ def test_opening_session_file_replaces_board_nodes(board: Board) -> None:
 def test_invalid_input_leaves_session_unchanged(board: Board, text: str) -> None:
     session = board.session
     panel = open_panel(board, "save")
-    panel._paste.value = text
-    panel._open_pasted()
+    panel._open(text)
     assert 'role="alert"' in panel._note.value
     assert board.session is session
 
