@@ -132,7 +132,7 @@ class ServerForm:
         self._shown = environment
         for name, field in self.fields.items():
             value = environment.get(name, DEFAULT_OS if name == "os" else "")
-            field.value = value if isinstance(value, str) else " ".join(value)
+            field.value = value if isinstance(value, str) else " ".join(map(str, value))
         hint, call = translate("playground.call", self._lang), format_playground_call(environment)
         self.message.value = f'<div role="status">{escape(hint)}<br><code>{escape(call)}</code></div>'
 

@@ -384,3 +384,8 @@ def test_hostile_link_affects_only_simulation(tmp_path: Path) -> None:
     assert len(playground.board.session.history) == 1
     assert "&lt;script&gt;" in playground.builder.message.value
     assert not (tmp_path / "canary").exists()
+
+
+def test_link_with_numbers_as_node_names_fills_form() -> None:
+    playground = open_playground(session=encode_link('{"hasim": 1, "scenario": "bare", "nodes": [5, 6]}'))
+    assert playground.servers.fields["nodes"].value == "5 6"
