@@ -1935,7 +1935,7 @@ class Session(Replay):
         Returns
         -------
         str
-            Compressed text for `from_link`.
+            Compressed text for `from_link`. To get a URL that contains it, use the Board or ``hasim link --session``.
 
         Raises
         ------

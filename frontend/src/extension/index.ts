@@ -20,6 +20,7 @@ import { createCloseSignal, getLanguage, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { removePreviews } from "./previews";
 import { attachRecord } from "./record";
+import { shareLinkPlugin } from "./share_link";
 import { usesHasim } from "./usage";
 import { widgetsPlugin } from "./widgets";
 
@@ -96,4 +97,4 @@ const notebookPlugin: JupyterFrontEndPlugin<void> = {
   },
 };
 
-export default [widgetsPlugin, notebookPlugin];
+export default [widgetsPlugin, notebookPlugin, shareLinkPlugin];
