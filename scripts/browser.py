@@ -15,7 +15,7 @@ import time
 import urllib.error
 import urllib.request
 from ast import literal_eval
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from importlib.util import find_spec
@@ -120,7 +120,23 @@ def serve_lab(
     options += [*(f"--{app}.expose_app_in_browser=True" for app in ("LabApp", "JupyterNotebookApp"))]
     options += [f"--ServerApp.base_url={base_url}/"]
     address = f"http://127.0.0.1:{port}{base_url}"
-    with _run_server(["jupyterlab", *options], settings, f"{address}/api/status?token={token}", python) as process:
+    paths = {"JUPYTER_CONFIG_PATH": lab.SETTINGS, "JUPYTER_PATH": lab.SETTINGS}
+    probe = f"{address}/api/status?token={token}"
+    with _run_server(["jupyterlab", *options], settings, probe, paths, python) as process:
+        yield NotebookServer(folder, address, token, process)
+
+
+@contextmanager
+def serve_unconfigured(module: str, folder: Path, settings: Path, python: Path) -> Iterator[NotebookServer]:
+    """Run "jupyterlab" or "notebook" on loopback without hasim's settings. The user's data is in ``settings/data``."""
+    port, token = find_free_port(), secrets.token_hex(16)
+    settings.mkdir(parents=True, exist_ok=True)
+    options = [f"--port={port}", f"--notebook-dir={folder}", "--no-browser", "--ip=127.0.0.1", "--allow-root"]
+    options += ["--LabApp.expose_app_in_browser=True", "--LabApp.news_url=None", lab.NO_LANGUAGE_SERVERS_OPTION]
+    options += ["--LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate"]
+    variables = {"JUPYTER_TOKEN": token, "JUPYTER_DATA_DIR": settings / "data", "PATH": os.defpath, "PYTHONPATH": ""}
+    address = f"http://127.0.0.1:{port}"
+    with _run_server([module, *options], settings, f"{address}/api", variables, python) as process:
         yield NotebookServer(folder, address, token, process)
 
 
@@ -130,22 +146,20 @@ def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
     port = find_free_port()
     options = ["--no-browser", "--Voila.ip=127.0.0.1", f"--port={port}", "--show_tracebacks=True", str(folder)]
     settings.mkdir(parents=True)
-    with _run_server(["voila", *options], settings, f"http://127.0.0.1:{port}/voila/static/voila.js"):
+    paths = {"JUPYTER_PATH": lab.LABEXTENSIONS.parent}  # In a checkout, the installed extension may be outdated.
+    with _run_server(["voila", *options], settings, f"http://127.0.0.1:{port}/voila/static/voila.js", paths):
         yield NotebookServer(folder, f"http://127.0.0.1:{port}")
 
 
 @contextmanager
 def _run_server(
-    command: list[str], settings: Path, probe: str, python: Path | str = sys.executable
+    command: list[str], settings: Path, probe: str, variables: Mapping[str, object], python: Path | str = sys.executable
 ) -> Iterator["subprocess.Popen[bytes]"]:
     """Start a server in a subprocess, wait until `probe` responds, and stop the server on exit."""
     folders = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
     folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
     environment = os.environ | {name: str(settings / part) for name, part in folders.items()}
-    if command[0] == "jupyterlab":
-        environment["JUPYTER_CONFIG_PATH"] = environment["JUPYTER_PATH"] = str(lab.SETTINGS)
-    else:  # In a checkout, the installed copy of the extension may be outdated.
-        environment["JUPYTER_PATH"] = str(lab.LABEXTENSIONS.parent)
+    environment |= {name: str(value) for name, value in variables.items()}
     with (settings / "server.log").open("w") as log:
         server = subprocess.Popen([python, "-m", *command], env=environment, stdout=log, stderr=log)
         try:

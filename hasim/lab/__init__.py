@@ -7,6 +7,7 @@ from hasim.util.lazy_imports import defer_imports
 if TYPE_CHECKING:
     from hasim.course.lessons.notebooks import language
     from hasim.lab.board import Board
+    from hasim.lab.extensions import install_extensions
     from hasim.lab.lesson.course import show_progress, start_lesson, switch_cluster
     from hasim.lab.lesson.demo import demo, demo_notes
     from hasim.lab.lesson.exercise import exercise
@@ -28,6 +29,7 @@ __all__ = [
     "export_project",
     "import_cluster",
     "incident",
+    "install_extensions",
     "language",
     "load_ipython_extension",
     "on_call",
@@ -44,6 +46,7 @@ __all__ = [
 _MODULES = {
     "language": "hasim.course.lessons.notebooks",
     "Board": "hasim.lab.board",
+    "install_extensions": "hasim.lab.extensions",
     "show_progress": "hasim.lab.lesson.course",
     "start_lesson": "hasim.lab.lesson.course",
     "switch_cluster": "hasim.lab.lesson.course",

@@ -12,12 +12,13 @@ from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK, PLACEHOLDER_MIME_TYPE, BoardPlaceholder
+from hasim.lab.extensions import INSTALL_COMMAND
 from hasim.lab.inline_board import is_board_inline, move_board
 from hasim.lab.magics.shell import register_magics
 from hasim.lab.model.autosave import choose_autosave_path
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.lecture import ScriptRows
-from hasim.lab.notebook import CELL, display_output, find_variable_name, rebind_variables
+from hasim.lab.notebook import CELL, PAGE, display_output, find_variable_name, rebind_variables
 from hasim.lab.widgets.static_copy import WIDGET_MIME_TYPE
 from hasim.session import Session
 
@@ -260,4 +261,8 @@ class Board(widgets.Box):  # type: ignore[misc]
         model = {"version_major": 2, "version_minor": 0, "model_id": widget.model_id}
         placeholder: BoardPlaceholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
         static = translate("board.static", self.lang)
+        if is_board_inline():  # A page that cannot display any widget shows the plain text.
+            static = f"{translate('extensions.needed', self.lang)}\n\n{INSTALL_COMMAND}"
         display_output({PLACEHOLDER_MIME_TYPE: placeholder, WIDGET_MIME_TYPE: model, "text/plain": static})
+        if PAGE.has_extension and widgets.__version__.startswith("7."):
+            print(translate("extensions.old_ipywidgets", self.lang))

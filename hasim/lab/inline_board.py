@@ -8,6 +8,7 @@ import ipywidgets as widgets
 
 from hasim.i18n import translate
 from hasim.lab.board_view import BoardView
+from hasim.lab.extensions import INSTALL_COMMAND
 from hasim.lab.notebook import PAGE, get_parent_message
 from hasim.lab.widgets.base import ALERT_STYLE
 
@@ -33,7 +34,8 @@ def move_board(view: BoardView, *, replay: bool = False) -> widgets.VBox:
     if (previous := _containers.get(view.name)) is not None:
         children, previous.children = previous.children, ()
     else:
-        text = escape(translate("board.needs_anywidget", view.controller.lang))
+        text = escape(translate("extensions.needed", view.controller.lang))
+        text += f'<pre style="user-select:all;white-space:pre-wrap">{INSTALL_COMMAND}</pre>'
         note = widgets.HTML(f'{_STYLE}<div role="alert" style="{ALERT_STYLE}">{text}</div>')
         children = (view.widget, note.add_class("hasim-install-note"))
     container = _containers[view.name] = widgets.VBox(children).add_class("hasim-inline-board")

@@ -1,20 +1,20 @@
-"""Tests with other versions of Jupyter: the oldest that is declared, and one that lacks a private API."""
+"""Tests with other versions of Jupyter: old ones, one without hasim, and one that lacks a private API."""
 
 import re
 import subprocess
-import tomllib
 import venv
 from pathlib import Path
 from typing import Any
 
 import pytest
-from packaging.requirements import Requirement
-from packaging.version import Version
 
+from hasim import Session
 from scripts import browser
 from tests.lab.board_plots import check_first_failover_is_plotted
-from tests.lab.lab_page import LabPage
+from tests.lab.lab_page import LAPTOP, RESTART, RESTORE_BUTTON, LabPage
+from tests.lab.terminal_pane import PaneDriver
 from tests.support import ROOT
+from tests.support.lesson_kernel import read_code_cells
 
 PRIVATE_TYPESCRIPT = re.compile(
     r"\._[a-z]|\[[\"']_|\bprototype\b|\bReflect\.|defineProperty|@jupyter[\w/-]*/lib/"
@@ -26,6 +26,31 @@ PRIVATE_PYTHON = re.compile(
     r"|setattr\((shell|kernel)\b|from (IPython|ipykernel|ipywidgets|anywidget|comm|jupyter\w*)\b.*(?<! as)[. ]_[a-z]"
 )
 NOTICE = ".hasim-incompatible"
+OLD_KERNEL = (
+    "ipython==7.34.0",
+    "ipykernel==6.17.1",
+    "traitlets==5.7.1",
+    "pandas==2.2.2",
+    "jupyter-client==7.4.9",
+    "nbclient==0.10.4",
+)
+"""The oldest declared versions, and two packages whose constraints would exclude them."""
+OLD_JUPYTERLAB = ("jupyterlab==4.2.0", "ipywidgets==8.1.2", "jupyterlab-widgets==3.0.10")
+NOTEBOOK_6 = ("notebook==6.5.7", "ipywidgets==7.7.1", "widgetsnbextension==3.6.10")
+KILLS = {"kill-2": 1, "kill-node2-2": 2}
+ANSWERS = {
+    "kill-3": "node2",
+    "kill-node2-3": "nowhere",
+    "cleanup-node2": "3",
+    "trap-3": "until manual recovery",
+    "exercise-one-more": "nowhere",
+}
+COMMANDS = {
+    "cleanup-node1": ["crm resource cleanup httpd node1"],
+    "move-force": ["crm resource move web node1 force"],
+    "unmove": ["crm resource clear web"],
+    "exercise-bring-back": ["crm resource cleanup web", "crm node standby node2", "crm node online node2"],
+}
 
 
 @pytest.mark.parametrize(
@@ -38,38 +63,108 @@ def test_private_apis_are_used_in_one_module(files: str, pattern: re.Pattern[str
     assert [path.stem for path in found] == ["private_api"], found
 
 
-def install_oldest_jupyter(folder: Path) -> Path:
-    """Create an environment with the oldest declared JupyterLab and ipywidgets, and return its interpreter."""
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    oldest = {
-        requirement.name: Version(bound.version)
-        for requirement in map(Requirement, project["dependencies"])
-        for bound in requirement.specifier
-        if requirement.name in ("jupyterlab", "ipywidgets") and bound.operator == ">="
-    }
-    assert len(oldest) == 2
+def create_environment(folder: Path, *requirements: str | Path) -> Path:
+    """Create an environment and return its interpreter. Packages without a version get that of the constraints."""
     venv.create(folder)
     python = folder / "bin" / "python"
+    pinned = tuple(f"{str(each).partition('==')[0]}==" for each in requirements if "==" in str(each))
+    lines = (ROOT / "tests" / "constraints.txt").read_text(encoding="utf-8").splitlines()
+    constraints = "\n".join(line for line in lines if not line.startswith(pinned))
+    (folder / "constraints.txt").write_text(constraints, encoding="utf-8")
     install = [pytest.importorskip("uv").find_uv_bin(), "pip", "install", "-q", "--python", python]
-    pins = [f"{name}=={version}" for name, version in oldest.items()]
-    subprocess.run([*install, "--no-deps", *pins], check=True, cwd=folder)
-    # The JavaScript of ipywidgets is a separate distribution, whose newest version every ipywidgets 8.1 accepts.
-    (metadata,) = folder.glob("lib/*/site-packages/ipywidgets-*/METADATA")
-    front_end = re.search(r"Requires-Dist: (jupyterlab.widgets)\W+([\d.]+)", metadata.read_text(encoding="utf-8"))
-    assert front_end is not None
-    pins.append("==".join(front_end.groups()))
-    constraints = (ROOT / "tests" / "constraints.txt").read_text(encoding="utf-8")
-    others = re.sub(r"(?m)^(jupyterlab|ipywidgets|jupyterlab-widgets)==.*", "", constraints)
-    (folder / "constraints.txt").write_text(others, encoding="utf-8")
-    subprocess.run([*install, "-c", "constraints.txt", "-r", ROOT / "pyproject.toml", *pins], check=True, cwd=folder)
-    (metadata.parents[1] / "hasim.pth").write_text(str(ROOT), encoding="utf-8")
+    subprocess.run([*install, "-c", "constraints.txt", *requirements], check=True, cwd=folder)
     return python
 
 
 @pytest.mark.browser
 @pytest.mark.exhaustive
+def test_pip_keeps_the_versions_of_colab_and_kill_works_in_notebook_6(page: Any, tmp_path: Path) -> None:
+    python = create_environment(tmp_path / "venv", "pip", *OLD_KERNEL, *NOTEBOOK_6)
+    pip = [python, "-m", "pip"]
+    before = subprocess.check_output([*pip, "freeze"], text=True).splitlines()
+    subprocess.run([*pip, "install", "-q", "--no-compile", ROOT], check=True)
+    assert set(before) < set(subprocess.check_output([*pip, "freeze"], text=True).splitlines())
+
+    browser.write_notebook(tmp_path / "work" / "board.ipynb", browser.BOARD)
+    with browser.serve_unconfigured("notebook", tmp_path / "work", tmp_path / "settings", python) as server:
+        lab_page = LabPage(page, lambda _: server, "notebook-6")
+        page.set_viewport_size(LAPTOP)
+        page.goto(f"{server.address}/notebooks/board.ipynb?token={server.token}")
+        page.wait_for_function("() => window.Jupyter?.notebook?.kernel?.info_reply.status && Jupyter.WidgetManager")
+        page.get_by_role("button", name="Run", exact=True).click()
+        check_first_failover_is_plotted(page)
+        lab_page.save_screenshot("notebook-6")
+
+        saved = Session("tutorial")
+        saved.kill("httpd")
+        (tmp_path / "saved.jsonl").write_text(saved.dumps(), encoding="utf-8")
+        lab_page.open_tab("save")
+        with page.expect_file_chooser() as chooser:
+            page.click(".widget-upload")
+        chooser.value.set_files(tmp_path / "saved.jsonl")
+        lab_page.wait_for_resource("httpd", "node1", "1/3")
+        page.close()
+
+
+@pytest.mark.browser
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("server_packages", ["jupyterlab", "jupyterlab ipywidgets"])
+def test_lesson_1_can_be_finished_with_hasim_only_in_the_kernel(
+    lab_page: LabPage, tmp_path: Path, server_packages: str
+) -> None:
+    page, data = lab_page.page, tmp_path / "settings" / "data"
+    page.set_viewport_size(LAPTOP)
+    python = create_environment(tmp_path / "server", *server_packages.split())
+    kernel = create_environment(tmp_path / "kernel", ROOT)
+    subprocess.run([kernel, "-m", "ipykernel", "install", "--prefix", tmp_path / "server"], check=True)
+    (tmp_path / "work").mkdir()
+    with browser.serve_unconfigured("jupyterlab", tmp_path / "work", tmp_path / "settings", python) as server:
+        lab_page.server = lambda _: server
+        lab_page.open_lesson("01-failover.ipynb", "en")
+        message = lab_page.run_cell("start").locator("pre:visible", has_text="install_extensions")
+        command = message.inner_text().strip().splitlines()[-1]
+        lab_page.save_screenshot(f"missing-{server_packages}")
+        assert not (data / "labextensions").exists()
+        lab_page.add_cell(command).get_by_text("reload the page").wait_for()
+        page.evaluate(RESTART)
+        lab_page.save()
+        lab_page.errors.clear()  # ipywidgets logs each model that it cannot load.
+        page.reload()
+        page.get_by_role("button", name="No", exact=True).click()  # Jupyter offers its news.
+        page.click(RESTORE_BUTTON)
+        page.wait_for_selector(f".hasim-dock {browser.PLOT}")
+        finish_lesson_1(lab_page)
+        page.locator(".hasim-live .hasim-card", has_text="11 of 11 done").last.wait_for()
+        lab_page.save_screenshot(f"finished-{server_packages}")
+        page.close()
+
+
+def finish_lesson_1(lab_page: LabPage) -> None:
+    """Run each cell after the first, and complete its card."""
+    page = lab_page.page
+    for cell in list(read_code_cells("en", "01-failover"))[1:]:
+        # The lesson can activate another cell, so the card is found by position.
+        index = lab_page.run_cell(cell).locator("xpath=../..").get_attribute("data-windowed-list-index")
+        card = page.locator(f"[data-windowed-list-index='{index}'] .hasim-live .hasim-card").first
+        for _ in range(KILLS.get(cell, 0)):
+            lab_page.click(".hasim-action-kill")
+        if cell in ANSWERS:
+            card.get_by_role("button", name=ANSWERS[cell]).first.click()
+        if cell in COMMANDS:
+            lab_page.open_tab("terminal")
+            for line in COMMANDS[cell]:
+                PaneDriver(page, within=".hasim-dock").run(line)
+            lab_page.close_panel()
+        if cell == "exercise-one-more":
+            card.locator(".hasim-exercise-check").click()
+        if cell in KILLS | ANSWERS | COMMANDS:
+            card.and_(page.locator("[data-hasim-card=done]")).wait_for()
+
+
+@pytest.mark.browser
+@pytest.mark.exhaustive
 def test_lesson_1_works_in_oldest_declared_jupyter(page: Any, tmp_path: Path) -> None:
-    python = install_oldest_jupyter(tmp_path / "venv")
+    python = create_environment(tmp_path / "venv", ROOT, *OLD_KERNEL, *OLD_JUPYTERLAB)
     (tmp_path / "work").mkdir()
     with browser.serve_lab(tmp_path / "work", tmp_path / "settings", python=python) as server:
         lab_page = LabPage(page, lambda _: server, "oldest")

@@ -85,7 +85,7 @@ class OnCallPanel(IncidentPanel):
         headers = [translate(f"on_call.column.{key}", lang) for key in ("title", "level", "topic", "status")]
         self.table.html = render_table(headers, rows, lang=lang)
         solved = sum(states.get(name) == "solved" for name in tables)
-        self._list.titles = (translate("on_call.summary", lang, solved=solved, total=len(tables)),)
+        self._list.set_title(0, translate("on_call.summary", lang, solved=solved, total=len(tables)))
 
     def _display_panel(self) -> None:
         StaticCopy().display(self._list)

@@ -166,7 +166,9 @@ class Playground:
             widgets.VBox([form.widget, self._no_cluster]) for form in (self.builder, self.settings)
         )
         pages = self._cluster_page, build_page, settings_page, self.downtime.widget
-        self.tabs = widgets.Tab(pages, titles=[translate(f"playground.tab.{name}", lang) for name in TABS])
+        self.tabs = widgets.Tab(pages)
+        for index, name in enumerate(TABS):
+            self.tabs.set_title(index, translate(f"playground.tab.{name}", lang))
         self.widget = widgets.VBox([self.tabs, self.builder.message])
         self.widget.add_class("hasim-builder").add_class("hasim-playground")
         self.board.view.add_projector_panel("settings", SettingsPanel(self._nodes_row, self.settings))

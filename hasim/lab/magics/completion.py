@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from IPython.core.completer import CompletionContext, SimpleCompletion, context_matcher
+from IPython.core import completer
 from IPython.core.getipython import get_ipython
 
 from hasim.lab import kernel
@@ -38,7 +38,7 @@ def _create_context(session: Session, nodes: list[str]) -> NodeCompletionSource 
     return NodeCompletionSource(session.world, node) if node is not None else None
 
 
-def match_completions(context: CompletionContext) -> Any:
+def match_completions(context: completer.CompletionContext) -> Any:
     """Return the completions at the cursor of an ``%%on`` cell: node names on its first line, commands below."""
     text, session = context.full_text, kernel.CURRENT.session
     before = text.split("\n")[: context.cursor_line]
@@ -48,7 +48,8 @@ def match_completions(context: CompletionContext) -> Any:
     location = locate_cursor(text, cursor)
     if location is None:
         word = text[:cursor].rpartition(" ")[2]
-        nodes = [SimpleCompletion(name, type="instance") for name in session.world.machines if name.startswith(word)]
+        names = [name for name in session.world.machines if name.startswith(word)]
+        nodes = [completer.SimpleCompletion(name, type="instance") for name in names]
         return {"completions": nodes, "matched_fragment": word, "suppress": True}
     from hasim.simulator.tools.completion import complete
 
@@ -56,13 +57,14 @@ def match_completions(context: CompletionContext) -> Any:
     scene = _create_context(session, names)
     start, candidates = complete(line, column, scene) if scene is not None else (column, [])
     completions = [
-        SimpleCompletion(candidate.text, type=_COMPLETION_TYPES.get(candidate.kind, candidate.kind))
+        completer.SimpleCompletion(candidate.text, type=_COMPLETION_TYPES.get(candidate.kind, candidate.kind))
         for candidate in candidates
     ]
     return {"completions": completions, "matched_fragment": line[start:column], "suppress": True}
 
 
-matcher: Any = context_matcher()(match_completions)
+# Before IPython 8.6, a matcher cannot see which cell the word is in, so this one completes nothing.
+matcher: Any = completer.context_matcher()(match_completions) if hasattr(completer, "context_matcher") else lambda _: []
 
 
 def get_help(code: str, cursor: int) -> str:
@@ -77,8 +79,7 @@ def get_help(code: str, cursor: int) -> str:
 def register_completer() -> None:
     """Add completion and help to the running IPython shell. Further calls have no effect."""
     shell: Any = get_ipython()
-    completer = getattr(shell, "Completer", None)
-    if completer is None or matcher in completer.custom_matchers:
+    if not hasattr(shell, "Completer") or matcher in shell.Completer.custom_matchers:
         return
-    completer.custom_matchers.append(matcher)
+    shell.Completer.custom_matchers.append(matcher)
     wrap_inspection(getattr(shell, "kernel", None), get_help)

@@ -11,7 +11,7 @@ from hasim.export.report import PredictionRow, render_report
 from hasim.i18n import translate
 from hasim.lab.model.autosave import describe_replay_mismatch
 from hasim.lab.model.controller import BoardController
-from hasim.lab.widgets.base import PANEL_STYLE, create_button
+from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_upload
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.files.autosave_journal import drop_partial_line
 from hasim.replay.files.share_link import MAX_CHARACTERS, LinkError, decode_link, is_link
@@ -37,13 +37,7 @@ class SaveOpenPanel:
             description=translate("save.paste", lang), rows=3, layout=widgets.Layout(width="98%"),
             style={"description_width": "initial"},
         )  # fmt: skip
-        self._upload = widgets.FileUpload(
-            accept=".jsonl,.txt",
-            description=translate("save.upload", lang),
-            tooltip=translate("save.upload", lang),
-            layout=widgets.Layout(width="auto"),
-        )
-        self._upload.observe(self._on_upload, "value")
+        self._upload = create_upload(translate("save.upload", lang), ".jsonl,.txt", self._on_upload)
         as_link = create_button(translate("save.link", lang), self._make_link, icon="link")
         as_report = create_button(translate("save.report", lang), self._make_report, icon="file-text-o")
         opens = create_button(translate("save.open", lang), self._open_pasted, icon="folder-open-o")
@@ -106,15 +100,13 @@ class SaveOpenPanel:
 
         return tell
 
-    def _on_upload(self, event: dict[str, Any]) -> None:
-        for file in event["new"]:
-            try:
-                text = decode_bytes(bytes(file["content"]))
-            except UnknownEncodingError:
-                self._show_error(translate("save.not_text", self._lang))
-            else:
-                self._open(text)
-        self._upload.value = ()
+    def _on_upload(self, content: bytes) -> None:
+        try:
+            text = decode_bytes(content)
+        except UnknownEncodingError:
+            self._show_error(translate("save.not_text", self._lang))
+        else:
+            self._open(text)
 
     def _open_pasted(self) -> None:
         if self._paste.value.strip():

@@ -53,6 +53,21 @@ def create_button(
     return button
 
 
+def create_upload(text: str, accept: str, on_upload: Callable[[bytes], None]) -> widgets.FileUpload:
+    """Create a button that calls `on_upload` with the content of the chosen file."""
+    upload = widgets.FileUpload(accept=accept, description=text, tooltip=text, layout=widgets.Layout(width="auto"))
+
+    def receive(change: dict[str, Any]) -> None:
+        is_mapping = isinstance(change["new"], dict)  # ipywidgets 7
+        files = change["new"].values() if is_mapping else change["new"]
+        for file in files:
+            on_upload(bytes(file["content"]))
+        upload.set_trait("value", {} if is_mapping else ())  # The same file can then be chosen again.
+
+    upload.observe(receive, "value")
+    return upload
+
+
 def dispose(widget: widgets.Widget) -> None:
     """Close a widget and all its children, in the kernel and in the page."""
     for child in getattr(widget, "children", ()):

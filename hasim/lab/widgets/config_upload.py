@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Iterable, Mapping
 from html import escape
-from typing import Any
 
 import ipywidgets as widgets
 
@@ -11,7 +10,7 @@ from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, SchedulerForecast, parse_config
 from hasim.importers.cib_explainer import CibExplainer
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button, create_label
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button, create_label, create_upload
 from hasim.views.palette import THEME
 
 CELL = f"border:1px solid {THEME.divider};padding:3px 8px;text-align:left;vertical-align:top"
@@ -89,13 +88,7 @@ class ConfigUpload:
             description=translate("import.paste", lang), rows=6, layout=widgets.Layout(width="98%"),
             style={"description_width": "initial"},
         )  # fmt: skip
-        self._upload = widgets.FileUpload(
-            accept=".xml,.txt,.crm,.cib,.conf",
-            description=translate("import.upload", lang),
-            tooltip=translate("import.upload", lang),
-            layout=widgets.Layout(width="auto"),
-        )
-        self._upload.observe(self._on_upload, "value")
+        self._upload = create_upload(translate("import.upload", lang), ".xml,.txt,.crm,.cib,.conf", self.load)
         go = create_button(translate("import.submit", lang), self._on_paste, style="primary", icon="sign-in")
         for key, control in (("text", self._text), ("upload", self._upload), ("submit", go)):
             control.add_class(f"hasim-import-{key}")
@@ -122,11 +115,6 @@ class ConfigUpload:
             [labels[0], self._event, labels[1], self._node, go],
             layout=widgets.Layout(display="none", flex_flow="row wrap"),
         )
-
-    def _on_upload(self, event: dict[str, Any]) -> None:
-        for file in event["new"]:
-            self.load(bytes(file["content"]))
-        self._upload.value = ()
 
     def _on_paste(self) -> None:
         if self._text.value.strip():

@@ -44,6 +44,6 @@ def test_message_replaces_board_if_anywidget_is_missing(lab_page: LabPage) -> No
     lab_page.remove_extension()
     lab_page.remove_extension("anywidget")
     lab_page.open_lab(browser.BOARD, PREDICTION)
-    page.locator(".jp-Cell.jp-mod-active").get_by_text("pip install anywidget").wait_for()
+    page.locator(".jp-Cell.jp-mod-active").get_by_text("install_extensions()").wait_for()
     assert page.locator(".jupyter-widgets-error-widget:visible").count() == 0
     lab_page.errors.clear()  # ipywidgets logs each model that it cannot load.

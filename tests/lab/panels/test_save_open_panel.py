@@ -84,7 +84,7 @@ def test_opening_session_file_replaces_board_nodes(board: Board) -> None:
     session = Session("two-servers", nodes=["x", "y", "z"])
     session.fault("power-off", node="y")
     panel = open_panel(board, "save")
-    panel._on_upload({"new": ({"content": memoryview(session.dumps().encode())},)})
+    panel._on_upload(session.dumps().encode())
     assert board.session.nodes == ("x", "y", "z")
     board.power("y", True)
     assert board.controller.outcome.error == ""
@@ -112,7 +112,7 @@ def test_invalid_input_leaves_session_unchanged(board: Board, text: str) -> None
 
 def test_binary_upload_shows_error(board: Board) -> None:
     panel = open_panel(board, "save")
-    panel._on_upload({"new": ({"content": memoryview(b"\xff\xfe\xff")},)})
+    panel._on_upload(b"\xff\xfe\xff")
     assert 'role="alert"' in panel._note.value
 
 
