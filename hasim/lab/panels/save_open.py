@@ -18,7 +18,7 @@ from hasim.i18n import join_sentences, translate
 from hasim.lab.model.autosave import ProgressCallback, describe_replay_mismatch
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import PAGE
-from hasim.lab.widgets.base import PANEL_STYLE, create_button
+from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_upload
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.files.autosave_journal import drop_partial_line
@@ -62,13 +62,7 @@ class SaveOpenPanel:
         self._file, self._report, self._note = widgets.HTML(), widgets.HTML(), widgets.HTML()
         self._link = CommandList(lang)
         self._hint = widgets.HTML()
-        self._upload = widgets.FileUpload(
-            accept=".jsonl,.txt",
-            description=translate("save.upload", lang),
-            tooltip=translate("save.upload", lang),
-            layout=widgets.Layout(width="auto"),
-        )
-        self._upload.observe(self._on_upload, "value")
+        self._upload = create_upload(translate("save.upload", lang), ".jsonl,.txt", self._on_upload)
         as_link = create_button(translate("save.link", lang), self._make_link, icon="link")
         as_report = create_button(translate("save.report", lang), self._make_report, icon="file-text-o")
         for key, made in {"link": as_link, "url": self._link, "report": as_report, "upload": self._upload}.items():
@@ -141,15 +135,13 @@ class SaveOpenPanel:
 
         return tell
 
-    def _on_upload(self, event: dict[str, Any]) -> None:
-        for file in event["new"]:
-            try:
-                text = decode_bytes(bytes(file["content"]))
-            except UnknownEncodingError:
-                self._show_error(translate("save.not_text", self._lang))
-            else:
-                self._open(text)
-        self._upload.value = ()
+    def _on_upload(self, content: bytes) -> None:
+        try:
+            text = decode_bytes(content)
+        except UnknownEncodingError:
+            self._show_error(translate("save.not_text", self._lang))
+        else:
+            self._open(text)
 
     def _open(self, text: str) -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
