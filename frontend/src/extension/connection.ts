@@ -2,7 +2,7 @@
 // start, page load and interruption, and the kernel answers it with its complete state.
 
 import type { NotebookPanel } from "@jupyterlab/notebook";
-import type { Contents, Kernel } from "@jupyterlab/services";
+import type { Contents, Kernel, KernelMessage } from "@jupyterlab/services";
 import { Signal } from "@lumino/signaling";
 import { RECONNECTED_EVENT } from "../widgets/host";
 import { RECORD_KEY } from "./record";
@@ -73,13 +73,16 @@ export class Connection {
       if (status.endsWith("restarting")) setTimeout(() => this.sendHandshake());
     }, this);
     sessionContext.connectionStatusChanged.connect(this.updateStatus, this);
-    sessionContext.iopubMessage.connect((_, { header }) => {
+    sessionContext.iopubMessage.connect((_, { header, content }) => {
       if (header.msg_type === "status") return; // the server sends some of these itself
       if (this.processId && this.processId !== header.session) {
         this.endKernel(); // another page has restarted the kernel
         this.sendHandshake();
       }
-      if (header.msg_type === "comm_open") this.processId = header.session;
+      if (header.msg_type !== "comm_open") return;
+      this.processId = header.session;
+      const { target_name: target, data } = content as KernelMessage.ICommOpenMsg["content"];
+      this.commTargets.get(target)?.(data as never);
     }, this);
     this.panel.disposed.connect(() => {
       clearTimeout(this.timer);
@@ -123,10 +126,8 @@ export class Connection {
     const { kernel } = this;
     // In a subshell, a click would change the session in another thread while a cell is using it.
     if (kernel) Object.assign(kernel, { commsOverSubshells: "disabled" });
-    for (const [target, receive] of this.commTargets)
-      kernel?.registerCommTarget(target, (_, { content }) => {
-        if (!this.panel.isDisposed) receive(content.data as never);
-      });
+    // A target has only one callback, but a notebook can have several views. Each reads the messages in `open`.
+    for (const target of this.commTargets.keys()) kernel?.registerCommTarget(target, () => {});
     this.sendHandshake();
     this.updateStatus();
   }

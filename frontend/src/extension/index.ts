@@ -8,13 +8,13 @@ import { disconnectWidgets, findContentLayout, missingApiEvents, missingApis } f
 import { TEXTS } from "../texts";
 import { attachAutorun } from "./autorun";
 import { attachBackup } from "./backup";
+import { attachClosing, attachTextPage } from "./closing";
 import { Connection } from "./connection";
 import { Dock } from "./dock";
 import { DockPanel } from "./dock_panel";
 import { attachInlineCode } from "./inline_code";
 import { LessonFlow } from "./lesson_flow";
 import { attachLessonKeys } from "./lesson_keys";
-import { attachNextLesson } from "./next_lesson";
 import { attachNotebookState } from "./notebook_state";
 import { createCloseSignal, getLanguage, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
@@ -57,6 +57,7 @@ function attachCompatibilityNotice(panel: NotebookPanel): void {
 async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promise<void> {
   const layout = findContentLayout(panel);
   if (layout) registerPlaceholder(panel.content.rendermime); // before the first rendering of the cells
+  void attachTextPage(app, panel);
   await waitForHasim(panel);
   if (panel.isDisposed) return;
   removePreviews(panel.context.model);
@@ -72,7 +73,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   attachNotebookState(app, panel, connection, () => flow.scrollToStop());
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
-  attachNextLesson(app, panel, connection);
+  attachClosing(app, panel, connection);
   const autorun = attachAutorun(
     app,
     panel,

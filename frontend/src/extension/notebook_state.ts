@@ -39,11 +39,19 @@ function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Co
   const { context } = panel;
   let timer: ReturnType<typeof setTimeout> | undefined;
   queueSaves(context, () => clearTimeout(timer));
+  // Jupyter considers a notebook saved even if it has changed during the save.
+  let hasNewChanges = false;
+  context.saveState.connect((_, state) => {
+    if (state === "started") hasNewChanges = false;
+    else if (hasNewChanges) context.model.dirty = true;
+  }, panel);
 
   const saveIfEnabled = () => {
     if (canAutosave(app, panel, connection)) context.save().catch(() => {}); // Jupyter reports it
   };
   const schedule = () => {
+    if (panel.isDisposed) return; // another view of the notebook may remain
+    hasNewChanges = true;
     clearTimeout(timer);
     timer = setTimeout(saveIfEnabled, SAVE_DELAY_MS);
   };

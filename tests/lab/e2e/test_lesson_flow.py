@@ -238,6 +238,7 @@ def test_next_link_closes_a_lesson_whose_work_is_saved(lab_page: LabPage, has_op
         assert tabs.get_by_text(lab_page.path.name).count() == 1
         return
     tabs.get_by_text(lab_page.path.name).wait_for(state="detached")
+    page.wait_for_function("() => [...window.jupyterapp.serviceManager.sessions.running()].length === 1")
     assert page.evaluate(LIST_SESSIONS) == [following]
     assert "my-own-work" in lab_page.read_saved()
 
