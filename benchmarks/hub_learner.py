@@ -101,7 +101,7 @@ class KernelConnection:
 
     async def run(self, code: str, cell: str) -> list[KernelMessage]:
         """Run a cell, and raise LearnerError if it fails."""
-        content = {"code": code, "silent": False, "store_history": True, "user_expressions": {}, "allow_stdin": False}
+        content = {"code": code, "silent": False, "store_history": True, "user_expressions": {}, "allow_stdin": True}
         messages = await self.request("execute_request", content, metadata={"cellId": cell}, reply_type="execute_reply")
         for message in messages:
             if message.kind == "error":

@@ -19,6 +19,8 @@ from hasim.course.lessons.previews import PREVIEW_KEY
 from hasim.course.questions.question import format_question
 from hasim.course.questions.quiz import parse_question
 from hasim.i18n import translate
+from hasim.lab.dock import PLACEHOLDER_MIME_TYPE
+from hasim.lab.widgets.static_copy import WIDGET_MIME_TYPE
 
 MAX_OVERVIEWS = 5
 """The number of cells in a lesson that keep their figure of the placement and the fail counts."""
@@ -137,7 +139,7 @@ def _render_outputs(outputs: list[Any], lang: str, has_overview: bool = False) -
         data = output.get("data", {})
         html = data.get("text/html", "")
         # The only download is the solution of the final project.
-        if "application/vnd.jupyter.widget-view+json" in data or " download=" in html:
+        if WIDGET_MIME_TYPE in data or PLACEHOLDER_MIME_TYPE in data or " download=" in html:
             continue
         if html.startswith('<figure class="hasim-result"'):
             if caption := _read_caption(output):

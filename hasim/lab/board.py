@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from html import escape
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -17,8 +18,9 @@ from hasim.lab.magics.shell import register_magics
 from hasim.lab.model.autosave import choose_autosave_path
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.lecture import ScriptRows
-from hasim.lab.notebook import CELL, display_output, find_variable_name, rebind_variables
+from hasim.lab.notebook import CELL, call_after_cell, display_output, find_variable_name, is_batch_run, rebind_variables
 from hasim.lab.widgets.static_copy import WIDGET_MIME_TYPE
+from hasim.plotting.rendering import render_overview
 from hasim.session import Session
 
 if TYPE_CHECKING:
@@ -108,6 +110,8 @@ class Board(widgets.Box):  # type: ignore[misc]
             controller.autosave.resume(lambda done, total: None)
         controller.refresh()
         DOCK.add(view)
+        if is_batch_run():
+            call_after_cell(self._embed_picture)
 
     @property
     def session(self) -> Session:
@@ -247,6 +251,10 @@ class Board(widgets.Box):  # type: ignore[misc]
         if not self._has_placeholder:  # A placeholder refers the reader to the dock.
             DOCK.remove(self.view)
 
+    def _embed_picture(self) -> None:
+        if not self._has_placeholder:  # The Board may be in a container.
+            self.children = [widgets.HTML(self._render_picture())]
+
     def __repr__(self) -> str:
         return f"<Board {self.view.title!r}>"
 
@@ -256,8 +264,18 @@ class Board(widgets.Box):  # type: ignore[misc]
         DOCK.add(view)
         text = translate("board.side_panel", self.lang)
         CELL.has_board = True
+        placeholder: BoardPlaceholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
+        bundle = {PLACEHOLDER_MIME_TYPE: placeholder, "text/plain": translate("board.static", self.lang)}
+        if is_batch_run():
+            display_output({**bundle, "text/html": self._render_picture()})
+            return
         widget = move_board(view) if is_board_inline() else view.widget
         model = {"version_major": 2, "version_minor": 0, "model_id": widget.model_id}
-        placeholder: BoardPlaceholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
-        static = translate("board.static", self.lang)
-        display_output({PLACEHOLDER_MIME_TYPE: placeholder, WIDGET_MIME_TYPE: model, "text/plain": static})
+        display_output({**bundle, WIDGET_MIME_TYPE: model})
+
+    def _render_picture(self) -> str:
+        """Render what replaces the Board for a reader without a kernel. A concealed cluster stays concealed."""
+        is_concealed = self.controller.hidden or self.controller.investigating
+        image = "" if is_concealed else render_overview(self.session, self.lang).to_html()
+        caption = f"<figcaption>{escape(translate('board.static', self.lang))}</figcaption>"
+        return f'<figure class="hasim-board-picture" style="margin:4px 0">{image}{caption}</figure>'

@@ -1,7 +1,7 @@
 """Access to the running IPython kernel: the current cell, its outputs and the notebook's variables."""
 
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
@@ -11,6 +11,7 @@ from IPython import display as _display
 from IPython.core.getipython import get_ipython
 
 from hasim.export.markdown import render_markdown
+from hasim.lab.autosave_folder import is_voila
 
 _ipython: Any = _display  # IPython.display is untyped.
 PREDICT_ENV_VAR = "HASIM_PREDICT"
@@ -62,6 +63,23 @@ def get_parent_message() -> Mapping[str, Any]:
     shell: Any = get_ipython()
     source: Any = shell if hasattr(shell, "get_parent") else getattr(shell, "kernel", None)  # JupyterLite
     return (source.get_parent() if hasattr(source, "get_parent") else None) or {}
+
+
+def is_batch_run() -> bool:
+    """Return whether a program such as nbconvert runs the cell, so that its reader will have no kernel."""
+    accepts_input = get_parent_message().get("content", {}).get("allow_stdin", True)
+    return not (accepts_input or PAGE.has_extension or is_voila())
+
+
+def call_after_cell(callback: Callable[[], None]) -> None:
+    """Call a function once, when the running cell ends."""
+    shell: Any = get_ipython()
+
+    def on_cell_end(_: object) -> None:
+        shell.events.unregister("post_run_cell", on_cell_end)
+        callback()
+
+    shell.events.register("post_run_cell", on_cell_end)
 
 
 def wait_for_delivery() -> None:

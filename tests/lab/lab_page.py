@@ -233,7 +233,7 @@ class LabPage:
         path = self.path.with_suffix(".html")
         path.write_text(html, encoding="utf-8")
         export = page.context.new_page()
-        export.route("https://**", lambda route: route.abort())
+        export.route(lambda url: url.startswith("https:"), lambda route: route.abort())
         export.goto(path.as_uri())
         return export
 

@@ -8,11 +8,16 @@ import ipywidgets as widgets
 import traitlets
 
 from hasim.lab.autosave_folder import is_voila
-from hasim.lab.notebook import PAGE
+from hasim.lab.notebook import PAGE, is_batch_run
 from hasim.lab.private_api import read_anywidget_traits
 
 STATIC: Final = Path(__file__).parents[1] / "static"
 """The folder with the views for pages without the extension, built by ``npm run build``."""
+_NO_VIEW_TRAITS: Final = {
+    "_model_name": "DOMWidgetModel",
+    "_model_module": "@jupyter-widgets/base",
+    "_model_module_version": "*",
+}
 
 
 def create_json_trait() -> Any:
@@ -44,7 +49,11 @@ class FrontendWidget(widgets.DOMWidget):  # type: ignore[misc]
     def __init__(self, **traits: Any) -> None:
         # Voila loads extensions too, but runs the notebook before the page exists.
         has_extension = PAGE.has_extension or is_voila()
-        super().__init__(_hasim_view=self.view, **({} if has_extension else _load_anywidget_traits()), **traits)
+        if is_batch_run():  # Otherwise, an export would have a copy of the code for every widget that it does not show.
+            traits |= _NO_VIEW_TRAITS
+        elif not has_extension:
+            traits |= _load_anywidget_traits()
+        super().__init__(_hasim_view=self.view, **traits)
 
     def __repr__(self) -> str:
         return f"<{type(self).__name__}>"

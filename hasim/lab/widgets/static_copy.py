@@ -5,15 +5,18 @@ from weakref import WeakSet
 
 import ipywidgets as widgets
 
-from hasim.lab.notebook import display_output
+from hasim.lab.notebook import display_output, is_batch_run
 
 WIDGET_MIME_TYPE = "application/vnd.jupyter.widget-view+json"
 _DISCONNECTED = ".jp-OutputArea-child:has(> * > .hasim-live.jupyter-widgets-disconnected)"
+_EXPORT = 'body:has(> script[type="application/vnd.jupyter.widget-state+json"])'
+"""An exported page that renders widgets from their saved state."""
 # The child combinators keep a copy inside an Output widget from hiding the outputs around that widget.
 HIDE_DEAD_WIDGET = f""".jp-OutputArea-child:has(+ * > * > .hasim-static-copy):not(:has(.hasim-live)),
 {_DISCONNECTED} {{ display: none; }}
 {_DISCONNECTED} + .jp-OutputArea-child {{ display: flex; }}
-{_DISCONNECTED} + * .hasim-static-copy {{ display: block; }}"""
+{_DISCONNECTED} + * .hasim-static-copy {{ display: block; }}
+{_EXPORT} :is(.hasim-live, .hasim-controls) {{ display: none !important; }}"""
 HIDE_PREVIEW_NOTE = ".hasim-preview-note { display: none; }"
 """A notebook that has been run has results, so its export omits the line on how to get them."""
 LIVE_WIDGETS: WeakSet[widgets.Widget] = WeakSet()
@@ -28,13 +31,15 @@ class StaticCopy:
         self._html, self._is_displayed = "", False
 
     def display(self, widget: widgets.Widget) -> None:
-        """Display `widget` without its repr, followed by the copy."""
+        """Display `widget` without its repr, followed by the copy. A batch run displays only the copy."""
         output = f":is(.jp-OutputArea-child, .output_area):has(> * > .{self._name})"  # JupyterLab or nbclassic
-        style = f"<style>.{self._name}, {output} {{ display: none; }}</style>"
+        page = f":where(body:not({_EXPORT}))"
+        style = f"<style>{page} .{self._name}, {page} {output} {{ display: none; }}</style>"
         box = widgets.VBox([widget, widgets.HTML(style, layout={"display": "none"})]).add_class("hasim-live")
         LIVE_WIDGETS.add(widget)
         model = {"version_major": 2, "version_minor": 0, "model_id": box.model_id}
-        display_output({WIDGET_MIME_TYPE: model, "text/plain": ""})
+        if not is_batch_run():
+            display_output({WIDGET_MIME_TYPE: model, "text/plain": ""})
         self._is_displayed = True
         self._publish(update=False)
 

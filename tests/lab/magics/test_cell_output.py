@@ -77,8 +77,24 @@ def test_only_cells_that_change_cluster_display_result(notebook: nbformat.Notebo
 def test_html_export_includes_all_results(notebook: nbformat.NotebookNode) -> None:
     page, _ = pytest.importorskip("nbconvert").HTMLExporter().from_notebook_node(notebook)
     assert page.count('<figure class="hasim-result"') == len(CAPTIONS)
-    # One cell draws its own plot, which is not counted.
-    assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(CAPTIONS) - 1
+    # One cell draws its own plot, which is not counted, and a picture replaces the Board.
+    assert len(re.findall(r"<img alt=[^>]*httpd", page)) == len(CAPTIONS)
+
+
+def test_batch_run_displays_no_widgets_of_its_own() -> None:
+    sources = [
+        f"{BOARD}board = Board(session, autosave=False)\nboard.hidden = True\nboard",
+        "%%predict where httpd\nsession.wait(1)",
+        "from ipywidgets import HBox\nHBox([Board(session.fork(), autosave=False)])",
+    ]
+    notebook = nbformat.v4.new_notebook(cells=[nbformat.v4.new_code_cell(source) for source in sources])
+    nbclient.NotebookClient(notebook, timeout=120, kernel_name="python3").execute()
+    assert ["widget-view" in str(cell.outputs) for cell in notebook.cells] == [False, False, True]
+    assert "<img" not in str(notebook.cells[0].outputs)
+    (saved,) = notebook.metadata.widgets.values()
+    states = [model["state"] for model in saved["state"].values()]
+    assert all(state["_model_module"].startswith("@jupyter-widgets/") for state in states)
+    assert sum("hasim-board-picture" in str(state.get("value")) for state in states) == 1
 
 
 def test_preloaded_module_exists() -> None:
