@@ -41,6 +41,9 @@ function hasCard(cell: Cell, status: "open" | "skipped" | "deferred"): boolean {
   return hasMarkup(cell, `data-hasim-card="${status}"`);
 }
 
+/** Whether the learner has skipped a cell's card, with Skip or by running a later cell. */
+const isSkipped = (cell: Cell): boolean => !!cell.model.getMetadata(SKIPPED_KEY) || hasCard(cell, "skipped");
+
 function hasMarkup({ model }: Cell, markup: string): boolean {
   if (!isCodeCell(model) || model.getMetadata(SKIPPED_KEY)) return false;
   return listOutputs(model).some(({ data }) => String(data["text/html"]).includes(markup));
@@ -267,12 +270,15 @@ export class LessonFlow {
     const { dataset } = cell.node;
     const shownState = isRunning(cell) ? "running" : state;
     cell.toggleClass("hasim-stop", cell === this.stop);
+    cell.toggleClass("hasim-skipped", isSkipped(cell));
     if (dataset.hasimCell === kind && dataset.hasimState === shownState) return;
     Object.assign(dataset, { hasimCell: kind, hasimState: shownState });
     if (kind === "text") return void this.controls.get(cell)?.replaceChildren();
     const texts = TEXTS[getLanguage(this.panel)];
     const controls = this.controls.get(cell) ?? this.addControls(cell);
-    const label = kind === "setup" && state === "finished" ? texts.refresh : texts.run[kind];
+    let label = texts.run[kind];
+    if (state === "finished" && kind === "setup") label = texts.refresh;
+    if (state === "finished" && kind === "question") label = texts.tryQuestion;
     const isResumable = state === "open" && shownState !== "running" && isCardKind(kind);
     const title = kind === "exercise" && cell.model.getMetadata(TITLE_KEY);
     const run = createButton(

@@ -28,7 +28,7 @@ from hasim.lab import kernel
 from hasim.lab.autosave_folder import hash_text
 from hasim.lab.card_progress import CardProgress
 from hasim.lab.magics.cell_output import mirror_results
-from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id
+from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id, is_batch_run
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import render_more
 from hasim.lab.widgets.card import (
@@ -50,14 +50,17 @@ SHOW_EXPLANATION = f"""<style class="hasim-answered">@supports selector(::detail
 {_EXPLANATION} > summary {{ display: none; }} }}</style>"""
 """HTML that unfolds the explanation and its follow-up. It needs no script, so it also works in an exported notebook."""
 RIGHT, WRONG, OPEN = THEME.ok, THEME.error, THEME.muted
+SKIPPED = {"skipped": True}
+"""Recorded in place of the first answer, because a learner who answers later has seen the result."""
 
 
 def predict(line: str, cell: str) -> None:
     """Ask for a prediction, then run the cell and show whether it was correct (``%%predict``).
 
     The cell runs as soon as an answer is selected. A wrong answer is followed by the reason for the result, and the
-    first answer is saved with the notebook. If another cell is run first, this one runs just before it. With the
-    environment variable ``HASIM_PREDICT=off``, the cell runs immediately and the correct answer is printed.
+    first answer is saved with the notebook. If another cell is run first, this one runs just before it, and a later
+    answer is only practice. With the environment variable ``HASIM_PREDICT=off``, the cell runs immediately and the
+    correct answer is printed.
 
     Parameters
     ----------
@@ -92,7 +95,7 @@ def predict(line: str, cell: str) -> None:
     IPython.core.error.UsageError: ...%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE | ...
     """
     question = parse_question(line, kernel.get_session().lang)
-    run_pending_cell()
+    run_pending_cell(line)
     check_names(question, kernel.get_session(), cell)
     events = getattr(get_ipython(), "events", None)
     if events is not None and run_pending_cell not in events.callbacks["pre_run_cell"]:
@@ -110,17 +113,16 @@ def predict(line: str, cell: str) -> None:
 
 
 _pending: list[PredictionPrompt] = []
-"""The unanswered prompt, if any."""
+"""The unanswered prompts. There are several if the learner has gone back to an earlier question of a lesson."""
 
 
 def run_pending_cell(next_cell: object = None) -> None:
     """Run the cell of an unanswered prompt before another cell starts, unless it is the same cell."""
     lesson = kernel.CURRENT.lesson
-    if next_cell and _pending and lesson and lesson.can_wait(_pending[-1].cell_id):
-        return
-    while _pending:
-        prompt = _pending.pop()
+    due = [prompt for prompt in _pending if not (next_cell and lesson and lesson.can_wait(prompt.cell_id))]
+    for prompt in due:  # Running a prompt's cell calls this function again.
         prompt.stop_watching()
+    for prompt in reversed(due):
         if not prompt.cell_id or prompt.cell_id != get_cell_id():
             prompt.submit("")
 
@@ -173,12 +175,13 @@ class PredictionPrompt:
         self._result_id, self._verdict = uuid4().hex, ""
         self._progress = CardProgress()
         self._note = render_note(translate("predict.about_cell", self._lang))
-        self._is_watching = self._is_observation = False
+        self._is_observation = False
         self._answer: str | None = None
         self.cell_id = get_cell_id()
         """The ID of the notebook cell that contains the prompt, or "" if it is unknown."""
         self._key = f"{PREDICTION_PREFIX}{self.cell_id}:{hash_text(f'{question}{cell}')}"
         self._first_answer = RECORD.get_answer(self._key)
+        self._is_practice = self._first_answer == SKIPPED
         self.card, self._out = Card("predict", self._lang), widgets.Output()
         self._out.observe(lambda _: self._render(), "outputs")
         self._render()
@@ -189,27 +192,27 @@ class PredictionPrompt:
             self._show_observation(credit)
         else:
             _pending.append(self)
-            self._is_watching = self._controller.predicting = True
+            self._controller.predicting = True
             self._controller.observe(self._on_refresh, "revision")
         self.card.display(widgets.VBox([self.card, self._out]).add_class("hasim-prediction"))
         display_output({"text/plain": ""}, display_id=self._result_id)
         RECORD.attach(self._key, *self._progress.keys)
 
     def stop_watching(self) -> None:
-        """Stop looking for the learner to do what the cell does."""
-        if self._is_watching:
-            self._is_watching = self._controller.predicting = False
+        """Stop waiting for an answer, or for the learner to do what the cell does."""
+        if self in _pending:
+            _pending.remove(self)
+            self._controller.predicting = any(other._controller is self._controller for other in _pending)
             self._controller.unobserve(self._on_refresh, "revision")
 
     def _on_refresh(self, _: object) -> None:
         if (
-            self in _pending
+            self in _pending[-1:]
             and self._answer is None
             and not CELL.is_running
             and (credit := self._lesson.claim_credit())
         ):
             self.stop_watching()
-            _pending.remove(self)
             self._show_observation(credit)
 
     def _show_observation(self, credit: Credit) -> None:
@@ -236,9 +239,10 @@ class PredictionPrompt:
             saved = render_note(chosen and translate("predict.answer", lang, answer=self._choices.get(chosen, chosen)))
             saved += f"<pre>{printed}</pre>" if printed else ""
         progress = self._progress.render(lang)
+        title = translate("predict.title_practice" if self._is_practice else "predict.title", lang)
         self.card.show(
             "open" if not self._verdict else "done" if chosen or self._is_observation else "skipped",
-            render_instruction(translate("predict.title", lang), format_question(self._question, lang), progress),
+            render_instruction(title, format_question(self._question, lang), progress),
             feedback=self._verdict or self._note,
             actions=[
                 CardAction(
@@ -275,21 +279,22 @@ class PredictionPrompt:
             self._render()
             return
         self.stop_watching()
-        if self in _pending:
-            _pending.remove(self)
         prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
         with self._out, mirror_results(self._result_id):
             _run(self._cell)
         self._lesson.finish()
         html, edge = self._render_verdict(result := prediction.grade(controller.session))
-        if answer:
+        if answer and not self._is_practice:
             controller.prediction_log.add(result)
             question = format_question(self._question, self._lang)
             commands = "; ".join(line for line in self._cell.splitlines() if line and not line.startswith("%%"))
             texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}
             texts["truth"] = self._choices.get(result.truth, result.truth)
             RECORD.keep_answer(self._key, {**texts, "answer": answer, "correct": edge == RIGHT})
+        if answer:
             self._progress.mark_done()
+        elif not is_batch_run():
+            RECORD.keep_answer(self._key, SKIPPED)
         style = f'style="border-left:3px solid {edge};padding-left:8px"'
         self._verdict = self._hold_back(html + self._render_first_answer(), style) + SHOW_EXPLANATION
         self._render()

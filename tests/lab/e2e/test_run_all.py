@@ -102,3 +102,28 @@ def test_boards_can_be_placed_in_a_layout(lab_page: LabPage) -> None:
     assert browser.evaluate_in_kernel(page, "[len(each.replay.timeline().fail_counts) for each in (a, b)]") == [1, 0]
     left.scroll_into_view_if_needed()
     lab_page.save_screenshot("layout")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_skipped_question_can_be_tried(lab_page: LabPage, lang: str) -> None:
+    page = lab_page.page
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lesson("01-failover.ipynb", lang)
+    browser.run_all(page)
+    page.mouse.move(300, 300)
+    page.mouse.wheel(0, -100)
+    page.evaluate(SCROLL_TO_TEXT, "%%predict")
+    cell = page.locator("[data-hasim-cell=question]").first
+    explanation = page.locator(".hasim-explanation").first
+    lab_page.save_screenshot("question-skipped")
+    cell.locator(".hasim-run").click()
+    lab_page.wait_for_resource("httpd", "node1")
+    explanation.wait_for(state="hidden")
+    lab_page.save_screenshot("question-reopened")
+    cell.get_by_role("button", name="node2", exact=True).click()
+    cell.locator(".hasim-predict [role=status]", has_text="✔").wait_for()
+    lab_page.wait_for_resource("httpd", "node2")
+    explanation.wait_for()
+    cell.locator(".hasim-run").wait_for(state="hidden")
+    assert '"correct":' not in lab_page.save()

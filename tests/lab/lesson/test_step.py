@@ -341,6 +341,21 @@ def test_skip_of_step_is_not_undone_by_earlier_question(lesson: LessonKernel) ->
 
 
 @pytest.mark.slow
+def test_skipped_question_is_practice_and_leaves_the_next_one_open(lesson: LessonKernel) -> None:
+    with patch.dict(os.environ, HASIM_PREDICT="on"):
+        lesson.run("kill-3", "kill-node2-3", "kill-3")
+        later, skipped = predict._pending
+        assert lesson.session.running()["httpd"] == ["node1"]
+        skipped.card.click("choice:node2")
+        assert "✔ Correct" in skipped.card.html
+        assert lesson.board.predictions().empty
+        assert predict._pending == [later]
+        later.submit("node1")
+    assert ["practice" in prompt.card.html for prompt in (skipped, later)] == [True, False]
+    assert ["answer" in predict.RECORD.get_answer(prompt._key) for prompt in (skipped, later)] == [False, True]
+
+
+@pytest.mark.slow
 def test_question_stays_open_until_later_cell_runs(lesson: LessonKernel) -> None:
     with patch.dict(os.environ, HASIM_PREDICT="on"):
         lesson.run("kill-3", "kill-1")

@@ -178,9 +178,9 @@ def test_rerun_prediction_keeps_the_first_answer(start: Session, monkeypatch: py
     Board(start.fork(""))
     monkeypatch.setattr(predict, "_run", lambda _: None)
     shown = []
-    for cell, answer in (("a", ""), ("a", "node2"), ("a", "node1"), ("a", "node1"), ("b", "node1")):
+    for cell, answer in (("a", "node2"), ("a", ""), ("a", "node1"), ("b", "node1")):
         prompt = predict.PredictionPrompt(ClusterQuestion("where", "httpd"), cell)
         assert "first answer" not in prompt.card.html
         prompt.submit(answer)
         shown.append("Your first answer: node2 ✘" in prompt.card.html)
-    assert shown == [False, False, True, True, False]
+    assert shown == [False, True, True, False]
