@@ -14,9 +14,10 @@ LESSONS = {lesson.name for lesson in lessons.LESSONS}
 
 
 SKIP_FIGURES = """\
+import hasim.lab.board as _board
 from hasim.lab.magics import cell_output as _output
 from hasim.plotting.rendering import RenderedPlot as _RenderedPlot
-_output.render_overview = lambda *_, **__: _RenderedPlot(b"", "image/png", "", 1, 1)
+_board.render_overview = _output.render_overview = lambda *_, **__: _RenderedPlot(b"", "image/png", "", 1, 1)
 """
 WATCH_STATES = f"""\
 import sys; sys.path.append({str(NOTEBOOKS.parent)!r})

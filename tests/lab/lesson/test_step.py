@@ -351,6 +351,8 @@ def test_skipped_question_is_practice_and_leaves_the_next_one_open(lesson: Lesso
         assert lesson.board.predictions().empty
         assert predict._pending == [later]
         later.submit("node1")
+        assert "answer again" in later.card.html  # The cluster had to be reset for this question.
+        later.submit("node1")
     assert ["practice" in prompt.card.html for prompt in (skipped, later)] == [True, False]
     assert ["answer" in predict.RECORD.get_answer(prompt._key) for prompt in (skipped, later)] == [False, True]
 
