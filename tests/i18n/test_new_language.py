@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 import hasim
+from hasim.course.lessons.previews import remove_previews
 from hasim.i18n import catalog, format_list, translate
 
 POLISH = r"""
@@ -143,7 +144,7 @@ def test_new_language_works_in_board_plots_and_cli(tmp_path: Path) -> None:
     english = tmp_path / "notebooks" / "en" / "01-failover.ipynb"
     assert f"pl/{english.name}" == result.stdout.splitlines()[-1]
     polish = tmp_path / "lessons" / "pl" / english.name
-    assert json.loads(polish.read_bytes())["cells"] == json.loads(english.read_bytes())["cells"]
+    assert json.loads(polish.read_bytes())["cells"] == remove_previews(json.loads(english.read_bytes()))["cells"]
 
 
 @pytest.mark.parametrize("translation", ["Cofnij {wrong}", "Cofnij {", "Cofnij {0}"])
