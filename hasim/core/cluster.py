@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from copy import copy
-from typing import Final
 from warnings import warn
 
 from hasim.core import configuration, moves
@@ -25,6 +24,7 @@ from hasim.core.errors import VerbError, check_name
 from hasim.core.failcount import get_fail_count, sum_fail_counts
 from hasim.core.node import Node
 from hasim.core.resource import Resource
+from hasim.core.scheduler.history.result_codes import AgentStatus
 from hasim.core.settings import convert_settings, write_settings
 from hasim.core.simulate.injection import Injections, inject
 from hasim.core.simulate.partition import (
@@ -35,8 +35,6 @@ from hasim.core.simulate.partition import (
     take_down_all,
 )
 from hasim.i18n import LANGUAGES, translate
-
-_NOT_RUNNING: Final = 7  # The exit status with which a resource agent reports a dead process.
 
 
 class ClusterModel:
@@ -166,10 +164,11 @@ class ClusterModel:
         nodes = self._select_nodes(node)
         first = next(iter(self._get_resource(resource).leaves())).id
         hosts = [name for name in self.running()[first] if name in nodes]
+        # The cluster learns of the failure as it would in reality: from a monitor that finds nothing running.
         monitor = f"{first}_monitor_{MONITOR_SECONDS * 1000}"
         changes = {}
         for partition in self._partitions:
-            failures = [f"{monitor}@{name}={_NOT_RUNNING}" for name in hosts if name in partition.members]
+            failures = [f"{monitor}@{name}={AgentStatus.NOT_RUNNING}" for name in hosts if name in partition.members]
             if failures:
                 changes[partition] = inject(partition.state, Injections(operations=failures)).cib
         if not changes:
@@ -369,25 +368,31 @@ class ClusterModel:
     def _regroup(self, network: list[list[str]], off: frozenset[str]) -> None:
         """Form the partitions. Each node that is off comes last, in a partition that only keeps its copy of the CIB."""
         copies = {name: self._get_partition(name).cib for name in self._names}
-        groups = [members for each in network if (members := [n for n in self._names if n in each and n not in off])]
+        powered = [name for name in self._names if name not in off]
+        reachable = ([name for name in powered if name in segment] for segment in network)
+        groups = [members for members in reachable if members]
+        # wait_for_all: a node that has been off keeps waiting until all nodes are together again.
         waiting = frozenset() if self._names in groups else self._waiting | off
         partitions = [
-            self._settle(each, merge_copies({name: copies[name] for name in each}, waiting=each[0] in waiting))
-            for each in groups
+            self._settle(members, merge_copies({name: copies[name] for name in members}, waiting=members[0] in waiting))
+            for members in groups
         ]
+        # The main partition comes first: one with quorum, then the largest, then the one with the first node.
         partitions.sort(key=lambda p: (not p.state.quorate, -len(p.members), self._names.index(p.members[0])))
         stored = [self._settle([name], take_down_all(copies[name])) for name in self._names if name in off]
         partitions += sorted(stored, key=lambda partition: partition.cib.version, reverse=True)
         self._partitions, self._network, self._off, self._waiting = partitions, network, off, waiting
 
     def _update(self, cibs: Mapping[SettledPartition, Cib]) -> None:
+        """Give some partitions a new CIB, and let them react to it."""
         if len(self._off) == len(self._names):
             raise self._create_error("cluster_down")
         self._partitions = [self._settle(old.members, cibs[old]) if old in cibs else old for old in self._partitions]
 
     def _configure(self, cib: Cib) -> None:
         """Apply a new configuration. Its higher epoch makes it replace the older copies when partitions merge."""
-        self._update({self._main: cib.with_root_attributes({"epoch": str(cib.version[1] + 1)})})
+        _, epoch, _ = cib.version
+        self._update({self._main: cib.with_root_attributes({"epoch": str(epoch + 1)})})
 
     def _set_standby(self, node: str, value: str) -> None:
         # crmsh also skips a node that it cannot reach.

@@ -60,6 +60,7 @@ def add_order(cib: Cib, first: str, then: str, lang: str) -> Cib:
 
 
 def _add_constraint(cib: Cib, kind: str, resources: Mapping[str, str], options: Mapping[str, str], lang: str) -> Cib:
+    """Add a constraint between distinct, existing resources, with an ID such as ``order-vip-web``."""
     references = {key: get_resource_element(cib, name, lang).id for key, name in resources.items()}
     names = list(references.values())
     if len(set(names)) < len(names):
@@ -110,8 +111,9 @@ def build_set(tag: str, id: str, values: Mapping[str, str]) -> Element:
 
 
 def _check_ids(cib: Cib, lang: str) -> Cib:
+    """Return the CIB, or raise VerbError if it defines an ID twice."""
     definitions = (element for element in cib.configuration.walk() if element.tag not in _REFERENCE_TAGS)
-    ((id, uses),) = Counter(element.id for element in definitions if element.id).most_common(1)
+    id, uses = Counter(element.id for element in definitions if element.id).most_common(1)[0]
     if uses > 1:
         raise VerbError(translate("session.name_in_use", lang, name=id))
     return cib

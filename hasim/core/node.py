@@ -93,6 +93,11 @@ class Node:
         return self.online and not (self.shutting_down or self.unclean or self.standby or self.maintenance)
 
     @property
+    def shutdown_requested(self) -> bool:
+        """Whether the ``shutdown`` attribute, which holds the time of the request, is set."""
+        return self.attributes.get("shutdown", "0") not in ("", "0")
+
+    @property
     def is_remote(self) -> bool:
         """Whether this is a remote or guest node, which does not run the full cluster stack."""
         return self.kind is not _CLUSTER

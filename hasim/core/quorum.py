@@ -84,8 +84,10 @@ def has_tie_breaker_node(members: Collection[int], last_majority: Collection[int
     """
     if not last_majority:
         return False
-    if choice in ("lowest", "highest"):
-        return (min if choice == "lowest" else max)(last_majority) in members
+    if choice == "lowest":
+        return min(last_majority) in members
+    if choice == "highest":
+        return max(last_majority) in members
     preferred = (int(node_id) for node_id in choice.split() if is_number(node_id))
     return next((node_id for node_id in preferred if node_id in last_majority), 0) in members
 

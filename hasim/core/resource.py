@@ -162,6 +162,11 @@ class Resource:
         return ancestor
 
     @property
+    def ban_target(self) -> Resource:
+        """The resource that a failure bans. Anonymous instances are interchangeable, so their whole clone is banned."""
+        return self if self.unique else self.top
+
+    @property
     def bundle(self) -> Bundle | None:
         """The bundle that contains this resource, or None."""
         parent = self.top.parent

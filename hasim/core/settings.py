@@ -35,7 +35,7 @@ _Method = TypeVar("_Method", bound=Callable[..., Any])
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
+class SettingSpec:
     """A row of ``data/configure.toml``.
 
     Attributes
@@ -145,20 +145,20 @@ class Setting:
 
 
 @cache
-def get_settings() -> Mapping[str, Setting]:
+def get_settings() -> Mapping[str, SettingSpec]:
     """Return all settings by name."""
     return {name: _create_setting(name, row) for name, row in load_toml("configure").items()}
 
 
-def _create_setting(name: str, row: Mapping[str, Any]) -> Setting:
+def _create_setting(name: str, row: Mapping[str, Any]) -> SettingSpec:
     """Return a row with its optional fields filled in. Raises ValueError if it lacks a default."""
     fields = {"typical": row.get("choices", ()), **row}
-    setting = Setting(name, **fields)
+    setting = SettingSpec(name, **fields)
     if setting.scope == "property" and setting.option in properties.DEFAULTS:
         fields["default"] = setting.parse(properties.DEFAULTS[setting.option])
     if setting.has_cib_default and not setting.attribute and "default" not in fields:
         raise ValueError(f"[{name}] in configure.toml needs the key 'default'")
-    return Setting(name, **fields)
+    return SettingSpec(name, **fields)
 
 
 def list_resource_settings() -> list[str]:
@@ -222,7 +222,7 @@ def read_resource_setting(cib: Cib, resource: Resource, name: str) -> Any:
     return setting.parse(resource.meta.get(setting.option))
 
 
-def list_targets(cib: Cib, setting: Setting, resource: str | None) -> list[Element]:
+def list_targets(cib: Cib, setting: SettingSpec, resource: str | None) -> list[Element]:
     """Return the named resource, or else the top-level resources to which a setting for all resources applies."""
     if resource is not None:
         element = cib.by_id(resource)
@@ -265,7 +265,7 @@ def write_settings(cib: Cib, values: Mapping[str, Any], resource: str | None) ->
     return cib
 
 
-def write_setting(cib: Cib, setting: Setting, value: Any, resource: str | None) -> Cib:
+def write_setting(cib: Cib, setting: SettingSpec, value: Any, resource: str | None) -> Cib:
     """Return a CIB in which a valid value is in force for a resource, or else for all resources."""
     if setting.scope == "property":
         return _write_property(cib, setting.option, setting.format(value))
@@ -288,7 +288,7 @@ def _overwrite(cib: Cib, matches: Sequence[NvpairMatch], text: str) -> Cib:
     return cib
 
 
-def _put(cib: Cib, holder: Element, tag: str, new_set_id: str, option: str, text: str) -> Cib:
+def _set_option(cib: Cib, holder: Element, tag: str, new_set_id: str, option: str, text: str) -> Cib:
     """Set an option in the first set that has it, or else in the first set, or else in a new set."""
     sets = [match.set for match in find_pairs(holder, tag, option)] or holder.all(tag)
     set_id = sets[0].id if sets else new_set_id
@@ -303,18 +303,18 @@ def _write_property(cib: Cib, option: str, text: str) -> Cib:
         matches += find_pairs(cib.crm_config, "cluster_property_set", name)
     if matches:
         return _overwrite(cib, matches, text)
-    return _put(cib, cib.crm_config, "cluster_property_set", BOOTSTRAP, option, text)
+    return _set_option(cib, cib.crm_config, "cluster_property_set", BOOTSTRAP, option, text)
 
 
-def _write_meta(cib: Cib, setting: Setting, text: str, resource: str | None) -> Cib:
+def _write_meta(cib: Cib, setting: SettingSpec, text: str, resource: str | None) -> Cib:
     # The value of a resource or a member would override the new one.
     for target in list_targets(cib, setting, resource):
         cib = _overwrite(cib, find_pairs(target, "meta_attributes", setting.option, deep=True), text)
     if resource is None:
         cib = cib.with_section(cib.rsc_defaults)  # The section is optional.
-        return _put(cib, cib.rsc_defaults, "meta_attributes", "rsc-options", setting.option, text)
+        return _set_option(cib, cib.rsc_defaults, "meta_attributes", "rsc-options", setting.option, text)
     (target,) = list_targets(cib, setting, resource)
-    return _put(cib, target, "meta_attributes", f"{resource}-meta_attributes", setting.option, text)
+    return _set_option(cib, target, "meta_attributes", f"{resource}-meta_attributes", setting.option, text)
 
 
 def _write_interval(cib: Cib, primitive: Element, seconds: int) -> Cib:

@@ -38,7 +38,7 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks, list_state_marks
 from hasim.plotting._time_scale import Span, TimeScale
-from hasim.replay.history.actions import Action
+from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import to_local_time
@@ -318,14 +318,14 @@ class TimeChart:
     # The actions
 
     def _merge_actions(
-        self, actions: Sequence[Action], changes: Sequence[float], scale: TimeScale | None = None
+        self, actions: Sequence[HistoryAction], changes: Sequence[float], scale: TimeScale | None = None
     ) -> list[_ActionLabel]:
         """Give one label to simultaneous actions, and to a repeated action if none of the `changes` is in between.
 
         On a linear `scale`, repetitions share a label if they are too close to have their own.
         """
-        runs: list[list[Action]] = []
-        for previous, action in pairwise([Action(-inf, ""), *actions]):
+        runs: list[list[HistoryAction]] = []
+        for previous, action in pairwise([HistoryAction(-inf, ""), *actions]):
             is_same = (previous.verb, previous.is_skipped) == (action.verb, action.is_skipped)
             if (
                 self.labels_every_action
@@ -344,12 +344,12 @@ class TimeChart:
                 runs.append([action])
         return [self._label_actions(run) for run in runs]
 
-    def label_verb(self, action: Action) -> str:
+    def label_verb(self, action: HistoryAction) -> str:
         """Return the verb of an action, after a sign if it was not possible."""
         verb = format_action(action, self.lang)
         return f"{SKIPPED_SIGN} {verb}" if action.is_skipped else verb
 
-    def _label_actions(self, run: Sequence[Action]) -> _ActionLabel:
+    def _label_actions(self, run: Sequence[HistoryAction]) -> _ActionLabel:
         verbs = [self.label_verb(action) for action in run]
         counts = [(verb, len(list(same))) for verb, same in groupby(verbs)][-2:]
         text = translate("list.separator", self.lang).join(verb if n == 1 else f"{verb} ×{n}" for verb, n in counts)
@@ -361,7 +361,7 @@ class TimeChart:
         return _ActionLabel(run[-1].time, text, tuple(targets), is_skipped=False)
 
     def list_action_spans(
-        self, actions: Sequence[Action], changes: Sequence[float], *, has_clock: bool
+        self, actions: Sequence[HistoryAction], changes: Sequence[float], *, has_clock: bool
     ) -> Iterator[Span]:
         """Yield the room that the labels of the actions need. Only the last one needs all its targets."""
         labels = self._merge_actions(actions, changes)
@@ -381,7 +381,7 @@ class TimeChart:
         self,
         scene: Scene,
         scale: TimeScale,
-        actions: Sequence[Action],
+        actions: Sequence[HistoryAction],
         changes: Sequence[float],
         heights: tuple[float, float],
         rows: int,
@@ -452,7 +452,7 @@ class TimeChart:
         return lines[:rows]
 
     def _summarize_actions(
-        self, scene: Scene, scale: TimeScale, actions: Sequence[Action], top: float, rows: Sequence[float]
+        self, scene: Scene, scale: TimeScale, actions: Sequence[HistoryAction], top: float, rows: Sequence[float]
     ) -> None:
         """Add a tick for each action, and count them by verb. Lines would hide the data, and few labels would fit."""
         for x in sorted({round(scale.locate(action.time), 2) for action in actions}):

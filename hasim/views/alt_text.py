@@ -7,7 +7,7 @@ from typing import Final
 
 from hasim.core.cib import INFINITY
 from hasim.i18n import format_list, has_message, join_sentences, translate
-from hasim.replay.history.actions import Action
+from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
@@ -164,7 +164,7 @@ def _describe_states(node: NodeSeries, lang: str) -> str:
     return f"{node.name}: {_join_steps(states)}"
 
 
-def _describe_action(action: Action, lang: str) -> str:
+def _describe_action(action: HistoryAction, lang: str) -> str:
     text = " ".join([format_action(action, lang), *action.targets])
     return translate("plot.alt.skipped", lang, action=text) if action.is_skipped else text
 

@@ -11,7 +11,7 @@ from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.settings import has_fence_device, read_setting
-from hasim.replay.history.actions import Action
+from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.serialization import ReplayT
 from hasim.views import difference_reasons as reasons
@@ -87,7 +87,7 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     return notes
 
 
-def _name_action(builder: AlternativeBuilder[Any], action: Action, lang: str) -> str:
+def _name_action(builder: AlternativeBuilder[Any], action: HistoryAction, lang: str) -> str:
     """Return the name of an action, with its number if the same action was taken several times."""
     label = " ".join([format_action(action, lang), *action.targets])
     actions = [each.action for each in builder.actions]

@@ -12,7 +12,7 @@ from typing import Final, Generic, NamedTuple, Self, TypeVar
 
 from hasim.i18n import has_message, translate
 from hasim.i18n.display import format_duration
-from hasim.replay.history.actions import Action
+from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.episodes import Episode
 from hasim.replay.history.timeline import WEBSITE, PlacementInterval, Timeline
 from hasim.simulator.stack.status.records import FailCountRecord
@@ -170,7 +170,7 @@ class ResourceSeries(NamedTuple):
     client: ClientSeries
     threshold: StepSeries[int]
     nodes: tuple[NodeSeries, ...]
-    actions: tuple[Action, ...]
+    actions: tuple[HistoryAction, ...]
 
     @property
     def needs_fail_counts(self) -> bool:
@@ -239,7 +239,7 @@ class Moment(NamedTuple):
     time: int
     view: ClusterView
 
-    def locate(self, changes: Sequence[float], actions: Sequence[Action]) -> float:
+    def locate(self, changes: Sequence[float], actions: Sequence[HistoryAction]) -> float:
         """Return the position on the timeline in seconds, given the sorted times of the timeline's `changes`.
 
         The view of an event may already include its effects. The position is then that of the last change shown.
@@ -587,7 +587,7 @@ def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
     return replace(timeline, primitives=tuple(name for name in timeline.primitives if name in names))
 
 
-def format_action(action: Action, lang: str) -> str:
+def format_action(action: HistoryAction, lang: str) -> str:
     """Return the verb of an action. Words of a command are not translated."""
     key = f"plot.action.{action.verb}"
     return translate(key, lang) if has_message(key) else action.verb

@@ -15,7 +15,7 @@ from hasim.plotting.accessor import PLOT_KINDS
 from hasim.plotting.history import plot_history
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure, render_moments
-from hasim.replay.history.actions import Action
+from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.simulator.stack.faults.injection import FAULTS
 from hasim.views.cluster_builder import build_cluster_view
@@ -342,8 +342,8 @@ def test_small_figure_shows_changed_and_failed_resources() -> None:
 
 @pytest.mark.slow
 def test_close_actions_have_their_own_labels() -> None:
-    commands = [Action(time, "cleanup") for time in (300, 301)]
-    actions = (*commands, Action(500, "cut"), Action(503, "standby", ("node1",)))
+    commands = [HistoryAction(time, "cleanup") for time in (300, 301)]
+    actions = (*commands, HistoryAction(500, "cut"), HistoryAction(503, "standby", ("node1",)))
     figure = plot_history(Timeline(1, 505, primitives=("vip",), actions=actions)).figure
     assert {"cleanup ×2", "link down", "standby node1"} <= set(read_texts(figure))
     assert find_defects(figure) == []
@@ -352,8 +352,8 @@ def test_close_actions_have_their_own_labels() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_crowded_history_labels_last_action(lang: str) -> None:
-    actions = [Action(10 * index, ("move", "cleanup", "ban")[index % 3]) for index in range(50)]
-    ax = plot_history(Timeline(1, 505, primitives=("vip",), actions=(*actions, Action(500, "cut"))), lang=lang)
+    actions = [HistoryAction(10 * index, ("move", "cleanup", "ban")[index % 3]) for index in range(50)]
+    ax = plot_history(Timeline(1, 505, primitives=("vip",), actions=(*actions, HistoryAction(500, "cut"))), lang=lang)
     assert find_defects(ax.figure) == []
     assert read_labels(ax, "last-action") == [translate("plot.action.cut", lang)]
 

@@ -23,7 +23,7 @@ class NotConnectedError(Exception):
     @property
     def status(self) -> int:
         """The exit status of a Pacemaker tool that reports this error."""
-        return 102
+        return 102  # CRM_EX_DISCONNECT
 
 
 class MissingCibFileError(NotConnectedError):
@@ -35,7 +35,7 @@ class MissingCibFileError(NotConnectedError):
     @property
     def status(self) -> int:
         """The exit status for a missing object."""
-        return 105
+        return 105  # CRM_EX_NOSUCH
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,13 +32,13 @@ def parse_date(text: str | None, zone: tzinfo = UTC) -> datetime | None:
     if match is None:
         return None
     try:
-        day = _day(match)
-        return _at(day, match["time"], zone)
+        day = _read_day(match)
+        return _add_time_of_day(day, match["time"], zone)
     except (ValueError, OverflowError):
         return None
 
 
-def _day(match: re.Match[str]) -> datetime:
+def _read_day(match: re.Match[str]) -> datetime:
     if match["week"]:
         return datetime.fromisocalendar(int(match["year"]), int(match["week"]), int(match["weekday"]))
     if match["ordinal"]:
@@ -46,7 +46,8 @@ def _day(match: re.Match[str]) -> datetime:
     return datetime(int(match["cyear"]), int(match["month"]), int(match["day"]))
 
 
-def _at(day: datetime, time: str | None, zone: tzinfo) -> datetime | None:
+def _add_time_of_day(day: datetime, time: str | None, zone: tzinfo) -> datetime | None:
+    """Return `day` at the given time and offset, or None if they are invalid. 24:00 is the start of the next day."""
     if not time:
         return day.replace(tzinfo=zone)
     match = _TIME.match(time)

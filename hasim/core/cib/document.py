@@ -127,8 +127,8 @@ class Cib:
     def with_section(self, element: Element) -> Cib:
         """Return a copy in which `element` replaces the section with the same tag, or is appended."""
         if element.tag in ("status", "configuration"):
-            return Cib(_put(self.root, element))
-        return Cib(_put(self.root, _put(self.configuration, element)))
+            return Cib(_put_child(self.root, element))
+        return Cib(_put_child(self.root, _put_child(self.configuration, element)))
 
     def edit(self, old: Element, new: Element | None) -> Cib:
         """Return a copy with `old` replaced by `new`, or removed if `new` is None.
@@ -154,7 +154,8 @@ class Cib:
         return f"<Cib epoch={self.root.get('epoch')}, {counts}>"
 
 
-def _put(parent: Element, child: Element) -> Element:
+def _put_child(parent: Element, child: Element) -> Element:
+    """Return a copy in which `child` replaces the first child with the same tag, or is appended."""
     for index, present in enumerate(parent.children):
         if present.tag == child.tag:
             return parent.with_children((*parent.children[:index], child, *parent.children[index + 1 :]))

@@ -51,23 +51,26 @@ def read_duration(text: str | None) -> int | None:
     factor = _MILLISECONDS.get(match[2].lower()) if match else None
     if match is None or factor is None:
         return None
-    return min(int(int(match[1][:18]) * factor), _MAX_DURATION_MS)
+    amount = int(match[1][:18])  # Further digits would only exceed the limit.
+    return min(int(amount * factor), _MAX_DURATION_MS)
 
 
 def _parse_iso_duration(text: str) -> int | None:
+    """Parse a duration such as ``P1DT30M`` into milliseconds. M means months before the T, and minutes after it."""
     seconds, in_time, position = 0, False, 1
     while position < len(text):
         match = _ISO_PART.match(text, position)
         if match is None:
             return None
         position = match.end()
-        if match[1]:
+        time_marker, amount, letter = match.groups()
+        if time_marker:
             in_time = True
             continue
-        unit = 60 if in_time and match[3] == "M" else _ISO_SECONDS.get(match[3])
+        unit = 60 if in_time and letter == "M" else _ISO_SECONDS.get(letter)
         if unit is None:
             return None
-        seconds += int(match[2][:15]) * unit
+        seconds += int(amount[:15]) * unit
     return min(seconds * 1000, _MAX_DURATION_MS) if position > 1 else None
 
 

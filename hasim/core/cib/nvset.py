@@ -36,6 +36,7 @@ def unpack_nvpairs(
 
 
 def _sort_by_precedence(blocks: Iterable[Element], context: RuleContext, first: str) -> list[Element]:
+    """Sort the set named `first` to the front, and the others by descending score, with later sets winning ties."""
     resolved = [target for block in blocks if (target := context.references.resolve(block)) is not None]
     if len(resolved) > 1:
         resolved.reverse()
@@ -49,6 +50,7 @@ def _rule_passes(rule: Element, context: RuleContext) -> bool:
 
 
 def _add_pairs(block: Element, context: RuleContext, values: dict[str, str]) -> None:
+    """Add the values of one set, keeping those that sets of higher precedence have supplied."""
     pairs = _read_plain_pairs(block)
     if pairs is not None:
         for pair_name, pair_value in pairs:
@@ -58,8 +60,9 @@ def _add_pairs(block: Element, context: RuleContext, values: dict[str, str]) -> 
         if child.tag != "nvpair":
             continue
         pair = context.references.resolve(child)
-        name = pair.get("name") or child.get("name") if pair is not None else None
-        value = pair.get("value") if pair is not None else None
+        if pair is None:
+            continue
+        name, value = pair.get("name") or child.get("name"), pair.get("value")
         if not name or value is None:
             continue
         if value.lower() == "#default":

@@ -91,11 +91,9 @@ def _evaluate_condition(condition: Element, context: RuleContext, depth: int) ->
     resolved = context.references.resolve(condition)
     if resolved is None:
         return False
-    return (
-        evaluate_rule(resolved, context, depth + 1)
-        if resolved.tag == "rule"
-        else _CHECKS[resolved.tag](resolved, context)
-    )
+    if resolved.tag == "rule":
+        return evaluate_rule(resolved, context, depth + 1)
+    return _CHECKS[resolved.tag](resolved, context)
 
 
 def expand_groups(text: str, groups: tuple[str, ...]) -> str:
@@ -113,6 +111,7 @@ def expand_groups(text: str, groups: tuple[str, ...]) -> str:
 
 
 def _evaluate_expression(condition: Element, context: RuleContext) -> bool:
+    """Test a node attribute. A missing attribute is unequal to any value, and neither less nor greater."""
     operation = (condition.get("operation") or "").lower()
     value = condition.get("value")
     name = condition.get("attribute")
@@ -166,6 +165,7 @@ def _compare(actual: str | None, wanted: str | None, type_: str) -> int | None:
             return (left > right) - (left < right)
     elif type_ == "version":
         return _compare_versions(actual, wanted)
+    # Values that are not valid numbers are compared as strings.
     first, second = actual.lower(), wanted.lower()
     return (first > second) - (first < second)
 
@@ -203,7 +203,7 @@ def _evaluate_date_expression(condition: Element, context: RuleContext) -> bool:
     start = parse_date(condition.get("start"), context.zone)
     end = parse_date(condition.get("end"), context.zone)
     if operation == "in_range":
-        end = _end_of_range(condition, start, end)
+        end = _get_range_end(condition, start, end)
     _record_boundaries(context, operation, start, end)
     if operation == "gt":
         return start is not None and now > start
@@ -212,7 +212,7 @@ def _evaluate_date_expression(condition: Element, context: RuleContext) -> bool:
     return operation == "in_range" and _is_in_range(condition, now, start, end)
 
 
-def _end_of_range(condition: Element, start: datetime | None, end: datetime | None) -> datetime | None:
+def _get_range_end(condition: Element, start: datetime | None, end: datetime | None) -> datetime | None:
     period = condition.first("duration")
     if end is None and start is not None and period is not None and "end" not in condition.attributes:
         return add_period(start, period)

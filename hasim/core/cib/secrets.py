@@ -108,9 +108,10 @@ def find_secrets(text: str, programs: Collection[str] = ()) -> list[Span]:
     )
     formed = (match for form in _load_patterns("forms") for match in form.finditer(text))
     matches = (*_iter_assigned_secrets(text), *_iter_password_options(text, programs), *named, *formed)
+    found = [match.span(match.lastgroup or 0) for match in matches]  # The last named group holds the secret.
     spans: list[Span] = []
-    for start, end in sorted((*(match.span(match.lastgroup or 0) for match in matches), *_iter_password_input(text))):
-        if spans and start < spans[-1][1]:
+    for start, end in sorted((*found, *_iter_password_input(text))):
+        if spans and start < spans[-1][1]:  # Merge overlapping spans.
             spans[-1] = spans[-1][0], max(end, spans[-1][1])
         elif start < end and not is_masked(text[start:end]):
             spans.append((start, end))
@@ -134,20 +135,21 @@ def _iter_password_options(text: str, programs: Collection[str]) -> Iterator[re.
         zip(_load_patterns("password_options"), load_toml("secrets")["password_options"].values(), strict=True)
     )
     for command in _COMMAND.finditer(text):
-        options, has_client, position = "pP", False, 0
+        # Assume -p and -P until a word names a client with options of its own, or a harmless program.
+        password_letters, has_client, position = "pP", False, 0
         for word in _WORD.finditer(text, command.start(), command.end()):
             name = word[0].rpartition("/")[2]
             if word.start() < position:
                 continue
             if word[0][0] == "-":
-                takes_password = len(word[0]) > 1 and word[0][1] in options
+                takes_password = len(word[0]) > 1 and word[0][1] in password_letters
                 if takes_password and (value := _OPTION_VALUE.match(text, word.start() + 2)):
                     position = value.end()
                     yield value
             elif known := next((letters for client, letters in clients if client.fullmatch(name)), ""):
-                options, has_client = known, True
+                password_letters, has_client = known, True
             elif name in programs and not has_client:
-                options = ""
+                password_letters = ""
 
 
 def _iter_password_input(text: str) -> Iterator[Span]:
@@ -155,6 +157,7 @@ def _iter_password_input(text: str) -> Iterator[Span]:
     position = 0
     for pipe in _PIPE_TO_READER.finditer(text):
         end, is_group = pipe.start(), False
+        # Walk back over the commands that feed the pipe. There can be several, as in "(echo a; echo a) | passwd".
         for printer in reversed(list(_PRINTER.finditer(text, position, end))):
             gap = text[printer.end() : end]
             is_group = is_group or ")" in gap or "}" in gap
@@ -170,7 +173,8 @@ def _iter_password_input(text: str) -> Iterator[Span]:
         if delimiter and line[0].rstrip(" \"'") == delimiter:
             delimiter = ""
         elif delimiter:
-            yield line.start() + (line[0].find(":") + 1 if reader == "chpasswd" else 0), line.end()
+            user_length = line[0].find(":") + 1 if reader == "chpasswd" else 0  # It reads USER:PASSWORD.
+            yield line.start() + user_length, line.end()
         elif (document := _HERE_DOCUMENT.search(line[0])) and (command := re.search(_READER, line[0])):
             delimiter, reader = document[1], command["reader"]
 
@@ -259,6 +263,7 @@ def list_rule_attributes(cib: Cib) -> set[str]:
 
 
 def _list_secret_values(cib: Cib) -> set[str]:
+    """Return the secrets that are long enough to be recognized if a description repeats them."""
     values = set()
     for pair in cib.root.walk():
         if pair.tag == "nvpair":

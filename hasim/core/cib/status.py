@@ -41,23 +41,29 @@ class HistoryEntry:
             id=get("id", ""),
             operation_key=get("operation_key", ""),
             operation=get("operation", ""),
-            interval_ms=_number(get("interval")),
-            call_id=_number(get("call-id")),
-            rc=_number(get("rc-code")),
-            status=_number(get("op-status")),
+            interval_ms=_parse_number(get("interval")),
+            call_id=_parse_number(get("call-id")),
+            rc=_parse_number(get("rc-code")),
+            status=_parse_number(get("op-status")),
             node=get("on_node", ""),
             exit_reason=get("exit-reason", ""),
-            last_rc_change=_number(get("last-rc-change")),
-            exec_ms=_number(get("exec-time")),
-            queue_ms=_number(get("queue-time")),
+            last_rc_change=_parse_number(get("last-rc-change")),
+            exec_ms=_parse_number(get("exec-time")),
+            queue_ms=_parse_number(get("queue-time")),
             transition_key=get("transition-key", ""),
             transition_magic=get("transition-magic", ""),
             other={name: value for name, value in attributes.items() if name not in _NAMED},
         )
 
     @property
+    def is_probe(self) -> bool:
+        """Whether this is a one-time monitor, which finds out whether the resource is active."""
+        return self.operation == "monitor" and self.interval_ms == 0
+
+    @property
     def expected_rc(self) -> int:
         """The exit status that the scheduler expected, or -1 if the entry does not record it."""
+        # A transition key has the form ACTION:TRANSITION:EXPECTED_RC:CONTROLLER.
         try:
             return int(self.transition_key.split(":")[2])
         except (IndexError, ValueError):
@@ -70,7 +76,7 @@ _NAMED = frozenset(
 )
 
 
-def _number(text: str | None) -> int:
+def _parse_number(text: str | None) -> int:
     if not text:
         return -1
     try:

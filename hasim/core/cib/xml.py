@@ -23,6 +23,7 @@ class _TreeBuilder:
     """A builder that creates elements from parser events."""
 
     def __init__(self) -> None:
+        # The tag, attributes, children, and text parts of each element that has not ended yet.
         self.open: list[tuple[str, dict[str, str], list[Element], list[str]]] = []
         self.root: Element | None = None
 
@@ -36,16 +37,19 @@ class _TreeBuilder:
         content = "".join(text)
         element = Element(tag, attributes, tuple(children), "" if content.isspace() else content)
         if self.open:
-            self.open[-1][2].append(element)
+            _, _, siblings, _ = self.open[-1]
+            siblings.append(element)
         else:
             self.root = element
 
     def data(self, text: str) -> None:
-        self.open[-1][3].append(text)
+        _, _, _, text_parts = self.open[-1]
+        text_parts.append(text)
 
     def comment(self, text: str) -> None:
         if self.open:  # Comments outside the root element are dropped.
-            self.open[-1][2].append(Element(COMMENT, text=text))
+            _, _, children, _ = self.open[-1]
+            children.append(Element(COMMENT, text=text))
 
     def doctype(self, *_: object) -> None:
         raise CibError("XML with a document type declaration is not accepted")
@@ -82,7 +86,7 @@ def _escape(text: str) -> str:
     return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
 
 
-def _attribute(value: str) -> str:
+def _quote_attribute(value: str) -> str:
     quoted = _escape(value).replace('"', "&quot;")
     return '"' + quoted.replace("\t", "&#9;").replace("\n", "&#10;").replace("\r", "&#13;") + '"'
 
@@ -93,7 +97,7 @@ def write_xml(element: Element, indent: int = 2, *, builtin_writer: bool = False
     An `indent` of 0 still breaks lines. With `builtin_writer`, attributes are escaped by `escape_like_pacemaker`.
     """
     lines: list[str] = []
-    _write(element, 0, indent, lines, _pacemaker_attribute if builtin_writer else _attribute)
+    _write(element, 0, indent, lines, _quote_like_pacemaker if builtin_writer else _quote_attribute)
     return "\n".join(lines) + "\n"
 
 
@@ -117,35 +121,37 @@ def escape_like_pacemaker(value: str) -> str:
     Tabs become four spaces, and other control characters become backslash escapes. Escaping stops at the first
     non-ASCII character, so the result may be invalid XML.
     """
-    start, rest = _ascii_start(value)
-    return "".join(_MARKUP.get(character) or _visible(character) for character in start) + rest
+    start, rest = _split_at_non_ascii(value)
+    return "".join(_MARKUP.get(character) or _escape_control(character) for character in start) + rest
 
 
 def round_trip_value(value: str) -> str:
     """Return what a parser reads back from the output of `escape_like_pacemaker`, assuming that it is valid."""
-    start, rest = _ascii_start(value)
-    return "".join(map(_visible, start)) + "".join(" " if character in _CONTROL else character for character in rest)
+    start, rest = _split_at_non_ascii(value)
+    return "".join(map(_escape_control, start)) + "".join(
+        " " if character in _CONTROL else character for character in rest
+    )
 
 
-def _ascii_start(value: str) -> tuple[str, str]:
+def _split_at_non_ascii(value: str) -> tuple[str, str]:
     plain = next((index for index, letter in enumerate(value) if not letter.isascii()), len(value))
     return value[:plain], value[plain:]
 
 
-def _visible(letter: str) -> str:
+def _escape_control(letter: str) -> str:
     return _CONTROL.get(letter) or (letter if " " <= letter <= "~" else f"\\{ord(letter):03o}")
 
 
-def _pacemaker_attribute(value: str) -> str:
+def _quote_like_pacemaker(value: str) -> str:
     return f'"{escape_like_pacemaker(value)}"'
 
 
-def _write(element: Element, depth: int, indent: int, lines: list[str], attribute: Callable[[str], str]) -> None:
+def _write(element: Element, depth: int, indent: int, lines: list[str], quote: Callable[[str], str]) -> None:
     lead = " " * (depth * indent)
     if element.tag == COMMENT:
         lines.append(f"{lead}<!--{element.text}-->")
         return
-    head = element.tag + "".join(f" {name}={attribute(value)}" for name, value in element.attributes.items())
+    head = element.tag + "".join(f" {name}={quote(value)}" for name, value in element.attributes.items())
     if not element.children:
         text = _escape(element.text)
         lines.append(f"{lead}<{head}>{text}</{element.tag}>" if text else f"{lead}<{head}/>")
@@ -155,5 +161,5 @@ def _write(element: Element, depth: int, indent: int, lines: list[str], attribut
         return
     lines.append(f"{lead}<{head}>{_escape(element.text)}")
     for child in element.children:
-        _write(child, depth + 1, indent, lines, attribute)
+        _write(child, depth + 1, indent, lines, quote)
     lines.append(f"{lead}</{element.tag}>")

@@ -57,18 +57,24 @@ def get_on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
     options = read_op_options(resource, task, interval)
     value = _get_valid_on_fail(resource, task, interval, options)
     is_probe = task == "monitor" and interval == 0
-    resets = resource.is_remote_connection and resource.launcher is None and not is_probe and task != "start"
-    if value is not None and not (resets and not resource.managed):
+    is_remote_node = resource.is_remote_connection and resource.launcher is None
+    connection_lost = is_remote_node and not is_probe and task != "start"
+    if connection_lost and not resource.managed:
+        return OnFail.STOP
+    if value is not None:
         chosen = _ON_FAIL_VALUES.get(value.lower())
         if chosen is OnFail.FENCE and not fencing:
             return OnFail.STOP
-        if chosen is not None and not (chosen is OnFail.RESTART_CONTAINER and resource.launcher is None):
+        lacks_container = chosen is OnFail.RESTART_CONTAINER and resource.launcher is None
+        if chosen is not None and not lacks_container:
             return chosen
+    # Nothing usable is configured, so the defaults apply.
     if resource.launcher is not None:
         return OnFail.RESTART_CONTAINER
-    if resets:
-        return OnFail.RESET_REMOTE if resource.managed else OnFail.STOP
+    if connection_lost:
+        return OnFail.RESET_REMOTE
     if task == "stop":
+        # The resource may still be running, so it cannot safely start elsewhere unless the node is fenced.
         return OnFail.FENCE if fencing else OnFail.BLOCK
     return OnFail.RESTART
 

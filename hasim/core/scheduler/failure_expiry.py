@@ -21,7 +21,7 @@ def apply_failure_timeout(
     failures = get_fail_count(resource, node, effective=effective, entry=entry)
     if failures.is_blocking:
         resource.failure_timeout = 0
-    boundaries = resource.cluster.rules.boundaries
-    if effective and failures.count > 0 and failures.expires and failures.expires + 1 not in boundaries:
-        boundaries.append(failures.expires + 1)
+    recheck_times = resource.cluster.rules.boundaries
+    if effective and failures.count > 0 and failures.expires and failures.expires + 1 not in recheck_times:
+        recheck_times.append(failures.expires + 1)
     return failures

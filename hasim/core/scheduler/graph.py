@@ -42,11 +42,13 @@ def build_transition(plan: ActionPlan) -> Transition:
 
 
 def _build_root_attributes(cluster: WorkingSet) -> Mapping[str, str]:
+    """Return the cluster options that the controller needs to run the transition."""
     options = cluster.options
     values = options.values
     attributes = {
         "cluster-delay": get_property(values, "cluster-delay"),
         "fencing-timeout": get_property(values, "stonith-timeout"),
+        # The offsets are what a failure adds to the fail count.
         "failed-stop-offset": "INFINITY",
         "failed-start-offset": "INFINITY" if options.start_failure_is_fatal else "1",
         "batch-limit": get_property(values, "batch-limit"),
@@ -111,9 +113,10 @@ class _GraphBuilder:
 
     def list_absent(self) -> tuple[GraphAction, ...]:
         """Return the actions that synapses wait for but that are missing from the transition."""
-        inputs = {number for synapse in self.synapses for number in synapse.inputs}
-        missing = (self.plan.actions[number - 1] for number in sorted(inputs))
-        return tuple(build_graph_action(self.plan, action) for action in missing if not action.flags & IN_GRAPH)
+        inputs = {action_id for synapse in self.synapses for action_id in synapse.inputs}
+        # Action IDs count from 1 in creation order.
+        awaited = (self.plan.actions[action_id - 1] for action_id in sorted(inputs))
+        return tuple(build_graph_action(self.plan, action) for action in awaited if not action.flags & IN_GRAPH)
 
 
 def _merge_inputs(action: Action) -> None:
@@ -139,6 +142,7 @@ def build_graph_action(plan: ActionPlan, action: Action) -> GraphAction:
         kind = "crm_event"
     else:
         kind = "rsc_op"
+    # A pseudo-action runs nowhere, but the fencing of a guest node still names its target.
     node = action.node if not pseudo or action.task == "stonith" else None
     router = find_router_node(action) if node is not None else None
     history_key = _get_history_key(action)
@@ -184,13 +188,14 @@ def _get_shutdown_lock(action: Action) -> str:
 
 
 def _build_reference(resource: Primitive) -> PrimitiveReference:
+    """Return the agent and the IDs of a resource. The executor knows an anonymous instance without its number."""
     id, long_id = resource.id, ""
     if resource.removed and resource.history_name:
         id, long_id = resource.history_name, resource.id
     elif not resource.unique:
         id = resource.configured_id
-        known = resource.history_name
-        long_id = known if known and known != id else resource.id
+        history_name = resource.history_name
+        long_id = history_name if history_name and history_name != id else resource.id
     return PrimitiveReference(id, resource.agent_class, resource.type, resource.provider, long_id)
 
 
@@ -225,6 +230,7 @@ def _get_host(guest: Node) -> Node | None:
 
 
 def _build_attributes(plan: ActionPlan, action: Action, *, with_node: bool) -> Mapping[str, str]:
+    """Return the parameters and ``CRM_meta_*`` attributes for the agent. The most specific source of a name wins."""
     feature_set = ".".join(map(str, plan.cluster.cib.feature_set))
     attributes = {"crm_feature_set": feature_set} if feature_set else {}
     for name, value in read_operation_parameters(action).items():
@@ -233,6 +239,7 @@ def _build_attributes(plan: ActionPlan, action: Action, *, with_node: bool) -> M
     if isinstance(resource, Primitive):
         for name, value in get_parameters(resource, action.node).items():
             attributes.setdefault(name, value)
+        # A container without an address of its own is reached through its host.
         host = get_container_host(resource) if attributes.get("addr") == "#uname" else None
         if host is not None:
             attributes["addr"] = host.name
@@ -258,8 +265,9 @@ def format_meta_attributes(meta: Mapping[str, str]) -> dict[str, str]:
 
 
 def _build_resource_meta(resource: Resource) -> dict[str, str]:
+    """Return the meta-attributes that a resource adds to its own actions and to those of its descendants."""
     if isinstance(resource, Clone):
-        known = {
+        meta = {
             "globally_unique": _format_bool(resource.unique),
             "notify": _format_bool(resource.notify),
             "clone_max": str(resource.clone_max),
@@ -267,16 +275,16 @@ def _build_resource_meta(resource: Resource) -> dict[str, str]:
         }
         if resource.promotable:
             for word in ("promoted", "master"):
-                known[f"{word}_max"] = str(resource.promoted_max)
-                known[f"{word}_node_max"] = str(resource.promoted_node_max)
-        return known
+                meta[f"{word}_max"] = str(resource.promoted_max)
+                meta[f"{word}_node_max"] = str(resource.promoted_node_max)
+        return meta
     if isinstance(resource, Primitive):
-        known = {"clone": str(resource.instance)} if resource.instance is not None else {}
+        meta = {"clone": str(resource.instance)} if resource.instance is not None else {}
         if "remote-node" in resource.meta:
-            known["remote-node"] = resource.meta["remote-node"]
+            meta["remote-node"] = resource.meta["remote-node"]
         if resource.launcher is not None:
-            known["container"] = resource.launcher.id
-        return known
+            meta["container"] = resource.launcher.id
+        return meta
     return {}
 
 

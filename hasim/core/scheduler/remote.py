@@ -76,6 +76,7 @@ def _build_implied_connection(launcher: Element) -> Element | None:
 
 
 def _read_literal_meta(element: Element) -> Iterator[tuple[str, str]]:
+    """Yield the meta-attributes as they are written, without applying rules, references, or defaults."""
     for block in element.all("meta_attributes"):
         for pair in block.all("nvpair"):
             yield pair.get("name") or "", pair.get("value") or ""
@@ -119,6 +120,7 @@ def link_connection(cluster: WorkingSet, resource: Primitive) -> None:
         node.kind = NodeKind.GUEST
         node.attributes["#kind"] = node.kind.value
     elif not node.seen:
+        # Like a cluster node, a remote node that has never been seen could be running anything.
         node.unclean = cluster.options.startup_fencing
         node.remote_state_unknown = True
 

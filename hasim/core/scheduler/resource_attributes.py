@@ -51,11 +51,11 @@ def read_meta_attributes(resource: Resource) -> dict[str, str]:
 
 def get_parameters(resource: Primitive, node: Node | None = None) -> dict[str, str]:
     """Return a resource's instance attributes on `node`. The result is cached and must not be modified."""
-    known = resource.parameters_on.get(node)
-    if known is None:
+    parameters = resource.parameters_on.get(node)
+    if parameters is None:
         context = build_rule_context(resource, node)
-        known = {}
+        parameters = {}
         for ancestor in iter_ancestry(resource):
-            unpack_nvpairs(ancestor.element, "instance_attributes", context, into=known)
-        resource.parameters_on[node] = known
-    return known
+            unpack_nvpairs(ancestor.element, "instance_attributes", context, into=parameters)
+        resource.parameters_on[node] = parameters
+    return parameters

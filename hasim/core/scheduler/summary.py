@@ -120,6 +120,7 @@ class _RowBuilder:
         return self._summarize_role_change(start, stop, promote, demote)
 
     def _find_actions(self) -> tuple[Action | None, Action | None, Action | None, Action | None]:
+        """Return the start, stop, promote, and demote that the summary is based on."""
         start = self._find_oldest("start", self.next)
         if start is not None and start.runnable:
             stop = self._find_oldest("stop", self.current)
@@ -134,11 +135,14 @@ class _RowBuilder:
         return actions[0] if actions else None
 
     def _build_row(
-        self, verb: str, action: Action | None, source: Action | None = None, stopped_on: Node | None = None
+        self, verb: str, action: Action | None, reason_from: Action | None = None, stopped_on: Node | None = None
     ) -> ResourceRow:
-        """Return a summary row. With `stopped_on`, the row describes a stop on that node and has no destination."""
+        """Return a summary row for `action`, with the reason of `reason_from` if that is given.
+
+        With `stopped_on`, the row describes a stop on that node and has no destination.
+        """
         origin, destination = (stopped_on, None) if stopped_on is not None else (self.current, self.next)
-        origin_action = source or action
+        explained = reason_from or action
         return ResourceRow(
             verb,
             self.resource.id,
@@ -146,13 +150,14 @@ class _RowBuilder:
             destination.name if destination else "",
             self.resource.role,
             self.resource.next_role,
-            origin_action.reason if origin_action else None,
+            explained.reason if explained else None,
             runnable=action is None or action.runnable,
         )
 
     def _summarize_same_role(
         self, start: Action | None, stop: Action | None, promote: Action | None, demote: Action | None
     ) -> list[ResourceRow]:
+        """Describe a resource that keeps its role. There is no row if it is left alone."""
         migrate = self._find_oldest("migrate_from", self.next)
         if migrate is not None and migrate.runnable and self.current is not None:
             return [self._build_row("Migrate", start)]
@@ -174,6 +179,7 @@ class _RowBuilder:
     def _summarize_role_change(
         self, start: Action | None, stop: Action | None, promote: Action | None, demote: Action | None
     ) -> list[ResourceRow]:
+        """Describe a resource that changes its role. A stop, recovery, or move takes precedence."""
         resource = self.resource
         if stop is not None and (resource.next_role is Role.STOPPED or (start is not None and not start.runnable)):
             return [self._build_stop_row(node, start) for node in resource.active_on]

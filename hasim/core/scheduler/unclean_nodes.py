@@ -78,20 +78,21 @@ def is_unstarted_guest(node: Node) -> bool:
     return node.is_guest and not node.needs_reset
 
 
-def can_fence(cluster: WorkingSet, node: Node, beyond: frozenset[Node] = frozenset()) -> bool:
+def can_fence(cluster: WorkingSet, node: Node, seen: frozenset[Node] = frozenset()) -> bool:
     """Return whether `node` can be fenced: fence devices exist, and this partition may use them.
 
-    A guest node can be fenced if each host of its launcher is online or can be fenced. `beyond` holds the guest nodes
+    A guest node can be fenced if each host of its launcher is online or can be fenced. `seen` holds the guest nodes
     examined so far, because a status section can claim that guests host each other.
     """
     if node.is_guest:
         hosts = node.launcher.active_on if node.launcher is not None else []
-        inside = beyond | {node}
-        return all(host.online or (host not in inside and can_fence(cluster, host, inside)) for host in hosts)
+        now_seen = seen | {node}
+        return all(host.online or (host not in now_seen and can_fence(cluster, host, now_seen)) for host in hosts)
     if not cluster.options.fencing_enabled or not cluster.has_fence_device:
         return False
     if cluster.quorate or cluster.options.no_quorum_policy == "ignore":
         return True
+    # Without quorum, a partition may fence only its own members.
     return node.online and (not node.is_remote or _is_reachable(cluster, node))
 
 

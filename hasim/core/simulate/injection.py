@@ -169,8 +169,8 @@ class _Injector:
         spec = OperationSpec.parse(text)
         if spec is None:
             fields = _count_fields(text)
-            short = f"Invalid operation spec: {text}.  Only found {fields} fields"
-            self.problems.append(short if fields < _FIELD_COUNT else "Invalid resource name: (null)")
+            incomplete = f"Invalid operation spec: {text}.  Only found {fields} fields"
+            self.problems.append(incomplete if fields < _FIELD_COUNT else "Invalid resource name: (null)")
             return
         resource = self.cluster.resource(spec.resource)
         if not isinstance(resource, Primitive):
@@ -187,9 +187,9 @@ class _Injector:
         meta = {"CRM_meta_interval": str(spec.interval_ms)} if spec.interval_ms else {}
         action = GraphAction(0, "rsc_op", spec.task, text.partition("@")[0], node=spec.node, attributes=meta)
         feature_set = ".".join(str(part) for part in self.cib.feature_set)
-        entry = state.resource(spec.resource, reference)
+        history = state.resource(spec.resource, reference)
         reason = "Simulated action result"
-        record_result(entry, action, spec.resource, spec.rc, self.cluster.now, feature_set, reason, with_digest=False)
+        record_result(history, action, spec.resource, spec.rc, self.cluster.now, feature_set, reason, with_digest=False)
 
 
 _FIELD_COUNT = 3
@@ -198,10 +198,10 @@ _FIELD_COUNT = 3
 def _count_fields(text: str) -> int:
     """Return how many fields (key, node, and exit status) of an operation specification can be parsed."""
     key, _, rest = text.partition("@")
-    node, _, number = rest.partition("=")
+    node, _, rc = rest.partition("=")
     if not key or not node:
         return 1 if key else 0
-    return 3 if re.match(r"\s*[+-]?\d", number) else 2
+    return 3 if re.match(r"\s*[+-]?\d", rc) else 2
 
 
 def _set_property(cib: Cib, name: str, value: str) -> Cib:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.cib import Cib, Element, is_number
 from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name, is_fatal_failure
+from hasim.core.scheduler.history.result_codes import AgentStatus
 
 if TYPE_CHECKING:
     from hasim.core.scheduler.transition import PrimitiveReference
@@ -60,7 +61,7 @@ class NodeStateBuilder:
 
         Duplicate IDs are ignored.
         """
-        histories = self._open()
+        histories = self._load_histories()
         for wanted in (name, primitive.id):
             matches = [builder for builder in histories if builder.element.id == wanted]
             if len(matches) == 1:
@@ -71,7 +72,7 @@ class NodeStateBuilder:
         histories.append(ResourceHistoryBuilder(Element("lrm_resource", {**attributes, "type": primitive.type})))
         return histories[-1]
 
-    def _open(self) -> list[ResourceHistoryBuilder]:
+    def _load_histories(self) -> list[ResourceHistoryBuilder]:
         if self.histories is None:
             lrm = next((child for child in self.children if child.tag == "lrm"), None)
             container = lrm.first("lrm_resources") if lrm else None
@@ -92,37 +93,38 @@ class NodeStateBuilder:
         id = self.attributes["id"]
         index = next((i for i, child in enumerate(self.children) if child.tag == "transient_attributes"), None)
         if index is None:
-            set_ = Element("instance_attributes", {"id": f"status-{id}"})
-            self.children.append(Element("transient_attributes", {"id": id}, (set_,)))
+            self.children.append(Element("transient_attributes", {"id": id}))
             index = len(self.children) - 1
         transient = self.children[index]
         sets = list(transient.all("instance_attributes")) or [Element("instance_attributes", {"id": f"status-{id}"})]
         pair = Element("nvpair", {"id": f"status-{id}-{name.replace('#', '.')}", "name": name, "value": value})
-        present = {child.get("name"): number for number, child in enumerate(sets[0].children)}
-        children = list(sets[0].children)
-        if name in present:
-            children[present[name]] = children[present[name]].with_attributes({"value": value})
+        positions = {child.get("name"): number for number, child in enumerate(sets[0].children)}
+        pairs = list(sets[0].children)
+        if name in positions:
+            pairs[positions[name]] = pairs[positions[name]].with_attributes({"value": value})
         else:
-            children.append(pair)
-        self.children[index] = transient.with_children((sets[0].with_children(children), *sets[1:]))
+            pairs.append(pair)
+        self.children[index] = transient.with_children((sets[0].with_children(pairs), *sets[1:]))
 
     def _list_attribute_sets(self) -> list[Element]:
-        return [s for c in self.children if c.tag == "transient_attributes" for s in c.all("instance_attributes")]
+        sections = [child for child in self.children if child.tag == "transient_attributes"]
+        return [nvset for section in sections for nvset in section.all("instance_attributes")]
 
     def count_failure(
         self, spec: OperationSpec, name: str, now: int, *, fatal_starts: bool
     ) -> tuple[tuple[str, str, str], ...]:
         """Increase a fail count as the attribute daemon does. Return the changes as (attribute, value, node id)."""
-        if spec.rc == 0 or (spec.task == "monitor" and spec.interval_ms == 0 and spec.rc == 7):
+        is_probe = spec.task == "monitor" and spec.interval_ms == 0
+        if spec.rc == AgentStatus.OK or (is_probe and spec.rc == AgentStatus.NOT_RUNNING):
             return ()
-        count = format_name(name, spec.task, spec.interval_ms)
-        last = format_name(name, spec.task, spec.interval_ms, prefix=LAST_FAILURE_PREFIX)
+        count_name = format_name(name, spec.task, spec.interval_ms)
+        time_name = format_name(name, spec.task, spec.interval_ms, prefix=LAST_FAILURE_PREFIX)
         if is_fatal_failure(spec.task, start_failure_is_fatal=fatal_starts):
             value = "INFINITY"
         else:
-            value = _increment(self.attribute(count))
+            value = _increment(self.attribute(count_name))
         written = []
-        for attribute, text in ((count, value), (last, str(now))):
+        for attribute, text in ((count_name, value), (time_name, str(now))):
             self.set_attribute(attribute, text)
             written.append((attribute, text, self.attributes["id"]))
         return tuple(written)

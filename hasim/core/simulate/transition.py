@@ -18,7 +18,7 @@ from hasim.core.scheduler.transition import GraphAction, PrimitiveReference, Syn
 from hasim.core.simulate.status_builder import ResourceHistoryBuilder, StatusBuilder
 
 FAKE_UUID = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx"
-_SILENT = frozenset({"delete"})
+_UNRECORDED_TASKS = frozenset({"delete"})
 _CLUSTER_CLASSES = frozenset({"ocf", "stonith", "service", "systemd", "lsb"})
 
 
@@ -82,9 +82,9 @@ def simulate_transition(
     `known` contains the IDs and history names of all resources, which determine the name under which an instance is
     recorded. `now` is the Unix time of every result.
     """
-    player = _TransitionSimulator(StatusBuilder(cib), known, failures, now, fatal_starts, feature_set)
-    complete = player.run_all(transition)
-    return SimulatedTransition(player.draft.cib(), tuple(player.steps), complete)
+    simulator = _TransitionSimulator(StatusBuilder(cib), known, failures, now, fatal_starts, feature_set)
+    complete = simulator.run_all(transition)
+    return SimulatedTransition(simulator.draft.cib(), tuple(simulator.steps), complete)
 
 
 @dataclass(slots=True)
@@ -113,10 +113,12 @@ class _TransitionSimulator:
                 waiting.remove(entry)
                 fired = True
                 for action in synapse.actions:
-                    (confirmed if self._execute(action) else failed).add(action.id)
+                    outcome = confirmed if self._execute(action) else failed
+                    outcome.add(action.id)
         return self.aborted or not waiting
 
     def _is_ready(self, synapse: Synapse, inputs: set[int], confirmed: set[int], failed: set[int]) -> bool:
+        """Return whether a synapse can fire. After a failure, only pseudo-actions and those of top priority do."""
         if self.aborted and synapse.priority < INFINITY and any(a.kind != "pseudo_event" for a in synapse.actions):
             return False
         if synapse.priority >= INFINITY:
@@ -124,12 +126,13 @@ class _TransitionSimulator:
         return inputs <= confirmed
 
     def _execute(self, action: GraphAction) -> bool:
+        """Execute any action, and return whether it succeeded."""
         if action.kind == "pseudo_event" or action.kind == "crm_event":
             if action.operation == "stonith" and action.kind == "crm_event":
                 self._fence(action)
             self.steps.append(SimulatedAction(action))
             return True
-        return self._run(action)
+        return self._run_operation(action)
 
     def _fence(self, action: GraphAction) -> None:
         if action.attributes.get("CRM_meta_stonith_action") != "on":
@@ -141,25 +144,26 @@ class _TransitionSimulator:
             return primitive.id
         return primitive.long_id or primitive.id
 
-    def _run(self, action: GraphAction) -> bool:
+    def _run_operation(self, action: GraphAction) -> bool:
+        """Record the result of a resource operation. An injected failure aborts the transition and returns False."""
         primitive = action.primitive
         if primitive is None or not action.node:
             self.steps.append(SimulatedAction(action))
             return True
         name = self.get_printed_name(primitive)
-        if action.operation in _SILENT or primitive.agent_class not in _CLUSTER_CLASSES:
+        if action.operation in _UNRECORDED_TASKS or primitive.agent_class not in _CLUSTER_CLASSES:
             self.steps.append(SimulatedAction(action, name))
             return True
         node = self.draft.node(action.node, action.node_id, remote=bool(action.router_node))
-        entry = node.resource(name, primitive)
+        history = node.resource(name, primitive)
         failure = self._find_failure(action, name, primitive.id)
         if failure is None:
-            record_result(entry, action, name, action.target_rc, self.now, self.feature_set)
+            record_result(history, action, name, action.target_rc, self.now, self.feature_set)
             self.steps.append(SimulatedAction(action, name))
             return True
         self.aborted = True
         notes = node.count_failure(failure, name, self.now, fatal_starts=self.fatal_starts)
-        record_result(entry, action, name, failure.rc, self.now, self.feature_set)
+        record_result(history, action, name, failure.rc, self.now, self.feature_set)
         self.steps.append(SimulatedAction(action, name, failure, notes))
         return False
 
@@ -201,6 +205,11 @@ def record_result(
 
 
 def _list_entry_ids(action: GraphAction, name: str, rc: int) -> tuple[str, ...]:
+    """Return the IDs of the history entries that a result overwrites.
+
+    The history is not a log. It keeps the last one-time operation, the last failure, and the last result of each
+    recurring operation, migration step, and notification.
+    """
     if action.operation == "notify":
         meta = action.attributes
         key = f"{name}_{meta.get('CRM_meta_notify_type', '')}_notify_{meta.get('CRM_meta_notify_operation', '')}_0"
@@ -216,6 +225,7 @@ def _list_entry_ids(action: GraphAction, name: str, rc: int) -> tuple[str, ...]:
 
 
 def _build_result(action: GraphAction, name: str, rc: int, call: int, now: int, feature_set: str) -> dict[str, str]:
+    """Return the attributes of an ``lrm_rsc_op`` element. A reload is recorded as a start with the new parameters."""
     task = "start" if action.operation == "reload-agent" else action.operation
     interval = action.interval_ms
     if task == "notify":

@@ -5,7 +5,7 @@ from typing import Any
 
 import ipywidgets as widgets
 
-from hasim.core.settings import Setting, get_settings
+from hasim.core.settings import SettingSpec, get_settings
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import set_disabled, set_options
@@ -50,7 +50,7 @@ class SettingsForm:
         finally:
             self._is_refreshing = False
 
-    def _show_setting(self, setting: Setting) -> None:
+    def _show_setting(self, setting: SettingSpec) -> None:
         session, name, lang = self._controller.session, setting.name, self._lang
         values = {format_value(name, value, lang): value for value in list_possible_values(session, name)}
         self._values_by_label[name] = values

@@ -13,11 +13,11 @@ from hasim.core.cib import Cib
 from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.resource import Bundle, Clone
-from hasim.core.settings import Setting, check_setting_name, get_settings
+from hasim.core.settings import SettingSpec, check_setting_name, get_settings
 from hasim.i18n import translate
 from hasim.replay.editing.config_editor import REPEATABLE_VERBS, ConfigEditor
 from hasim.replay.editing.settings import read_setting
-from hasim.replay.history.actions import Action, describe_action, find_action_steps, read_skipped
+from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps, read_skipped
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.inputs import (
@@ -49,7 +49,7 @@ from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.service_availability import IGNORED_DIRECTORIES
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
-NODE_COUNT: Final = Setting("node_count", "property", "nodelist", "nodes", 1, MAX_NODES, typical=(2, 3, 4, 5))
+NODE_COUNT: Final = SettingSpec("node_count", "property", "nodelist", "nodes", 1, MAX_NODES, typical=(2, 3, 4, 5))
 """The setting that only an alternative has, because a session cannot gain machines."""
 COMMAND: Final = "command"
 """The name of the change whose value is a shell line, which runs as early as it succeeds."""
@@ -68,20 +68,20 @@ class SettingChange(NamedTuple):
 class SkippedAction(NamedTuple):
     """An action of the original session that was not possible in the alternative, and the translated reason."""
 
-    action: Action
+    action: HistoryAction
     reason: str
 
 
 class AlignedAction(NamedTuple):
     """An action of the original session, with the state and the number of inputs of both sessions before it."""
 
-    action: Action
+    action: HistoryAction
     original: World
     alternative: World
     positions: tuple[int, int]
 
 
-def get_alternative_settings() -> dict[str, Setting]:
+def get_alternative_settings() -> dict[str, SettingSpec]:
     """Return the settings that an alternative can change, by name."""
     return {**get_settings(), NODE_COUNT.name: NODE_COUNT}
 
@@ -435,7 +435,7 @@ class AlternativeBuilder(Generic[ReplayT]):
 
     # Actions
 
-    def _repeat(self, before: World, steps: Sequence[Step], action: Action | None) -> None:
+    def _repeat(self, before: World, steps: Sequence[Step], action: HistoryAction | None) -> None:
         """Repeat the steps of one action. If that is not possible, let their time pass instead.
 
         A successful click or method call is made again if its verb allows that. Link faults are adapted to a changed
@@ -538,7 +538,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             return {}
         return {"node": nodes[0]}
 
-    def _repeat_kill(self, data: Mapping[str, Any], action: Action) -> None:
+    def _repeat_kill(self, data: Mapping[str, Any], action: HistoryAction) -> None:
         """Kill the same resources wherever they now run, with the user's own command if it has that effect there."""
         world = self.alternative.world
         known = read_resources(world)
@@ -559,7 +559,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         pauses = re.findall(r"\bsleep [\d.]+[smh]?", data.get("run", ""))
         self.alternative.apply({**data, "at": nodes[0], "run": "; ".join([*lines, *pauses])})
 
-    def _try_own_command(self, data: Mapping[str, Any], action: Action, host: str) -> bool:
+    def _try_own_command(self, data: Mapping[str, Any], action: HistoryAction, host: str) -> bool:
         """Run the user's command on its own node or on `host`. Keep it and return True if it has the same effect."""
         session = self.alternative
         before = session.world
@@ -631,7 +631,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             session.apply(fault)
 
 
-def _is_resource_kill(before: World, action: Action) -> bool:
+def _is_resource_kill(before: World, action: HistoryAction) -> bool:
     """Return whether an action killed or froze resources, as opposed to a daemon of the cluster."""
     if action.verb not in ("kill", "freeze") or not action.targets:
         return False

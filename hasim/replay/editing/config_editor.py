@@ -9,7 +9,14 @@ from typing import Any
 from hasim.core import configuration
 from hasim.core.cib import Cib, Element
 from hasim.core.errors import SessionError, VerbError
-from hasim.core.settings import Setting, convert_settings, get_settings, read_property, write_setting, write_settings
+from hasim.core.settings import (
+    SettingSpec,
+    convert_settings,
+    get_settings,
+    read_property,
+    write_setting,
+    write_settings,
+)
 from hasim.i18n import translate
 from hasim.replay.editing.config_summary import summarize_constraints
 from hasim.replay.editing.settings import add_fence_device, has_fence_device
@@ -28,7 +35,7 @@ from hasim.simulator.stack.faults.kill_commands import build_kill_command, can_k
 from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW
 
-_TARGET_ROLE = Setting("target_role", "meta", "target-role")
+_TARGET_ROLE = SettingSpec("target_role", "meta", "target-role")
 REPEATABLE_VERBS = ("kill", "cleanup", "move", "unmove", "standby", "online", "create", "configure")
 """The verbs of `ConfigEditor.perform`, whose commands depend on the state or the settings of the cluster."""
 

@@ -14,7 +14,7 @@ from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import OperationRecord, OperationStartRecord
 
 
-class Decision(NamedTuple):
+class ObservedDecision(NamedTuple):
     """Something that the cluster did: an outcome, a fencing, or an attempt to start a resource that failed.
 
     Two sessions have made the same decision if its `key` is equal. `time` is when it was made, in milliseconds.
@@ -33,7 +33,7 @@ class Branch(NamedTuple):
     """
 
     session: Replay
-    decision: Decision | None
+    decision: ObservedDecision | None
     end: int
 
 
@@ -65,7 +65,9 @@ def find_divergence(builder: AlternativeBuilder[Any], primitives: Collection[str
     return None
 
 
-def _find_unmatched(decisions: Sequence[Decision], others: Sequence[Decision]) -> Decision | None:
+def _find_unmatched(
+    decisions: Sequence[ObservedDecision], others: Sequence[ObservedDecision]
+) -> ObservedDecision | None:
     """Return the first decision that has no counterpart among the others."""
     unused = [each.key for each in others]
     for decision in decisions:
@@ -77,7 +79,7 @@ def _find_unmatched(decisions: Sequence[Decision], others: Sequence[Decision]) -
 
 def _group_by_action(
     session: Replay, primitives: Collection[str], action_times_ms: list[int]
-) -> defaultdict[int, list[Decision]]:
+) -> defaultdict[int, list[ObservedDecision]]:
     """Return the decisions of a session in the order of their completion, by the number of earlier actions."""
     groups = defaultdict(list)
     for episode in session.replay.timeline().episodes:
@@ -86,13 +88,13 @@ def _group_by_action(
     return groups
 
 
-def _list_decisions(episode: Episode, primitives: Collection[str]) -> Iterator[Decision]:
+def _list_decisions(episode: Episode, primitives: Collection[str]) -> Iterator[ObservedDecision]:
     """Yield the fencings of an episode, and its decisions about the primitives."""
     for fencing in episode.fencings:
         if fencing.request:
             # It matters whether a delay or chance has decided a fence race.
             race = "delayed" if fencing.rival and fencing.rival.delays else ""
-            yield Decision(("fenced", fencing.node, race), fencing.request.time, episode, fencing)
+            yield ObservedDecision(("fenced", fencing.node, race), fencing.request.time, episode, fencing)
     begin_times = {}
     for record in episode.records:
         if isinstance(record, OperationStartRecord):
@@ -100,12 +102,12 @@ def _list_decisions(episode: Episode, primitives: Collection[str]) -> Iterator[D
         elif isinstance(record, OperationRecord) and record.operation == "start" and record.failed:
             name, time = record.resource.partition(":")[0], begin_times.get((record.resource, record.node), record.time)
             if name in primitives:
-                yield Decision(("failed", name, record.node), time, episode, record)
+                yield ObservedDecision(("failed", name, record.node), time, episode, record)
     for outcome in episode.outcomes:
         if outcome.resource in primitives and not _is_preparation(outcome):
             # Only the destination of a start matters.
             kind = "started" if outcome.kind in ("moved", "restarted") else outcome.kind
-            yield Decision((kind, outcome.resource, outcome.node), outcome.decision.time, episode, outcome)
+            yield ObservedDecision((kind, outcome.resource, outcome.node), outcome.decision.time, episode, outcome)
 
 
 def _is_preparation(outcome: Outcome) -> bool:

@@ -50,7 +50,7 @@ _CONSTRAINT_ENDS: Final = ("rsc", "with-rsc", "first", "then", "node")
 _DAEMON_DIRECTORIES: Final = ("/var/log/", "/var/lib/", "/var/run/", "/run/")
 
 
-class Action(NamedTuple):
+class HistoryAction(NamedTuple):
     """A click, a method call, a fault, or a typed command that changed something.
 
     Attributes
@@ -83,7 +83,9 @@ def find_action_steps(history: Sequence[Step], start: int) -> range:
     return range(start, len(history))
 
 
-def describe_action(before: World, history: Sequence[Step], steps: range, sampler: StateSampler) -> Action | None:
+def describe_action(
+    before: World, history: Sequence[Step], steps: range, sampler: StateSampler
+) -> HistoryAction | None:
     """Return the action that some steps carried out, or None if they only waited, looked, or built the cluster.
 
     A fault, a written file, and a successful call name themselves. Any other command is an action only if it changed
@@ -94,7 +96,7 @@ def describe_action(before: World, history: Sequence[Step], steps: range, sample
     if step.input.is_initial or step.input.is_instant:
         return None
     if skipped := read_skipped(step.input):
-        return Action(time, skipped["name"], tuple(map(str, skipped["targets"])), is_skipped=True, steps=steps)
+        return HistoryAction(time, skipped["name"], tuple(map(str, skipped["targets"])), is_skipped=True, steps=steps)
     has_succeeded = not step.result.exit
     if isinstance(action, FaultAction):
         verb, *targets = _name_fault(action, history[steps[-1]].world, is_single=len(steps) == 1)
@@ -109,7 +111,7 @@ def describe_action(before: World, history: Sequence[Step], steps: range, sample
         if not has_intervened:
             return None
         verb, *targets = _name_command(before, step, action, sampler)
-    return Action(time, verb, tuple(targets), steps=steps)
+    return HistoryAction(time, verb, tuple(targets), steps=steps)
 
 
 def read_skipped(session_input: SessionInput) -> Mapping[str, Any]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from itertools import chain, groupby
 from typing import Final, NamedTuple, TypeVar
 
-from hasim.replay.history.actions import Action, describe_action, find_action_steps
+from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps
 from hasim.replay.history.episodes import Episode, list_episodes
 from hasim.replay.history.outage_phases import PHASES, OutagePhases, split_outage
 from hasim.replay.history.state_sampling import SampledConfiguration, StateSample, StateSampler
@@ -157,7 +157,7 @@ class Timeline:
     fail_counts: tuple[FailCountChange, ...] = ()
     thresholds: tuple[ThresholdInterval, ...] = ()
     outages: tuple[OutageInterval, ...] = ()
-    actions: tuple[Action, ...] = ()
+    actions: tuple[HistoryAction, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
     episodes: tuple[Episode, ...] = field(default=(), compare=False)
@@ -283,7 +283,7 @@ class _StepTrace(NamedTuple):
     started: frozenset[str]
     fail_counts: Sequence[FailCountChange] = ()
     fencings: Sequence[FenceEvent] = ()
-    action: Action | None = None
+    action: HistoryAction | None = None
     described: Step | None = None
     """The last step that `action` describes."""
 

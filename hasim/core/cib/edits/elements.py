@@ -19,7 +19,7 @@ class EditError(Exception):
         self.failed = failed
 
 
-def _section(cib: Cib, scope: str) -> Element:
+def _get_section(cib: Cib, scope: str) -> Element:
     if scope in ("", "cib", "all"):
         return cib.root
     return cib.configuration if scope == "configuration" else cib.section(scope)
@@ -30,7 +30,7 @@ def _list_fragments(fragment: Element, section: Element) -> list[Element]:
     return list(fragment.children) if fragment.tag == section.tag else [fragment]
 
 
-def _with(cib: Cib, section: Element, changed: Element) -> Cib:
+def _replace_section(cib: Cib, section: Element, changed: Element) -> Cib:
     if section is cib.root:
         return Cib(changed)
     return cib.with_section(changed)
@@ -38,7 +38,7 @@ def _with(cib: Cib, section: Element, changed: Element) -> Cib:
 
 def create_element(cib: Cib, scope: str, fragment: Element) -> Cib:
     """Add a fragment to the section `scope`. Raise EditError if an element already exists."""
-    section = _section(cib, scope)
+    section = _get_section(cib, scope)
     changed = section
     if not scope and fragment.tag != "cib":
         raise EditError("No such device or address", fragment)
@@ -46,7 +46,7 @@ def create_element(cib: Cib, scope: str, fragment: Element) -> Cib:
         if any(child.tag == element.tag and child.id == element.id for child in changed.children):
             raise EditError("File exists", element)
         changed = changed.with_child(element)
-    return _with(cib, section, changed)
+    return _replace_section(cib, section, changed)
 
 
 def modify_element(cib: Cib, scope: str, fragment: Element, *, create: bool) -> Cib:
@@ -55,15 +55,15 @@ def modify_element(cib: Cib, scope: str, fragment: Element, *, create: bool) -> 
     If there is no such element, create it if `create` is true, or else raise EditError.
     """
     if fragment.tag == "cib":
-        return _with_updates(Cib(_merge(cib.root, fragment)), cib)
-    section = _section(cib, scope)
+        return _count_update(Cib(_merge(cib.root, fragment)), cib)
+    section = _get_section(cib, scope)
     for element in _list_fragments(fragment, section):
-        section = _section(cib, scope)
+        section = _get_section(cib, scope)
         present = _find(section, element)
         if present is not None:
             cib = Cib(_merge(present, element)) if present is cib.root else cib.edit(present, _merge(present, element))
         elif create:
-            cib = _with(cib, section, section.with_child(element))
+            cib = _replace_section(cib, section, section.with_child(element))
         else:
             raise EditError("No such device or address", element)
     return cib
@@ -76,7 +76,7 @@ def _find(section: Element, fragment: Element) -> Element | None:
     return None
 
 
-def _with_updates(changed: Cib, cib: Cib) -> Cib:
+def _count_update(changed: Cib, cib: Cib) -> Cib:
     """Increment num_updates if the edit itself changed the CIB version."""
     if changed.version == cib.version:
         return changed
@@ -95,6 +95,7 @@ def expand_increment(present: Element, name: str, value: str) -> str:
 
 
 def _merge(present: Element, fragment: Element) -> Element:
+    """Merge a fragment's attributes and children into an element. Children are matched by tag and id."""
     changed = present.with_attributes(
         {name: expand_increment(present, name, value) for name, value in fragment.attributes.items()}
     )
@@ -117,9 +118,9 @@ def replace_element(cib: Cib, scope: str, fragment: Element) -> Cib:
         if Cib(fragment).version < cib.version:
             raise EditError("Update was older than existing configuration", fragment)
         return Cib(fragment)
-    section = _section(cib, scope)
+    section = _get_section(cib, scope)
     if fragment.tag == section.tag:
-        return _with(cib, section, fragment)
+        return _replace_section(cib, section, fragment)
     present = _find(section, fragment)
     if present is None:
         raise EditError("No such device or address", fragment)
@@ -132,7 +133,7 @@ def delete_element(cib: Cib, scope: str, fragment: Element) -> Cib:
     If the fragment is a whole section, each of its children is deleted in this way. ``cibadmin --delete-all`` behaves
     the same, because it deletes every match only when it is given an XPath.
     """
-    section = _section(cib, scope)
+    section = _get_section(cib, scope)
     if scope and fragment.tag == section.tag:
         for child in fragment.children:
             cib = delete_element(cib, scope, child)

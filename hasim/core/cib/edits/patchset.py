@@ -29,19 +29,19 @@ def create_patchset(old: Element, new: Element, *, versions: bool = True) -> Ele
     changes = [*_iter_deletions(old, new, f"/{new.tag}"), *_iter_changes(old, new, f"/{new.tag}")]
     if not changes:
         return None
-    head = (Element("version", {}, (_version("source", old), _version("target", new))),) if versions else ()
+    head = (Element("version", {}, (_build_version("source", old), _build_version("target", new))),) if versions else ()
     return Element("diff", {"format": "2"}, (*head, *changes))
 
 
-def _version(tag: str, root: Element) -> Element:
+def _build_version(tag: str, root: Element) -> Element:
     return Element(tag, {name: root.get(name) or "0" for name in _VERSION})
 
 
-def _path(parent: str, element: Element) -> str:
+def _extend_path(parent: str, element: Element) -> str:
     return f"{parent}/{element.tag}" + (f"[@id='{element.id}']" if element.id else "")
 
 
-def _match(element: Element, others: tuple[Element, ...]) -> Element | None:
+def _find_counterpart(element: Element, others: tuple[Element, ...]) -> Element | None:
     return next(
         (candidate for candidate in others if candidate.tag == element.tag and candidate.id == element.id), None
     )
@@ -49,28 +49,29 @@ def _match(element: Element, others: tuple[Element, ...]) -> Element | None:
 
 def _iter_deletions(old: Element, new: Element, path: str) -> Iterator[Element]:
     for child in old.children:
-        kept = _match(child, new.children)
+        kept = _find_counterpart(child, new.children)
         if kept is None:
-            yield Element("change", {"operation": "delete", "path": _path(path, child)})
+            yield Element("change", {"operation": "delete", "path": _extend_path(path, child)})
         else:
-            yield from _iter_deletions(child, kept, _path(path, child))
+            yield from _iter_deletions(child, kept, _extend_path(path, child))
 
 
 def _iter_changes(old: Element, new: Element, path: str) -> Iterator[Element]:
-    if old.attributes != new.attributes or list(old.attributes) != list(new.attributes):
+    """Yield the modifications, creations, and moves that turn `old` into `new`."""
+    if list(old.attributes.items()) != list(new.attributes.items()):  # The order matters too.
         listed = tuple(_iter_attribute_changes(old, new))
         result = Element("change-result", {}, (new.with_children(()),))
         if listed:
             yield Element("change", {"operation": "modify", "path": path}, (Element("change-list", {}, listed), result))
     moved = _find_moved(old, new)
     for position, child in enumerate(new.children):
-        before = _match(child, old.children)
+        before = _find_counterpart(child, old.children)
         if before is None:
             yield Element("change", {"operation": "create", "path": path, "position": str(position)}, (child,))
             continue
-        yield from _iter_changes(before, child, _path(path, child))
+        yield from _iter_changes(before, child, _extend_path(path, child))
         if position in moved:
-            yield Element("change", {"operation": "move", "path": _path(path, child), "position": str(position)})
+            yield Element("change", {"operation": "move", "path": _extend_path(path, child), "position": str(position)})
 
 
 def _iter_attribute_changes(old: Element, new: Element) -> Iterator[Element]:
@@ -86,22 +87,23 @@ def _iter_attribute_changes(old: Element, new: Element) -> Iterator[Element]:
 
 def _find_moved(old: Element, new: Element) -> set[int]:
     """Return the indices in `new` of the children that moved relative to the others."""
-    skipped_old = {index for index, child in enumerate(old.children) if _match(child, new.children) is None}
-    skipped_new = {index for index, child in enumerate(new.children) if _match(child, old.children) is None}
+    # Deleted, created, and already moved children shift their siblings, which does not count as a move.
+    skipped_old = {index for index, child in enumerate(old.children) if _find_counterpart(child, new.children) is None}
+    skipped_new = {index for index, child in enumerate(new.children) if _find_counterpart(child, old.children) is None}
     moved = set()
     for index, child in enumerate(new.children):
         if index in skipped_new:
             continue
-        before = next(
+        old_index = next(
             n for n, candidate in enumerate(old.children) if (candidate.tag, candidate.id) == (child.tag, child.id)
         )
-        old_place = sum(n not in skipped_old for n in range(before))
+        old_place = sum(n not in skipped_old for n in range(old_index))
         new_place = sum(n not in skipped_new for n in range(index))
         if old_place == new_place:
             continue
         moved.add(index)
         if old_place > new_place:
-            skipped_old.add(before)
+            skipped_old.add(old_index)
         else:
             skipped_new.add(index)
     return moved
@@ -118,13 +120,14 @@ def source_version(patch: Element) -> tuple[int, int, int] | None:
 
 def apply_patchset(root: Element, patch: Element) -> Element:
     """Apply a patch to a document. Raise PatchError if the patch does not match the document."""
-    moves = []
+    # Positions refer to the new document, so they apply only after the deletions.
+    positioned = []
     for change in patch.all("change"):
         if change.get("operation") in ("create", "move"):
-            moves.append(change)
+            positioned.append(change)
         else:
             root = _apply(root, change)
-    for change in moves:
+    for change in positioned:
         root = _apply(root, change)
     return root
 
@@ -133,17 +136,18 @@ _STEP = re.compile(r"/([\w-]+)(?:\[@id=(?:'([^']*)'|\"([^\"]*)\")\])?")
 
 
 def _apply(root: Element, change: Element) -> Element:
+    """Apply one ``change`` element, whose path is split into (tag, id) steps."""
     steps = [(match[1], match[2] or match[3] or "") for match in _STEP.finditer(change.get("path") or "")]
     operation = change.get("operation")
     if not steps or steps[0][0] != root.tag:
         raise PatchError(change.get("path") or "")
-    changed = _at(root, steps[1:], change, operation or "")
+    changed = _apply_at_path(root, steps[1:], change, operation or "")
     if changed is None:
         raise PatchError(change.get("path") or "")
     return changed
 
 
-def _at(element: Element, steps: list[tuple[str, str]], change: Element, operation: str) -> Element | None:
+def _apply_at_path(element: Element, steps: list[tuple[str, str]], change: Element, operation: str) -> Element | None:
     """Apply a change to the descendant at the path `steps`. Return None if the element itself is deleted."""
     if not steps:
         return _apply_change(element, change, operation)
@@ -156,23 +160,23 @@ def _at(element: Element, steps: list[tuple[str, str]], change: Element, operati
         raise PatchError(change.get("path") or "")
     if operation == "move" and len(steps) == 1:
         child = children.pop(index)
-        children.insert(_position(change, len(children)), child)
+        children.insert(_read_position(change, len(children)), child)
         return element.with_children(children)
-    changed = _at(children[index], steps[1:], change, operation)
+    changed = _apply_at_path(children[index], steps[1:], change, operation)
     children[index : index + 1] = [changed] if changed is not None else []
     return element.with_children(children)
 
 
-def _position(change: Element, number: int) -> int:
+def _read_position(change: Element, child_count: int) -> int:
     text = change.get("position") or ""
-    return min(int(text), number) if is_number(text) else number
+    return min(int(text), child_count) if is_number(text) else child_count
 
 
 def _apply_change(element: Element, change: Element, operation: str) -> Element | None:
     if operation == "delete":
         return None
     if operation == "create":
-        at = _position(change, len(element.children))
+        at = _read_position(change, len(element.children))
         return element.with_children([*element.children[:at], *change.children[:1], *element.children[at:]])
     if operation == "modify":
         result = change.first("change-result")

@@ -13,7 +13,7 @@ from hasim.core.cib.document import Cib
 from hasim.data import load_table
 
 SchemaVersion = tuple[int, int]
-_NEWEST = (99, 0)
+_OLDEST, _NEWEST, _NEVER = (0, 0), (99, 0), (100, 0)
 
 ENUMERATIONS: dict[str, dict[str, str]] = load_table("schema", "enumerated values")
 """The space-separated values that at least one schema version allows, keyed by element and attribute."""
@@ -48,12 +48,13 @@ def list_allowed_values(tag: str, attribute: str, version: SchemaVersion | None)
     >>> list_allowed_values("expression", "type", (3, 4))
     ('string', 'number', 'version')
     """
-    return tuple(
-        value
-        for value in ENUMERATIONS.get(tag, {}).get(attribute, "").split()
-        if version is None
-        or _ADDED.get((tag, value), _ADDED.get(("*", value), (0, 0))) <= version < _REMOVED.get((tag, value), (100, 0))
-    )
+    allowed = []
+    for value in ENUMERATIONS.get(tag, {}).get(attribute, "").split():
+        added = _ADDED.get((tag, value)) or _ADDED.get(("*", value), _OLDEST)
+        removed = _REMOVED.get((tag, value), _NEVER)
+        if version is None or added <= version < removed:
+            allowed.append(value)
+    return tuple(allowed)
 
 
 def find_invalid_values(root: Element, version: SchemaVersion | None) -> Iterator[str]:

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from hasim.core.cib import Cib
-from hasim.core.cib.ids import find_invalid_ids
+from hasim.core.cib.ids import FREE_FORM_ID_TAGS, find_invalid_ids
 from hasim.core.cib.schema.enumerations import find_invalid_values, parse_schema_version
 from hasim.core.cib.schema.structure import find_structure_violations
 
@@ -39,8 +39,6 @@ _DOUBLING = {
 }
 """Optional attributes that affect error output. Each doubles how often the real validator reports a dangling reference.
 """
-_WITHOUT_ID = ("acl_target", "node", "resource_ref", "obj_ref", "role", "role_ref")
-"""Elements whose `id` attribute is not an XML ID."""
 _UNKNOWN = 'validity error : IDREF attribute {} references an unknown ID "{}"'
 _SHARED_IDS = (
     "acl_target",
@@ -70,9 +68,12 @@ def find_schema_violations(cib: Cib, *, shape: bool = True) -> list[str]:
     if violations or not shape or not schema.startswith("pacemaker-"):
         return violations
     version = parse_schema_version(schema)
-    early = (tag for tag, first in _FIRST_VERSIONS.items() if version < first and cib.configuration.all(tag))
+    too_new = (tag for tag, first in _FIRST_VERSIONS.items() if version < first and cib.configuration.all(tag))
     return [
-        *(f"element {tag}: Relax-NG validity error : Element configuration has extra content: {tag}" for tag in early),
+        *(
+            f"element {tag}: Relax-NG validity error : Element configuration has extra content: {tag}"
+            for tag in too_new
+        ),
         *find_invalid_values(cib.root, version),
         *(find_structure_violations(cib.root) if version[0] == 3 else ()),
     ]
@@ -100,10 +101,12 @@ def _check_duplicates(cib: Cib) -> Iterator[str]:
 
 
 def _check_references(cib: Cib) -> Iterator[str]:
-    known = {element.id for element in cib.configuration.walk() if element.tag not in _WITHOUT_ID}
+    """Yield a message for each reference to an ID that the configuration does not define."""
+    known = {element.id for element in cib.configuration.walk() if element.tag not in FREE_FORM_ID_TAGS}
     known_or_absent = known | {""}
     for element in cib.configuration.walk():
-        for name in ("id-ref", *(("template",) if element.tag == "primitive" else ())):
+        references = ("id-ref", "template") if element.tag == "primitive" else ("id-ref",)
+        for name in references:
             if element.get(name, "") not in known_or_absent:
                 yield f"element {element.tag}: {_UNKNOWN.format(name, element.get(name))}"
         if element.tag == "acl_permission" and element.get("reference", "") not in known_or_absent:

@@ -71,17 +71,17 @@ def _check_attributes(element: Element, rule: _ElementRule) -> Iterator[str]:
     known = (*ENUMERATIONS.get(element.tag, ()), *rule.required, *rule.optional)
     for name, value in element.attributes.items():
         if name not in known:
-            yield _line(element, f"Invalid attribute {name} for element {element.tag}")
+            yield _format_error(element, f"Invalid attribute {name} for element {element.tag}")
         elif name in rule.types and not _VALUE_CHECKS[rule.types[name]](value):
-            yield _line(element, f"Element {element.tag} failed to validate attributes")
+            yield _format_error(element, f"Element {element.tag} failed to validate attributes")
     if any(name not in element.attributes for name in rule.required):
-        yield _line(element, f"Element {element.tag} failed to validate attributes")
+        yield _format_error(element, f"Element {element.tag} failed to validate attributes")
 
 
 def _check_children(element: Element, rule: _ElementRule) -> Iterator[str]:
     for child in element.children:
         if child.tag not in rule.children and not child.tag.startswith("#"):
-            yield _line(element, f"Element {element.tag} has extra content: {child.tag}")
+            yield _format_error(element, f"Element {element.tag} has extra content: {child.tag}")
 
 
 def has_removed_options(configuration: Element) -> bool:
@@ -96,7 +96,7 @@ def _check_removed_options(element: Element) -> Iterator[str]:
         return
     for block in element.all("cluster_property_set", "meta_attributes"):
         if any(pair.get("name") in removed for pair in block.all("nvpair")):
-            yield _line(block, f"Element {element.tag} has extra content: {block.tag}")
+            yield _format_error(block, f"Element {element.tag} has extra content: {block.tag}")
 
 
 _SIDES = {
@@ -127,13 +127,14 @@ def _check_choices(element: Element) -> Iterator[str]:
     sides = _SIDES.get(element.tag, ())
     lacks_resources = bool(sides) and not element.all("resource_set") and not any(all(map(has, side)) for side in sides)
     if violations.get(element.tag, False) or lacks_resources:
-        yield _line(element, f"Element {element.tag} failed to validate attributes")
+        yield _format_error(element, f"Element {element.tag} failed to validate attributes")
 
 
 def _has_agent(element: Element) -> bool:
+    """Return whether an element names a class and a type, and a provider exactly if the class is ``ocf``."""
     given = element.attributes
     return "type" in given and "class" in given and (given["class"] == "ocf") == ("provider" in given)
 
 
-def _line(element: Element, text: str) -> str:
+def _format_error(element: Element, text: str) -> str:
     return f"element {element.tag}: Relax-NG validity error : {text}"

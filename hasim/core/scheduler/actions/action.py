@@ -90,10 +90,10 @@ def connect(first: Action | None, then: Action | None, flags: int) -> bool:
     """Add an ordering edge. Return False if either action is None or an edge with any of these flags already exists."""
     if not flags or first is None or then is None:
         return False
-    present = first.successors.get(then.id, 0)
-    if present & flags:
+    existing_flags = first.successors.get(then.id, 0)
+    if existing_flags & flags:
         return False
-    first.successors[then.id] = present | flags
+    first.successors[then.id] = existing_flags | flags
     first.after.append(OrderingEdge(then, flags))
     then.before.append(OrderingEdge(first, flags))
     return True
@@ -132,9 +132,10 @@ def split_key(key: str) -> tuple[str, str, int]:
     head, _, interval = key.rpartition("_")
     if not is_number(interval) or not head:
         return key, "", 0
-    for double in ("migrate_to", "migrate_from"):
-        if head.endswith("_" + double):
-            return head[: -len(double) - 1], double, int(interval)
+    # Resource IDs can contain underscores, so the tasks that also do must be recognized by name.
+    for migration in ("migrate_to", "migrate_from"):
+        if head.endswith("_" + migration):
+            return head[: -len(migration) - 1], migration, int(interval)
     resource, _, task = head.rpartition("_")
     for kind in ("confirmed-post_notify", "confirmed-pre_notify", "post_notify", "pre_notify"):
         if resource.endswith("_" + kind):

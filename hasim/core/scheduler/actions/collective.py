@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from hasim.core.cib.score import INFINITY
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
-from hasim.core.scheduler.actions.flags import MIGRATABLE, OPTIONAL, PSEUDO, RUNNABLE
+from hasim.core.scheduler.actions.flags import MIGRATABLE, PSEUDO, RUNNABLE
 from hasim.core.scheduler.actions.notify import CloneNotifications, create_notifications
 from hasim.core.scheduler.actions.primitive import create_primitive_actions
 
@@ -41,6 +41,7 @@ def get_pseudo_action(plan: ActionPlan, resource: Resource, task: str, *, option
 
 
 def _create_group_actions(plan: ActionPlan, group: Group) -> None:
+    """Schedule the members' actions, and the pseudo-actions that mark the beginning and end of each group task."""
     for member in group.children:
         create_actions(plan, member)
     tasks = ["start", "running", "stop", "stopped"]
@@ -61,12 +62,13 @@ class _InstanceState:
 
 
 def _update_instance_state(resource: Resource, state: _InstanceState) -> None:
+    """Add what one instance is about to do to the summary."""
     for leaf in resource.leaves():
         state.active = state.active or bool(leaf.active_on)
-        starting = any(a.task == "start" and a.flags & (OPTIONAL | RUNNABLE) == RUNNABLE for a in leaf.actions)
-        stopping = any(
-            a.task == "stop" and not a.flags & OPTIONAL and a.flags & (PSEUDO | RUNNABLE) for a in leaf.actions
-        )
+        required = [action for action in leaf.actions if action.required]
+        starting = any(action.task == "start" and action.runnable for action in required)
+        # A stop that fencing implies is a pseudo-action.
+        stopping = any(action.task == "stop" and (action.runnable or action.pseudo) for action in required)
         state.starting = state.starting or starting
         state.stopping = state.stopping or stopping
         state.restarting = state.restarting or (starting and stopping)
@@ -87,6 +89,7 @@ def _create_instance_actions(plan: ActionPlan, clone: Resource) -> tuple[Action,
         _update_instance_state(child, state)
     start = get_pseudo_action(plan, clone, "start", optional=not state.starting, runnable=True)
     running = get_pseudo_action(plan, clone, "running", optional=not state.starting, runnable=False)
+    # With this priority, an action still fires after a failure has aborted the transition.
     running.priority = INFINITY
     if state.active or state.starting:
         running.flags |= RUNNABLE
@@ -99,6 +102,7 @@ def _create_instance_actions(plan: ActionPlan, clone: Resource) -> tuple[Action,
 
 
 def _create_bundle_actions(plan: ActionPlan, bundle: Bundle) -> None:
+    """Schedule the actions of each replica, then the bundle's pseudo-actions and those of the bundled resource."""
     for replica in bundle.replicas:
         for part in (replica.ip, replica.container, replica.connection):
             if part is not None:
@@ -110,19 +114,20 @@ def _create_bundle_actions(plan: ActionPlan, bundle: Bundle) -> None:
     if bundle.inner.promotable:
         for task in ("promote", "promoted", "demote", "demoted"):
             action = get_pseudo_action(plan, bundle, task, optional=True, runnable=True)
-            action.priority = INFINITY if task.endswith("ed") else 0
+            action.priority = INFINITY if task in ("promoted", "demoted") else 0
 
 
 def _create_promotable_actions(plan: ActionPlan, clone: Clone, notifications: CloneNotifications | None) -> None:
+    """Create a clone's promote and demote pseudo-actions, which are required if any instance has that task."""
     promoting = demoting = False
     for child in clone.children:
         create_actions(plan, child)
         for leaf in child.leaves():
             promoting = promoting or any(a.task == "promote" and a.required for a in leaf.actions)
             demoting = demoting or any(a.task == "demote" and a.required for a in leaf.actions)
-    for task, done, needed in (("promote", "promoted", promoting), ("demote", "demoted", demoting)):
+    for task, completion_task, needed in (("promote", "promoted", promoting), ("demote", "demoted", demoting)):
         action = get_pseudo_action(plan, clone, task, optional=not needed, runnable=True)
-        complete = get_pseudo_action(plan, clone, done, optional=not needed, runnable=True)
+        complete = get_pseudo_action(plan, clone, completion_task, optional=not needed, runnable=True)
         complete.priority = INFINITY
         if notifications is not None:
             notifications.add(plan, clone, task, action, complete)

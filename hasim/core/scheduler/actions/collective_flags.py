@@ -29,6 +29,7 @@ def get_instance_task(action: Action) -> str:
     """Return the instance task that corresponds to a clone action. For a notification, return the task it announces."""
     task = action.task
     if task in ("notify", "notified"):
+        # For example, "db_pre_notify_start_0" announces "start".
         task = action.key.rpartition("_notify_")[2].rpartition("_")[0]
     assert action.resource is not None
     instances = action.resource.instances
@@ -68,18 +69,21 @@ def _get_bundle_flags(plan: ActionPlan, action: Action, bundle: Bundle, node: No
 
 
 def _get_group_flags(plan: ActionPlan, action: Action, group: Group, node: Node | None) -> int:
+    """Return the flags of a group action. It is required as soon as one member's action is."""
     flags = OPTIONAL | RUNNABLE | PSEUDO
     task = COMPLETES.get(action.task, action.task)
     for member in group.children:  # Group members are always primitives.
-        part = plan.find_newest(member, task, node)
-        if part is None:
+        child_action = plan.find_newest(member, task, node)
+        if child_action is None:
+            # A member without a stop or demote has nothing to undo, but a missing start holds up the group.
             if task not in ("stop", "demote"):
                 flags &= ~RUNNABLE
             continue
-        if not part.flags & OPTIONAL:
+        if not child_action.flags & OPTIONAL:
             flags &= ~OPTIONAL
             action.flags &= ~OPTIONAL
-        if task != action.task and flags & RUNNABLE and not part.flags & RUNNABLE:
+        # A completion, such as "running", is reached only if every member can do its part.
+        if task != action.task and flags & RUNNABLE and not child_action.flags & RUNNABLE:
             flags &= ~RUNNABLE
             action.flags &= ~RUNNABLE
     return flags
@@ -88,17 +92,19 @@ def _get_group_flags(plan: ActionPlan, action: Action, group: Group, node: Node 
 def _combine_instance_flags(
     plan: ActionPlan, action: Action, instances: list[Resource], task: str, node: Node | None
 ) -> int:
+    """Return the flags of a clone or bundle action. One instance is enough to make it required, or runnable."""
     flags = OPTIONAL | PSEUDO
     for instance in instances:
         instance_node = node if isinstance(instance, Primitive) else None
-        part = plan.find_newest(instance, task, instance_node)
-        if part is None:
+        child_action = plan.find_newest(instance, task, instance_node)
+        if child_action is None:
             continue
-        part_flags = get_action_flags(plan, part, node)
-        if not part_flags & OPTIONAL:
+        child_flags = get_action_flags(plan, child_action, node)
+        if not child_flags & OPTIONAL:
             flags &= ~OPTIONAL
             action.flags &= ~OPTIONAL
-        flags |= part_flags & RUNNABLE
+        flags |= child_flags & RUNNABLE
+    # The result for a single node says nothing about the clone as a whole.
     if not flags & RUNNABLE and node is None:
         action.flags &= ~RUNNABLE
     return flags
@@ -111,4 +117,5 @@ def get_ordering_flags(plan: ActionPlan, action: Action, node: Node | None) -> i
     flags = get_collective_flags(plan, action, None)
     if node is None or not isinstance(action.resource, (Clone, Bundle)):
         return flags
+    # An instance that can run on any node keeps the clone's action runnable.
     return get_collective_flags(plan, action, node) | (flags & RUNNABLE)

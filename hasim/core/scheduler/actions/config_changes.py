@@ -47,7 +47,7 @@ class DigestComparison(Enum):
 
 def handle_changes(plan: ActionPlan) -> None:
     """Check the history of every available or maintenance-mode node for configuration changes."""
-    known = _index_by_history_name(plan.cluster)
+    by_history_name = _index_by_history_name(plan.cluster)
     histories: dict[Node, list[ResourceHistory]] = {}
     for history in plan.cluster.histories:
         histories.setdefault(history.node, []).append(history)
@@ -56,7 +56,7 @@ def handle_changes(plan: ActionPlan) -> None:
             continue
         for history in histories.get(node, ()):
             if history.operations:
-                for resource in reversed(known.get(history.element.id, ())):
+                for resource in reversed(by_history_name.get(history.element.id, ())):
                     _compare_history(plan, resource, node, history)
 
 
@@ -70,22 +70,25 @@ def _index_by_history_name(cluster: WorkingSet) -> dict[str, list[Primitive]]:
 
 
 def _compare_history(plan: ActionPlan, resource: Primitive, node: Node, history: ResourceHistory) -> None:
+    """Schedule whatever brings a resource on a node in line with its current definition."""
     if resource.removed:
-        if not (isinstance(resource.top, Clone) and not resource.unique):
+        is_anonymous_instance = isinstance(resource.top, Clone) and not resource.unique
+        if not is_anonymous_instance:  # Such instances share the name of their history.
             clean_up(plan, resource, node, optional=False)
         return
-    changed = _has_agent_changed(resource, history.element)
-    if changed and resource.is_fence_device and plan.cluster.unfencing_used:
+    agent_changed = _has_agent_changed(resource, history.element)
+    if agent_changed and resource.is_fence_device and plan.cluster.unfencing_used:
         trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_DEFINITION))
     if node not in resource.active_on:
-        if changed:
+        if agent_changed:
             clean_up(plan, resource, node, optional=False)
         return
-    if changed:
+    if agent_changed:
+        # Stop the old agent, forget its history, and start the new one.
         plan.get(resource, "stop", node, optional=False)
         plan.start_pending.add(resource)
         clean_up(plan, resource, node, optional=False)
-    if history.start_index < history.stop_index:
+    if history.start_index < history.stop_index:  # No operation is still in effect after a stop.
         return
     for operation in history.sorted_operations[max(history.start_index, 0) :]:
         _compare_operation(plan, resource, node, operation)
@@ -97,16 +100,18 @@ def _has_agent_changed(resource: Primitive, history: Element) -> bool:
 
 
 def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+    """Check one recorded operation for changes. Maintenance mode cancels a recurring operation instead."""
     if operation.interval_ms > 0 and (resource.maintenance or node.maintenance):
         _cancel(plan, resource, node, operation)
     elif operation.interval_ms > 0 or operation.operation in _DIGEST_CHECKED_TASKS:
         if is_addressed_by_host(resource):  # The address is unknown until the container is assigned.
             plan.deferred.append((resource, node, operation))
         else:
-            _check(plan, resource, node, operation)
+            _check_definition(plan, resource, node, operation)
 
 
-def _check(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+def _check_definition(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+    """Handle a changed operation, and forget the failures that happened under its old definition."""
     if _handle_definition_change(plan, resource, node, operation) and apply_failure_timeout(resource, node).count:
         clear_failcount(plan, resource, node)
 
@@ -114,7 +119,7 @@ def _check(plan: ActionPlan, resource: Primitive, node: Node, operation: History
 def handle_deferred(plan: ActionPlan) -> None:
     """Check the operations whose comparison was deferred until after assignment (`ActionPlan.deferred`)."""
     for resource, node, operation in plan.deferred:
-        _check(plan, resource, node, operation)
+        _check_definition(plan, resource, node, operation)
 
 
 def clean_up(plan: ActionPlan, resource: Primitive, node: Node, *, optional: bool) -> None:
@@ -128,6 +133,7 @@ def clean_up(plan: ActionPlan, resource: Primitive, node: Node, *, optional: boo
 
 
 def _cancel(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
+    """Cancel a recurring operation that the history shows as active."""
     cancel = cancel_action(plan, resource, operation.operation, operation.interval_ms, node)
     cancel.meta["call_id"] = str(operation.call_id)
     plan.order(resource, make_key(resource.id, "stop"), resource, cancel, ORDERED)
@@ -152,18 +158,20 @@ def _handle_definition_change(plan: ActionPlan, resource: Primitive, node: Node,
 def _apply_change(
     plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry, change: DigestComparison
 ) -> None:
+    """Take the mildest step that applies a change: reschedule a monitor, reload the agent, or restart."""
     task, interval = operation.operation, operation.interval_ms
-    fence_device = resource.is_fence_device and plan.cluster.unfencing_used
+    needs_unfencing = resource.is_fence_device and plan.cluster.unfencing_used
     if change is DigestComparison.ALL and interval > 0:
-        if fence_device:
+        if needs_unfencing:
             trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_RESCHEDULED))
         plan.get(resource, task, node, optional=True, interval=interval).flags |= RESCHEDULE
+    # Only an agent that can reload has a separate digest of the parameters that need a restart.
     elif change is DigestComparison.ALL and "op-restart-digest" in operation.other:
-        if fence_device:
+        if needs_unfencing:
             trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_RELOADED))
         reload(plan, resource, node)
     else:
-        if fence_device:
+        if needs_unfencing:
             trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_PARAMETERS))
         _force_restart(plan, resource, task, interval)
 
@@ -179,17 +187,17 @@ def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) ->
     recurring = operation.interval_ms > 0
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
     if restart_digest is not None:
-        listed = operation.other.get("op-force-restart")
-        only = listed.split() if listed is not None else None
+        restart_parameters = operation.other.get("op-force-restart")
+        only = restart_parameters.split() if restart_parameters is not None else None
         if compute_parameter_digest(values, recurring=recurring, only=only) != restart_digest:
             return DigestComparison.RESTART
     if digest is None:
         return DigestComparison.ALL
     if compute_parameter_digest(values, recurring=recurring) == digest:
         return DigestComparison.NONE
-    return (
-        DigestComparison.RESTART if not recurring and _has_own_parameters(resource, operation) else DigestComparison.ALL
-    )
+    if not recurring and _has_own_parameters(resource, operation):
+        return DigestComparison.RESTART
+    return DigestComparison.ALL
 
 
 def _has_own_parameters(resource: Primitive, operation: HistoryEntry) -> bool:
@@ -198,17 +206,19 @@ def _has_own_parameters(resource: Primitive, operation: HistoryEntry) -> bool:
 
 
 def _is_private_change(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
-    secure = operation.other.get("op-secure-digest")
-    if secure is None:
+    """Return whether only private parameters, such as passwords, differ from those that were recorded."""
+    secure_digest = operation.other.get("op-secure-digest")
+    if secure_digest is None:
         return False
     values = merge_operation_parameters(resource, node, operation.operation, operation.interval_ms)
     hidden = (operation.other.get("op-secure-params") or "").split()
     if resource.is_fence_device:  # These parameters are used by the fencer, not the agent.
         hidden += [name for name in values if name.startswith("pcmk_")]
-    return compute_parameter_digest(values, without=hidden) == secure
+    return compute_parameter_digest(values, without=hidden) == secure_digest
 
 
 def _force_restart(plan: ActionPlan, resource: Primitive, task: str, interval: int) -> None:
+    """Require the changed operation again. The implicit orderings add the stop that precedes a start."""
     if task in _START_EQUIVALENT_TASKS or (task == "monitor" and not interval):
         task = "start"
     action = plan.get(resource, task, None, optional=False, interval=interval)
@@ -225,6 +235,7 @@ def reload(plan: ActionPlan, resource: Primitive, node: Node) -> None:
     plan.reloading.add(resource)
     action = plan.get(resource, "reload-agent", node, optional=False)
     set_reason(action, DEFINITION_CHANGE)
+    # A stop or demote in the same transition makes the reload unnecessary.
     for task in ("stop", "demote"):
         plan.order(None, action, resource, make_key(resource.id, task), ORDERED | THEN_CANCELS_FIRST)
 

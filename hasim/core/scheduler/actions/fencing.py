@@ -38,6 +38,7 @@ if TYPE_CHECKING:
 def fence_and_shut_down(plan: ActionPlan) -> None:
     """Schedule fencing for unclean nodes and shutdown for nodes that requested it, with the DC last."""
     cluster = plan.cluster
+    # Fencing protects resources, so a cluster that manages none does not fence.
     any_managed = any(leaf.managed for leaf in cluster.leaves())
     dc_down: Action | None = None
     dc_fenced = False
@@ -78,6 +79,7 @@ def _fence_guest(plan: ActionPlan, node: Node) -> None:
     )
     fence.flags |= PSEUDO | RUNNABLE
     if stop is not None and stop.flags & PSEUDO and stop.node is not None:
+        # The launcher's stop is itself implied by the fencing of its host.
         host_fenced = plan.get_fencing(stop.node, optional=False)
         connect(host_fenced, fence, UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN)
     elif stop is not None:
@@ -91,11 +93,13 @@ def _fence_guest(plan: ActionPlan, node: Node) -> None:
 def _order_dc_last(
     plan: ActionPlan, dc_down: Action, fences: list[Action], shutdowns: list[Action], *, dc_fenced: bool
 ) -> None:
+    """Take the DC down after the other nodes, because it is the node that runs the transition."""
     if not dc_fenced:
         for shutdown in reversed(shutdowns):
             connect(shutdown, dc_down, ORDERED)
-    waited = reversed(fences) if plan.cluster.options.concurrent_fencing else fences[-1:]
-    for fence in waited:
+    # Without concurrent fencing, the fencing actions form a chain, so the last one stands for all.
+    awaited = reversed(fences) if plan.cluster.options.concurrent_fencing else fences[-1:]
+    for fence in awaited:
         connect(fence, dc_down, ORDERED)
 
 
@@ -122,32 +126,34 @@ def _order_around_fencing(plan: ActionPlan, node: Node, fence: Action) -> None:
 
 
 def _order_starts(leaf: Primitive, node: Node, fence: Action) -> None:
+    """Delay a resource's starts and promotions until a node on which it might be active has been fenced."""
     for action in reversed(leaf.actions):
         if action.needs is Requires.FENCING:
             connect(fence, action, ORDERED)
         elif action.needs is Requires.QUORUM and action.task == "start":
+            # Even without requires=fencing, wait if the resource is allowed there and was never probed there.
             if node in leaf.scores and node not in leaf.known_on:
                 connect(fence, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
 
 
 def _order_stops_after_fencing(plan: ActionPlan, leaf: Primitive, node: Node, fence: Action) -> None:
     """Convert the stops and demotes on a fenced node to pseudo-actions, because fencing implies them."""
-    implicit = leaf.needs_fencing or node.is_guest
+    waits_for_fencing = leaf.needs_fencing or node.is_guest
     top = leaf.top
     for stop in list(plan.find_exact(leaf, make_key(leaf.id, "stop"), node)):
         stop.flags |= PSEUDO | RUNNABLE
-        if implicit:
+        if waits_for_fencing:
             if leaf.bundle is None:  # In a bundle, only the collective stop waits for fencing.
                 connect(fence, stop, GUEST_ALLOWED)
-            collective = plan.find_newest(top, "stop")
-            if collective is not None:
-                connect(fence, collective, GUEST_ALLOWED)
+            top_stop = plan.find_newest(top, "stop")
+            if top_stop is not None:
+                connect(fence, top_stop, GUEST_ALLOWED)
         if is_true(leaf.meta.get("notify")):
             notify_fencing(plan, stop, fence)
     for demote in list(plan.find_exact(leaf, make_key(leaf.id, "demote"), node)):
         if not node.online or node.unclean or leaf.failed:
             demote.flags |= PSEUDO | RUNNABLE
-            if implicit and leaf.bundle is None:
+            if waits_for_fencing and leaf.bundle is None:
                 connect(fence, demote, GUEST_ALLOWED | ORDERED)
 
 
@@ -167,7 +173,8 @@ def compute_fencing_delay(cluster: WorkingSet, target: Node) -> int:
     members = [node for node in cluster.nodes if node.kind is NodeKind.CLUSTER]
     priorities = {node: compute_node_priority(node) for node in members}
     highest = max(priorities.values(), default=0)
-    if sum(node.online for node in members) > len(members) // 2:
+    has_majority = sum(node.online for node in members) > len(members) // 2
+    if has_majority:
         return 0
     if highest == min(priorities.values(), default=0) or priorities[target] < highest:
         return 0
@@ -177,4 +184,5 @@ def compute_fencing_delay(cluster: WorkingSet, target: Node) -> int:
 def compute_node_priority(node: Node) -> int:
     """Return the total priority of the resources active on a node, adding 1 for each promoted instance."""
     active = [leaf for leaf in node.running if isinstance(leaf, Primitive) and not leaf.failed]
-    return sum(leaf.priority + (leaf.priority != 0 and leaf.role is Role.PROMOTED) for leaf in active)
+    promoted = [leaf for leaf in active if leaf.role is Role.PROMOTED and leaf.priority != 0]
+    return sum(leaf.priority for leaf in active) + len(promoted)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from hasim.core.scheduler.actions.action import PendingOrdering, make_key
+from hasim.core.scheduler.actions.action import Action, PendingOrdering, make_key
 from hasim.core.scheduler.actions.flags import (
     FIRST_ELSE_THEN,
     IF_FIRST_UNMIGRATABLE,
@@ -33,9 +33,14 @@ def can_migrate(plan: ActionPlan, resource: Primitive, current: Node | None, tar
 
 
 def create_migration(plan: ActionPlan, resource: Primitive, current: Node, target: Node) -> None:
-    """Turn the stop and start of a moving resource into a live migration."""
+    """Turn the stop and start of a moving resource into a live migration.
+
+    The sequence is ``migrate_to`` on the source, ``migrate_from`` on the target, and a stop on the source. The start
+    remains as a pseudo-action for other resources to wait for, and becomes real again if the migration cannot run.
+    """
     start = plan.get(resource, "start", target, optional=True)
     stop = plan.get(resource, "stop", current, optional=True)
+    # In a partial migration, an earlier transition has already run migrate_to.
     partial = resource.partial_target is not None
     migrate_to = None if partial else plan.get(resource, "migrate_to", current, optional=start.optional)
     migrate_from = plan.get(resource, "migrate_from", target, optional=start.optional)
@@ -63,19 +68,21 @@ def add_migration_orderings(plan: ActionPlan, relation: PendingOrdering, first: 
     """Add the orderings that are equivalent to `relation` when its resources are live-migrated."""
     if first.contains(then) or then.contains(first):
         return
-    step = (_get_task(relation.first_key, first, relation), _get_task(relation.then_key, then, relation, then=True))
-    if step == ("start", "start"):
+    first_task = _get_task(first, relation.first_key, relation.first_action)
+    then_task = _get_task(then, relation.then_key, relation.then_action)
+    tasks = (first_task, then_task)
+    if tasks == ("start", "start"):
         _order_migration_starts(plan, first, then)
-    elif step == ("stop", "stop") and then.allow_migrate:
+    elif tasks == ("stop", "stop") and then.allow_migrate:
         _order_before_migration(plan, first, "stop", then, _get_unmigrated_flags(first))
-    elif step == ("promote", "start") and then.allow_migrate:
+    elif tasks == ("promote", "start") and then.allow_migrate:
         plan.order_tasks(first, "promote", then, "migrate_to", ORDERED)
-    elif step == ("demote", "stop") and then.allow_migrate:
+    elif tasks == ("demote", "stop") and then.allow_migrate:
         _order_before_migration(plan, first, "demote", then, ORDERED)
 
 
-def _get_task(key: str, resource: Resource, relation: PendingOrdering, *, then: bool = False) -> str:
-    action = relation.then_action if then else relation.first_action
+def _get_task(resource: Resource, key: str, action: Action | None) -> str:
+    """Return the task on one side of an ordering, or "" for a key that does not name a role change."""
     if action is not None:
         return action.task
     for task in ("start", "stop", "promote", "demote"):
@@ -85,6 +92,7 @@ def _get_task(key: str, resource: Resource, relation: PendingOrdering, *, then: 
 
 
 def _order_migration_starts(plan: ActionPlan, first: Resource, then: Resource) -> None:
+    """Let `then` migrate only after `first` has arrived on its node, whether by migration or by a start."""
     if first.allow_migrate and then.allow_migrate:
         plan.order_tasks(first, "migrate_from", then, "migrate_to", ORDERED)
     if then.allow_migrate:
@@ -92,10 +100,12 @@ def _order_migration_starts(plan: ActionPlan, first: Resource, then: Resource) -
 
 
 def _get_unmigrated_flags(first: Resource) -> int:
+    """Return the flags of an ordering that holds only as long as `first` does not migrate."""
     return ORDERED | (IF_FIRST_UNMIGRATABLE if first.allow_migrate else 0)
 
 
 def _order_before_migration(plan: ActionPlan, first: Resource, task: str, then: Resource, flags: int) -> None:
+    """Order a task of `first` before the steps that remain of the migration of `then`."""
     plan.order_tasks(first, task, then, "migrate_to", flags)
     if then.partial_target is not None:
         plan.order_tasks(first, task, then, "migrate_from", flags)

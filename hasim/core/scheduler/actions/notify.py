@@ -73,6 +73,7 @@ def create_notify_actions(
     plan: ActionPlan, resource: Resource, task: str, action: Action | None, complete: Action
 ) -> NotifyActions:
     """Create the pseudo-actions for the notifications before `action` (if given) and after `complete`."""
+    # The sequence is pre, pre_done, action, complete, post, post_done. The instances are notified within each pair.
     pre = pre_done = None
     if action is not None:
         pre = _create_pseudo_action(plan, resource, "pre", "notify", action.task, action)
@@ -87,6 +88,7 @@ def create_notify_actions(
     post_done = _create_pseudo_action(plan, resource, "confirmed-post", "notified", complete.task, complete)
     for milestone in (post, post_done):
         milestone.priority = INFINITY
+        # A task that cannot complete is not announced as completed.
         milestone.flags = (milestone.flags & ~RUNNABLE) | (complete.flags & RUNNABLE)
         milestone.meta |= {"notify_type": "post", "notify_operation": task}
     connect(complete, post, FIRST_IMPLIES_THEN)
@@ -97,12 +99,13 @@ def create_notify_actions(
 
 
 def _create_pseudo_action(
-    plan: ActionPlan, resource: Resource, kind: str, task: str, about: str, like: Action
+    plan: ActionPlan, resource: Resource, kind: str, task: str, announced_task: str, announced: Action
 ) -> Action:
-    key = make_notify_key(resource.id, kind, about)
-    action = plan.get(resource, task, None, optional=like.optional, key=key)
+    """Create one notification milestone, which is optional if the action that it announces is."""
+    key = make_notify_key(resource.id, kind, announced_task)
+    action = plan.get(resource, task, None, optional=announced.optional, key=key)
     action.flags |= PSEUDO
-    action.meta |= {"notify_key_type": kind, "notify_key_operation": about}
+    action.meta |= {"notify_key_type": kind, "notify_key_operation": announced_task}
     return action
 
 
@@ -142,6 +145,7 @@ _SPELLINGS = (
 
 def send_notifications(plan: ActionPlan, clone: Clone) -> None:
     """Schedule the notifications for a clone's instances in this transition."""
+    # Called for its side effect: the clone's pseudo-actions take on the final flags of the instances.
     for action in list(clone.actions):
         get_collective_flags(plan, action, None)
     notifications = plan.notifications.get(clone)
@@ -150,7 +154,7 @@ def send_notifications(plan: ActionPlan, clone: Clone) -> None:
     for task in _TASKS:
         notify_actions = notifications.by_task.get(task)
         if notify_actions is not None:
-            _send(plan, clone, notify_actions)
+            _send_for_task(plan, clone, notify_actions)
 
 
 def notify_fencing(plan: ActionPlan, stop: Action, fencing: Action) -> None:
@@ -159,26 +163,28 @@ def notify_fencing(plan: ActionPlan, stop: Action, fencing: Action) -> None:
     assert instance is not None
     notify_actions = create_notify_actions(plan, instance, "stop", None, fencing)
     notify_data = _collect_notify_data(instance)
-    keys = {
+    notify_meta = {
         name: value
         for name, value in _build_notify_meta(plan, instance, notify_data).items()
         if name.startswith("notify_stop_")
     }
     for leaf in instance.top.leaves():
-        _notify_instances(plan, leaf, notify_actions, notify_data, keys)
+        _notify_instance(plan, leaf, notify_actions, notify_data, notify_meta)
 
 
-def _send(plan: ActionPlan, clone: Resource, notify_actions: NotifyActions) -> None:
+def _send_for_task(plan: ActionPlan, clone: Resource, notify_actions: NotifyActions) -> None:
+    """Schedule the notifications about one task. They are required if any instance performs it."""
     notify_data = _collect_notify_data(clone)
-    keys = _build_notify_meta(plan, clone, notify_data)
+    notify_meta = _build_notify_meta(plan, clone, notify_data)
     if notify_data.lists[notify_actions.task]:
         for milestone in notify_actions.list_milestones():
             milestone.flags &= ~OPTIONAL
     for leaf in clone.leaves():
-        _notify_instances(plan, leaf, notify_actions, notify_data, keys)
+        _notify_instance(plan, leaf, notify_actions, notify_data, notify_meta)
 
 
 def _collect_notify_data(collective: Resource) -> _NotifyData:
+    """Sort the instances into the lists that an agent receives: by current role, and by what is about to happen."""
     notify_data = _NotifyData()
     for leaf in collective.leaves():
         node = leaf.active_on[0] if leaf.active_on else None
@@ -193,7 +199,8 @@ def _collect_notify_data(collective: Resource) -> _NotifyData:
         for action in reversed(leaf.actions):
             if action.optional or action.node is None:
                 continue
-            if action.task in _TASKS and (action.runnable or (action.task == "stop" and action.node.unclean)):
+            stopped_by_fencing = action.task == "stop" and action.node.unclean
+            if action.task in _TASKS and (action.runnable or stopped_by_fencing):
                 notify_data.add(action.task, leaf, action.node)
     return notify_data
 
@@ -211,44 +218,52 @@ def _format_names(entries: list[_NotifyEntry]) -> tuple[str, str]:
         resources.append(last)
         if entry.node is not None:
             nodes.append(entry.node.name)
+    # Pacemaker writes an empty list as a single space.
     return " ".join(resources) or " ", " ".join(nodes) or " "
 
 
 def _build_notify_meta(plan: ActionPlan, collective: Resource, notify_data: _NotifyData) -> dict[str, str]:
-    keys: dict[str, str] = {}
+    """Return the ``notify_*`` meta-attributes, which tell an agent what all instances are doing, and where."""
+    notify_meta: dict[str, str] = {}
     for name, spellings in _SPELLINGS:
         resources, nodes = _format_names(notify_data.lists[name])
         for spelling in spellings:
-            keys[f"notify_{spelling}_resource"] = resources
-            keys[f"notify_{spelling}_uname"] = nodes
-    keys["notify_inactive_resource"] = _format_names(notify_data.lists["inactive"])[0]
+            notify_meta[f"notify_{spelling}_resource"] = resources
+            notify_meta[f"notify_{spelling}_uname"] = nodes
+    notify_meta["notify_inactive_resource"] = _format_names(notify_data.lists["inactive"])[0]
     allowed = sorted((entry.node for entry in collective.scores.values()), key=lambda node: node.name)
-    keys["notify_available_uname"] = " ".join(node.name for node in allowed) or " "
-    keys["notify_all_uname"] = " ".join(node.name for node in plan.cluster.nodes) or " "
+    notify_meta["notify_available_uname"] = " ".join(node.name for node in allowed) or " "
+    notify_meta["notify_all_uname"] = " ".join(node.name for node in plan.cluster.nodes) or " "
     if collective.meta.get("container-attribute-target") == "host":
-        keys["notify_all_hosts"] = keys["notify_all_uname"]
-    return keys
+        notify_meta["notify_all_hosts"] = notify_meta["notify_all_uname"]
+    return notify_meta
 
 
-def _notify_instances(
-    plan: ActionPlan, leaf: Primitive, notify_actions: NotifyActions, notify_data: _NotifyData, keys: dict[str, str]
+def _notify_instance(
+    plan: ActionPlan,
+    leaf: Primitive,
+    notify_actions: NotifyActions,
+    notify_data: _NotifyData,
+    notify_meta: dict[str, str],
 ) -> None:
+    """Notify an instance of a task: on its current nodes for a stop or demote, and otherwise on its assigned node."""
     for action in leaf.actions:
         if action.required and action.node is not None and action.task in _TASKS:
-            action.meta |= keys
+            action.meta |= notify_meta
     task = notify_actions.task
     if task in ("start", "promote", "demote") and not notify_data.lists[task]:
         return
     if task in ("stop", "demote"):
         if leaf.role is not Role.STOPPED:
             for node in list(leaf.active_on):
-                _notify_stop_or_demote(plan, leaf, notify_actions, node, keys)
+                _notify_stop_or_demote(plan, leaf, notify_actions, node, notify_meta)
     elif leaf.next_role is not Role.STOPPED and leaf.assigned is not None and _can_be_notified(plan, leaf.assigned):
         starts = plan.find_exact(leaf, f"{leaf.id}_start_0", leaf.assigned)
         starting = any(start.required for start in starts)
+        # An instance that is itself about to start is not running yet, so it misses the pre-notification.
         if task != "start" or not starting:
-            _notify(plan, leaf, leaf.assigned, notify_actions, "pre", keys)
-        _notify(plan, leaf, leaf.assigned, notify_actions, "post", keys)
+            _notify(plan, leaf, leaf.assigned, notify_actions, "pre", notify_meta)
+        _notify(plan, leaf, leaf.assigned, notify_actions, "post", notify_meta)
 
 
 def _can_be_notified(plan: ActionPlan, node: Node) -> bool:
@@ -258,33 +273,33 @@ def _can_be_notified(plan: ActionPlan, node: Node) -> bool:
 
 
 def _notify_stop_or_demote(
-    plan: ActionPlan, leaf: Primitive, notify_actions: NotifyActions, node: Node, keys: dict[str, str]
+    plan: ActionPlan, leaf: Primitive, notify_actions: NotifyActions, node: Node, notify_meta: dict[str, str]
 ) -> None:
+    """Notify an instance before a stop or demote in its clone, and afterward if it is still running."""
     stop = plan.find_newest(leaf, "stop")
-    if stop is not None and stop.pseudo and (node.unclean or node.needs_reset):
+    if stop is not None and stop.pseudo and (node.unclean or node.needs_reset):  # The node is being fenced.
         return
-    if notify_actions.pre is not notify_actions.post:
-        _notify(plan, leaf, node, notify_actions, "pre", keys)
+    if notify_actions.pre is not notify_actions.post:  # Fencing has no pre-notification.
+        _notify(plan, leaf, node, notify_actions, "pre", notify_meta)
     if notify_actions.task == "demote" or stop is None or stop.optional:
-        _notify(plan, leaf, node, notify_actions, "post", keys)
+        _notify(plan, leaf, node, notify_actions, "post", notify_meta)
 
 
 def _notify(
-    plan: ActionPlan, leaf: Primitive, node: Node, notify_actions: NotifyActions, kind: str, keys: dict[str, str]
+    plan: ActionPlan, leaf: Primitive, node: Node, notify_actions: NotifyActions, kind: str, notify_meta: dict[str, str]
 ) -> None:
     """Notify one instance. Its recurring operations are ordered after all post-notifications."""
-    parent, done = (
-        (notify_actions.pre, notify_actions.pre_done)
-        if kind == "pre"
-        else (notify_actions.post, notify_actions.post_done)
-    )
-    if not parent.runnable or not node.online:
+    if kind == "pre":
+        begin, done = notify_actions.pre, notify_actions.pre_done
+    else:
+        begin, done = notify_actions.post, notify_actions.post_done
+    if not begin.runnable or not node.online:
         return
-    about = parent.meta.get("notify_operation", notify_actions.task)
-    key = make_notify_key(leaf.id, parent.meta.get("notify_type", kind), about)
-    action = plan.get(leaf, "notify", node, optional=parent.optional, key=key)
-    action.meta = parent.meta | action.meta | keys
-    connect(parent, action, ORDERED)
+    announced_task = begin.meta.get("notify_operation", notify_actions.task)
+    key = make_notify_key(leaf.id, begin.meta.get("notify_type", kind), announced_task)
+    action = plan.get(leaf, "notify", node, optional=begin.optional, key=key)
+    action.meta = begin.meta | action.meta | notify_meta
+    connect(begin, action, ORDERED)
     connect(action, done, ORDERED)
     if kind == "post":
         action.priority = INFINITY

@@ -28,9 +28,7 @@ def build_action_meta(action: Action) -> dict[str, str]:
     resource = action.resource
     if resource is None:
         return dict(action.meta)
-    interval = action.interval
-    name = get_configured_name(action)
-    values = build_operation_meta(resource, name, interval, action)
+    values = build_operation_meta(resource, get_configured_name(action), action.interval, action)
     return {**values, **action.meta}
 
 
@@ -45,7 +43,7 @@ def get_configured_name(action: Action) -> str:
 
 
 def build_operation_meta(resource: Resource, name: str, interval: int, action: Action) -> dict[str, str]:
-    """Return the meta-attributes of a resource operation."""
+    """Return an operation's meta-attributes. Those of its ``op`` element take precedence over op_defaults."""
     context = _build_context(resource, name, interval)
     values: dict[str, str] = {}
     config = action.config
@@ -74,6 +72,7 @@ def _build_context(resource: Resource, name: str, interval: int) -> RuleContext:
 
 
 def _find_monitor_timeout(resource: Primitive) -> str | None:
+    """Return the timeout of the most frequent enabled monitor, which a probe uses if it has none of its own."""
     shortest, timeout = 0, None
     for op in resource.operations:
         if op.get("name") != "monitor" or parse_boolean(op.get("enabled")) is False:
@@ -85,6 +84,7 @@ def _find_monitor_timeout(resource: Primitive) -> str | None:
 
 
 def _normalize_timeout(resource: Resource, name: str, values: dict[str, str], *, is_probe: bool) -> None:
+    """Convert the timeout to milliseconds. A fence device's pcmk_monitor_timeout governs its starts and probes."""
     text = values.get("timeout")
     if isinstance(resource, Primitive) and resource.is_fence_device and (name == "start" or is_probe):
         text = get_parameters(resource).get("pcmk_monitor_timeout", text)
@@ -93,21 +93,24 @@ def _normalize_timeout(resource: Resource, name: str, values: dict[str, str], *,
 
 
 def _normalize_on_fail(resource: Resource, name: str, interval: int, values: dict[str, str]) -> None:
+    """Drop an ``on-fail`` value that the operation does not allow, and fill in an implied one."""
     value = values.get("on-fail")
     if name == "lrm_delete":
         values["on-fail"] = "ignore"
     elif name == "stop" and value is not None and value.lower() in ("standby", "demote", "stop"):
         del values["on-fail"]
     elif name == "demote" and value is None and isinstance(resource, Primitive):
-        copied = _find_promoted_on_fail(resource)
-        if copied is not None:
-            values["on-fail"] = copied
+        inherited = _find_promoted_on_fail(resource)
+        if inherited is not None:
+            values["on-fail"] = inherited
     elif value is not None and value.lower() == "demote" and name != "promote":
-        if name != "monitor" or not interval or Role.parse(values.get("role")) is not Role.PROMOTED:
+        is_promoted_monitor = name == "monitor" and interval and Role.parse(values.get("role")) is Role.PROMOTED
+        if not is_promoted_monitor:
             del values["on-fail"]
 
 
 def _find_promoted_on_fail(resource: Primitive) -> str | None:
+    """Return the ``on-fail`` value that a demote inherits from the monitors of the promoted role. The last one wins."""
     on_fail = None
     for op in resource.operations:
         value = op.get("on-fail")
@@ -120,13 +123,16 @@ def _find_promoted_on_fail(resource: Primitive) -> str | None:
 
 
 def _normalize_delay(resource: Resource, interval: int, values: dict[str, str]) -> None:
+    """Convert start-delay to milliseconds, or derive it so that the operation recurs in step with interval-origin."""
     if "start-delay" in values:
         values["start-delay"] = str(max(parse_duration(values["start-delay"]), 0))
     elif "interval-origin" in values and interval:
         origin = parse_date(values["interval-origin"], resource.cluster.rules.zone)
         if origin is not None:
-            past = (resource.cluster.now - int(origin.timestamp())) % max(interval // 1000, 1)
-            values["start-delay"] = str((interval // 1000 - past) * 1000 if past > 0 else 0)
+            interval_seconds = interval // 1000
+            seconds_since_due = (resource.cluster.now - int(origin.timestamp())) % max(interval_seconds, 1)
+            delay_seconds = interval_seconds - seconds_since_due if seconds_since_due else 0
+            values["start-delay"] = str(delay_seconds * 1000)
 
 
 def read_operation_parameters(action: Action) -> dict[str, str]:

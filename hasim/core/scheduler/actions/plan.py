@@ -79,8 +79,7 @@ class ActionPlan:
         """Return a resource's most recent action for a task, optionally restricted to a node."""
         for action in reversed(resource.actions):
             if action.task == task and (node is None or action.node is node):
-                found: Action = action
-                return found
+                return action
         return None
 
     # Action creation
@@ -118,6 +117,7 @@ class ActionPlan:
         action = Action(len(self.actions) + 1, key, task, resource, node, flags, interval)
         if isinstance(resource, Primitive):
             action.config = find_operation(resource, "notify" if "_notify_" in key else task, interval)
+            # Only these tasks wait for quorum or fencing. A resource can be stopped or monitored without them.
             if task in ("start", "promote"):
                 action.needs = _get_requirement(resource)
         self.actions.append(action)
@@ -127,13 +127,10 @@ class ActionPlan:
         return action
 
     def _update_optional(self, action: Action, optional: bool) -> None:
+        """Make an action required on request, unless it is a one-time operation of an unmanaged resource."""
         resource = action.resource
-        if resource is None:
-            if not optional:
-                action.flags &= ~OPTIONAL
-            return
-        held = not resource.managed and action.node is not None and not action.flags & PSEUDO and not action.interval
-        if held:
+        is_unmanaged = resource is not None and not resource.managed
+        if is_unmanaged and action.node is not None and not action.pseudo and not action.interval:
             action.flags |= OPTIONAL
         elif not optional:
             action.flags &= ~OPTIONAL
@@ -149,6 +146,7 @@ class ActionPlan:
             action.flags &= ~RUNNABLE
         elif not action.flags & ON_DC and not node.online and not is_unstarted_guest(node):
             action.flags &= ~RUNNABLE
+            # Fencing is the only way to stop a resource on a node that cannot be reached.
             if resource.managed and action.task == "stop" and not node.unclean:
                 self.mark_for_fencing(node, Reason(ReasonKind.STOP_UNRUNNABLE))
         elif not action.flags & ON_DC and node.pending:
@@ -163,11 +161,13 @@ class ActionPlan:
             self._apply_quorum(action, resource)
 
     def _apply_quorum(self, action: Action, resource: Resource) -> None:
+        """Decide whether no-quorum-policy lets a start or promotion run."""
         policy = self.get_quorum_policy(resource)
         if policy == "stop":
             action.flags &= ~RUNNABLE
             set_reason(action, Reason(ReasonKind.NO_QUORUM), overwrite=True)
         elif policy == "freeze":
+            # A frozen partition may recover what it already runs, but not start or promote anything else.
             if not resource.is_active(fully=True) or resource.effective_next_role > resource.current_role:
                 action.flags &= ~RUNNABLE
                 set_reason(action, Reason(ReasonKind.QUORUM_FREEZE), overwrite=True)
@@ -208,6 +208,7 @@ class ActionPlan:
             if self.cluster.unfencing_used and not node.is_remote:
                 digests = compute_device_digests(self.cluster, node)
                 action.meta |= {"digests_all": digests.everything, "digests_secure": digests.public}
+                # A node must be unfenced again after the definition of a device has changed.
                 optional = optional and not digests.changed
         if not optional:
             action.flags &= ~OPTIONAL
@@ -264,6 +265,6 @@ def clear(action: Action, flag: int, because: Action) -> bool:
         return False
     action.flags &= ~flag
     if action.resource is not because.resource and flag in _REASON_BY_FLAG:
-        who = because.resource.id if because.resource is not None else ""
-        set_reason(action, Reason(_REASON_BY_FLAG[flag], who, because.task))
+        resource_id = because.resource.id if because.resource is not None else ""
+        set_reason(action, Reason(_REASON_BY_FLAG[flag], resource_id, because.task))
     return True

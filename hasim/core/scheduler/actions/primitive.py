@@ -47,16 +47,17 @@ _NEXT_ROLE = {
 def find_main_node(resource: Primitive) -> tuple[Node | None, int, int]:
     """Return a resource's main active node, the number of its active nodes, and the number of those that are clean."""
     current: Node | None = None
-    clean = 0
+    clean_count = 0
+    # The source of a partial migration comes first. Unclean nodes are passed over unless fencing is required.
     source = resource.partial_source if resource.partial_source in resource.active_on else None
     for node in resource.active_on:
         is_clean = node.online and not node.unclean
-        clean += is_clean
+        clean_count += is_clean
         if current is None and (resource.needs_fencing or is_clean):
             current = node
     if current is None and resource.active_on:
         current = resource.active_on[0]
-    return source or current, len(resource.active_on), clean
+    return source or current, len(resource.active_on), clean_count
 
 
 @dataclass(slots=True)
@@ -69,10 +70,11 @@ class _RequiredActions:
 
 
 def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
-    """Schedule all actions for a primitive."""
+    """Schedule a primitive's restart or move, then its change of role, and then its monitors."""
     if resource.next_role is Role.UNKNOWN:
         resource.next_role = Role.STOPPED if resource.assigned is None else Role.STARTED
-    current, active, clean = find_main_node(resource)
+    current, active_count, clean_count = find_main_node(resource)
+    # These nodes handed the resource over in a live migration, but never ran the final stop.
     for source in resource.dangling_sources:
         plan.get(resource, "stop", source, optional=False).flags |= ABORTS_MIGRATION
     need = _RequiredActions()
@@ -81,8 +83,9 @@ def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
     if moving:
         need.stop = True
         need.migrate = can_migrate(plan, resource, current, target)
-    _handle_multiple_active(plan, resource, need, current, active, clean)
+    _handle_multiple_active(plan, resource, need, current, active_count, clean_count)
     if resource in plan.start_pending or resource.start_pending:
+        # Keep a start that is still in progress in the graph, so that later actions wait for it.
         plan.start_pending.add(resource)
         plan.get(resource, "start", target, optional=True).flags |= FORCED
     if not moving:
@@ -97,19 +100,25 @@ def create_primitive_actions(plan: ActionPlan, resource: Primitive) -> None:
 
 
 def _handle_multiple_active(
-    plan: ActionPlan, resource: Primitive, need: _RequiredActions, current: Node | None, active: int, clean: int
+    plan: ActionPlan,
+    resource: Primitive,
+    need: _RequiredActions,
+    current: Node | None,
+    active_count: int,
+    clean_count: int,
 ) -> None:
     """Continue or abort a partial migration, and recover a resource that is active on multiple nodes."""
     partial = resource.partial_source is not None or resource.partial_target is not None
     if partial:
-        whole = resource.partial_source is not None and resource.partial_target is not None
-        at_ends = current is resource.partial_source and resource.assigned is resource.partial_target
-        if need.migrate and whole and active == 2 and at_ends:
+        has_both_ends = resource.partial_source is not None and resource.partial_target is not None
+        same_route = current is resource.partial_source and resource.assigned is resource.partial_target
+        # Halfway through a migration, it is normal to be active on exactly the source and the target.
+        if need.migrate and has_both_ends and active_count == 2 and same_route:
             return
         resource.partial_source = resource.partial_target = None
         need.stop, need.migrate = True, False
         return
-    count = active if resource.needs_fencing else clean
+    count = active_count if resource.needs_fencing else clean_count
     if count <= 1:
         plan.stop_unexpected.discard(resource)
     elif resource.multiple_active is MultipleActive.STOP_START:
@@ -120,16 +129,18 @@ def _handle_multiple_active(
 
 
 def _update_need_in_place(plan: ActionPlan, resource: Primitive, need: _RequiredActions, current: Node | None) -> None:
+    """Decide whether a resource that stays on its node must be stopped or promoted again."""
     if resource.failed:
         if resource.stop_if_failed:
             need.stop = True
         elif resource.next_role is Role.PROMOTED:
+            # With on-fail=demote, the instance recovers without a stop.
             need.promote = True
     elif resource.blocked:
         need.stop = True
     elif resource.role > Role.STARTED and current is not None and resource.assigned is not None:
         start = plan.get(resource, "start", resource.assigned, optional=True)
-        if start.required:
+        if start.required:  # For example, because its definition has changed.
             need.stop = True
 
 
@@ -137,42 +148,45 @@ def _restart(plan: ActionPlan, resource: Primitive, current: Node | None, need: 
     """Schedule a stop and a return to the current role. Both are optional unless `need` requires them."""
     plan.restarting.add(resource)
     role = resource.role
+    # Step down to Stopped on the current node.
     while role is not Role.STOPPED:
-        following = _get_next_role(role, Role.STOPPED)
-        _schedule_role_change(plan, resource, role, following, current, optional=not need.stop)
-        role = following
+        next_role = _get_next_role(role, Role.STOPPED)
+        _schedule_role_change(plan, resource, role, next_role, current, optional=not need.stop)
+        role = next_role
+    # Step back up on the assigned node, unless the resource is headed for a lower role anyway.
     while resource.role <= resource.next_role and role is not resource.role and not resource.blocked:
-        following = _get_next_role(role, resource.role)
-        required = need.stop or (following is Role.PROMOTED and need.promote)
-        if not _schedule_role_change(plan, resource, role, following, resource.assigned, optional=not required):
+        next_role = _get_next_role(role, resource.role)
+        required = need.stop or (next_role is Role.PROMOTED and need.promote)
+        if not _schedule_role_change(plan, resource, role, next_role, resource.assigned, optional=not required):
             break
-        role = following
+        role = next_role
     plan.restarting.discard(resource)
 
 
 def _schedule_role_changes(
-    plan: ActionPlan, resource: Primitive, role: Role, wanted: Role, node: Node | None, *, optional: bool
+    plan: ActionPlan, resource: Primitive, role: Role, goal: Role, node: Node | None, *, optional: bool
 ) -> None:
-    while role is not wanted:
-        following = _get_next_role(role, wanted)
-        if not _schedule_role_change(plan, resource, role, following, node, optional=optional):
+    """Create the actions from `role` to `goal`, such as a start and a promote from Stopped to Promoted."""
+    while role is not goal:
+        next_role = _get_next_role(role, goal)
+        if not _schedule_role_change(plan, resource, role, next_role, node, optional=optional):
             break
-        role = following
+        role = next_role
 
 
-def _get_next_role(role: Role, wanted: Role) -> Role:
-    return _NEXT_ROLE[role].get(wanted, wanted) if role in _NEXT_ROLE else Role.STOPPED
+def _get_next_role(role: Role, goal: Role) -> Role:
+    return _NEXT_ROLE[role].get(goal, goal) if role in _NEXT_ROLE else Role.STOPPED
 
 
 def _schedule_role_change(
-    plan: ActionPlan, resource: Primitive, role: Role, following: Role, node: Node | None, *, optional: bool
+    plan: ActionPlan, resource: Primitive, role: Role, next_role: Role, node: Node | None, *, optional: bool
 ) -> bool:
     """Create the action for one role change. Return False if there is no such action."""
     if role is Role.PROMOTED:
         _demote(plan, resource, optional=optional)
-    elif following is Role.STOPPED:
+    elif next_role is Role.STOPPED:
         _stop(plan, resource, optional=optional)
-    elif following is Role.PROMOTED:
+    elif next_role is Role.PROMOTED:
         _promote(plan, resource, node, optional=optional)
     elif role is Role.STOPPED:
         _start(plan, resource, node, optional=optional)
@@ -192,9 +206,11 @@ def _is_expected_node(plan: ActionPlan, resource: Primitive, node: Node | None) 
 
 
 def _stop(plan: ActionPlan, resource: Primitive, *, optional: bool) -> None:
+    """Schedule a stop on each node where the resource is active and is not meant to keep running."""
     for node in resource.active_on:
         if _is_expected_node(plan, resource, node):
             continue
+        # A migration that continues leaves the resource on its target, and must stop it on its source.
         if resource.partial_target is not None:
             if node is resource.partial_target and node is resource.assigned:
                 continue
@@ -212,15 +228,17 @@ def _stop(plan: ActionPlan, resource: Primitive, *, optional: bool) -> None:
 
 
 def _start(plan: ActionPlan, resource: Primitive, node: Node | None, *, optional: bool) -> None:
+    """Schedule a start, after any unfencing of the node. Only a start that can run becomes required."""
     start = plan.get(resource, "start", node, optional=True)
     order_unfencing(plan, resource, node, start, FIRST_IMPLIES_THEN)
     if start.runnable and not optional:
         start.flags &= ~OPTIONAL
     if _is_expected_node(plan, resource, node):
-        start.flags |= PSEUDO
+        start.flags |= PSEUDO  # The resource was never stopped there.
 
 
 def _promote(plan: ActionPlan, resource: Primitive, node: Node | None, *, optional: bool) -> None:
+    """Schedule a promotion, or block it if the resource cannot start on the node."""
     starts = plan.find_exact(resource, f"{resource.id}_start_0", node)
     if all(start.runnable for start in starts):
         promote = plan.get(resource, "promote", node, optional=optional)

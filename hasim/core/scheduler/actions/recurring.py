@@ -19,6 +19,7 @@ from hasim.core.scheduler.actions.flags import (
     RUNNABLE,
     UNRUNNABLE_FIRST_BLOCKS,
 )
+from hasim.core.scheduler.history.result_codes import AgentStatus
 
 if TYPE_CHECKING:
     from hasim.core.cib.element import Element
@@ -81,6 +82,7 @@ def create_recurring(plan: ActionPlan, resource: Primitive) -> None:
 
 
 def _matches_role(resource: Primitive, operation: RecurringOperation) -> bool:
+    """Return whether an operation is meant for the resource's next role. The promoted role needs its own monitor."""
     if operation.role is Role.UNKNOWN:
         return resource.next_role is not Role.PROMOTED
     return operation.role is resource.next_role
@@ -89,24 +91,27 @@ def _matches_role(resource: Primitive, operation: RecurringOperation) -> bool:
 def _schedule_on_active_node(
     plan: ActionPlan, resource: Primitive, operation: RecurringOperation, start: Action
 ) -> None:
+    """Schedule a recurring operation on the assigned node, or cancel it there if it is meant for another role."""
     node = resource.assigned
     existing = plan.find_exact(resource, operation.key, node)
-    is_optional = start.optional and bool(existing) and not any(action.flags & RESCHEDULE for action in existing)
+    has_changed = any(action.flags & RESCHEDULE for action in existing)
+    keeps_running = bool(existing) and start.optional and not has_changed
     if not _matches_role(resource, operation):
-        if is_optional:
+        if keeps_running:
             assert node is not None
             _cancel_for_role(plan, resource, operation, node)
         return
-    action = plan.get(resource, operation.name, node, optional=is_optional, interval=operation.interval)
+    action = plan.get(resource, operation.name, node, optional=keeps_running, interval=operation.interval)
     if not start.runnable or node is None or not node.online or node.unclean:
         action.flags &= ~RUNNABLE
     if resource.next_role is Role.PROMOTED:
-        action.meta["op_target_rc"] = "8"
+        action.meta["op_target_rc"] = str(AgentStatus.PROMOTED)
     if not resource.managed:
         return
-    order = FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS
-    plan.order(resource, make_key(resource.id, "start"), resource, action, order)
-    plan.order(resource, make_key(resource.id, "reload-agent"), resource, action, order)
+    # The operation begins anew after each start or reload, and only once the resource has its new role.
+    flags = FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS
+    plan.order(resource, make_key(resource.id, "start"), resource, action, flags)
+    plan.order(resource, make_key(resource.id, "reload-agent"), resource, action, flags)
     if resource.next_role is Role.PROMOTED:
         plan.order(resource, make_key(resource.id, "promote"), resource, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
     elif resource.role is Role.PROMOTED:
@@ -126,17 +131,18 @@ def cancel_action(
 
 
 def _cancel_for_role(plan: ActionPlan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
+    """Cancel a monitor before the role changes, because it would report the new role as a failure."""
     cancel = cancel_action(plan, resource, operation.name, operation.interval, node)
-    role, wanted = resource.role, resource.next_role
-    then = ""
-    if role in (Role.STARTED, Role.UNPROMOTED) and wanted is Role.PROMOTED:
-        then = "promote"
-    elif wanted is Role.STOPPED:
-        then = "stop"
-    elif role is Role.PROMOTED and wanted is not Role.PROMOTED:
-        then = "demote"
-    if then:
-        plan.order(resource, cancel, resource, make_key(resource.id, then), UNRUNNABLE_FIRST_BLOCKS)
+    role, next_role = resource.role, resource.next_role
+    role_change = ""
+    if role in (Role.STARTED, Role.UNPROMOTED) and next_role is Role.PROMOTED:
+        role_change = "promote"
+    elif next_role is Role.STOPPED:
+        role_change = "stop"
+    elif role is Role.PROMOTED and next_role is not Role.PROMOTED:
+        role_change = "demote"
+    if role_change:
+        plan.order(resource, cancel, resource, make_key(resource.id, role_change), UNRUNNABLE_FIRST_BLOCKS)
 
 
 def _schedule_on_inactive_nodes(plan: ActionPlan, resource: Primitive, operation: RecurringOperation) -> None:
@@ -148,6 +154,7 @@ def _schedule_on_inactive_nodes(plan: ActionPlan, resource: Primitive, operation
 
 
 def _cancel_inactive(plan: ActionPlan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
+    """Cancel a Stopped-role monitor on the node where the resource is going to run."""
     if not plan.find_exact(resource, operation.key, node):
         return
     cancel = cancel_action(plan, resource, operation.name, operation.interval, node)
@@ -156,9 +163,10 @@ def _cancel_inactive(plan: ActionPlan, resource: Primitive, operation: Recurring
 
 
 def _monitor_inactive(plan: ActionPlan, resource: Primitive, operation: RecurringOperation, node: Node) -> None:
-    is_optional = bool(plan.find_exact(resource, operation.key, node))
-    action = plan.get(resource, operation.name, node, optional=is_optional, interval=operation.interval)
-    action.meta["op_target_rc"] = "7"
+    """Schedule a monitor that checks that the resource stays stopped on a node, after any probe or stop there."""
+    already_running = bool(plan.find_exact(resource, operation.key, node))
+    action = plan.get(resource, operation.name, node, optional=already_running, interval=operation.interval)
+    action.meta["op_target_rc"] = str(AgentStatus.NOT_RUNNING)
     if resource.managed:
         for probe in plan.find_exact(resource, make_key(resource.id, "monitor"), node):
             plan.order(resource, probe, resource, action, UNRUNNABLE_FIRST_BLOCKS)

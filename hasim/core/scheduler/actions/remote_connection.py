@@ -39,9 +39,9 @@ def get_connection_state(node: Node) -> ConnectionState:
             return ConnectionState.FAILED
         if not connection.failed:
             return ConnectionState.STOPPED
-        waiting = connection.next_role is Role.STOPPED and connection.reconnect_interval > 0
-        asked_to_stop = node.attributes.get("shutdown", "0") not in ("", "0")
-        if waiting and node.remote_was_fenced and not asked_to_stop:
+        will_reconnect = connection.next_role is Role.STOPPED and connection.reconnect_interval > 0
+        # The node has been fenced, and the connection will be tried again after its reconnect_interval.
+        if will_reconnect and node.remote_was_fenced and not node.shutdown_requested:
             return ConnectionState.UNKNOWN
         return ConnectionState.FAILED
     if host is None:
@@ -71,9 +71,9 @@ def find_router_node(action: Action) -> Node | None:
     if node is None or node.connection is None or not node.is_remote or action.task == "stonith":
         return None
     connection = node.connection
-    before, after = connection.current_node, connection.assigned
-    if before is None or after is None or before is after:
-        return before if before is not None else after
-    partial = connection.launcher is None and connection.partial_target is not None
+    old_host, new_host = connection.current_node, connection.assigned
+    if old_host is None or new_host is None or old_host is new_host:
+        return old_host if old_host is not None else new_host
+    is_migrating = connection.launcher is None and connection.partial_target is not None
     task = action.meta.get("notify_operation", "") if action.task == "notify" else action.task
-    return before if task in _TASKS_BEFORE_MOVE and not partial else after
+    return old_host if task in _TASKS_BEFORE_MOVE and not is_migrating else new_host

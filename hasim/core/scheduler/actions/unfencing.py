@@ -27,12 +27,13 @@ def order_unfencing(plan: ActionPlan, resource: Primitive, node: Node | None, ac
     """Order an action of a resource after the unfencing of its node, if the resource requires unfencing."""
     if node is None:
         return
-    concerned = resource.is_fence_device and plan.cluster.unfencing_used
-    if not concerned and resource.requires is not Requires.UNFENCING:
+    is_affected_device = resource.is_fence_device and plan.cluster.unfencing_used
+    if not is_affected_device and resource.requires is not Requires.UNFENCING:
         return
     unfence = get_unfence_action(plan, node, optional=True)
     connect(unfence, action, flags)
-    if node.attributes.get("#node-unfenced", "0") in ("", "0"):
+    never_unfenced = node.attributes.get("#node-unfenced", "0") in ("", "0")
+    if never_unfenced:
         trigger_unfencing(plan, node, Reason(ReasonKind.REQUIRED_BY, resource.id, action.task))
 
 

@@ -40,6 +40,7 @@ def _compute_digest(
     """Compute a digest. Results are cached, because every scheduler run checks every recorded operation."""
     kept = sorted((name, value) for name, value in attributes if _is_digested(name, recurring) and name not in without)
     text = "".join(f' {name}="{value.translate(_ESCAPES)}"' for name, value in kept if only is None or name in only)
+    # The text must match Pacemaker's byte for byte, including the leading space and the newline.
     return md5(f" <parameters{text}/>\n".encode(), usedforsecurity=False).hexdigest()
 
 

@@ -24,23 +24,26 @@ def finalize_state(state: HistoryState) -> None:
     active = resource.role > Role.STOPPED
     if active and not node.online and not node.maintenance and resource.managed:
         _fence_offline_node(state)
-    response = OnFail.IGNORE if node.unclean else state.worst_on_fail
-    failed = response is not OnFail.IGNORE
+    # Fencing recovers everything on an unclean node, so no other reaction is needed.
+    on_fail = OnFail.IGNORE if node.unclean else state.worst_on_fail
+    failed = on_fail is not OnFail.IGNORE
     if failed:
-        _apply_on_fail(state, response)
+        _apply_on_fail(state, on_fail)
     if resource.failed and resource.is_remote_connection:
         _confirm_remote_fencing(state)
     if active:
         add_running(resource, node)
         if failed:
             resource.failed = True
-            if response not in (OnFail.DEMOTE, OnFail.BLOCK):
+            if on_fail not in (OnFail.DEMOTE, OnFail.BLOCK):
                 resource.stop_if_failed = True
     elif resource.history_name is not None and ":" in resource.history_name:
+        # A stopped instance gives up the instance number under which it was recorded.
         cluster.by_history_name.pop(resource.history_name, None)
         resource.history_name = None
     else:
         cluster.requested_actions.append(RequestedAction(RequestedActionKind.STOPS_OPTIONAL, resource, node))
+    # The resource has left the source of an unfinished migration, but is still active on the target.
     if resource.partial_source is node and resource.partial_target is not None:
         if resource.active_on and resource.role is Role.STOPPED:
             resource.role = Role.STARTED
@@ -68,15 +71,17 @@ def _fence_offline_node(state: HistoryState) -> None:
 
 
 def _mark_known(state: HistoryState) -> None:
+    """Record that no probe is needed on the node. What is known of an anonymous instance also holds for its clone."""
     ancestor: Resource | None = state.resource
     while ancestor is not None:
         ancestor.known_on.add(state.node)
         ancestor = None if ancestor.unique else ancestor.parent
 
 
-def _apply_on_fail(state: HistoryState, response: OnFail) -> None:
+def _apply_on_fail(state: HistoryState, on_fail: OnFail) -> None:
+    """Carry out the most severe failure policy that the history calls for."""
     resource, node, cluster = state.resource, state.node, state.cluster
-    match response:
+    match on_fail:
         case OnFail.DEMOTE:
             resource.failed = True
             cluster.requested_actions.append(RequestedAction(RequestedActionKind.DEMOTE, resource, node))
@@ -88,7 +93,7 @@ def _apply_on_fail(state: HistoryState, response: OnFail) -> None:
             resource.managed = False
             resource.blocked = True
         case OnFail.BAN:
-            ban(resource, node, CauseKind.FAILURE, detail=CauseDetail.of("on-fail", response="migrate"))
+            ban(resource, node, CauseKind.FAILURE, detail=CauseDetail.of("on-fail", on_fail="migrate"))
         case OnFail.STOP:
             resource.next_role = Role.STOPPED
         case OnFail.RESTART if resource.role > Role.STOPPED:
@@ -98,11 +103,13 @@ def _apply_on_fail(state: HistoryState, response: OnFail) -> None:
             _reset_remote(state)
         case OnFail.RESTART_CONTAINER:
             resource.failed = resource.stop_if_failed = True
-            stopped = resource.launcher or (resource if resource.role > Role.STOPPED else None)
             if resource.launcher is not None and resource.bundle is not None:
+                # The container's node is known only after all histories have been read.
                 cluster.containers_to_stop.insert(0, resource.launcher)
-            elif stopped is not None:
-                request_stop(cluster, stopped, node)
+            elif resource.launcher is not None:
+                request_stop(cluster, resource.launcher, node)
+            elif resource.role > Role.STOPPED:
+                request_stop(cluster, resource, node)
 
 
 def _reset_remote(state: HistoryState) -> None:

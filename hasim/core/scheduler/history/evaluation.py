@@ -22,8 +22,8 @@ from hasim.core.scheduler.history.migrations import unpack_failed_migration, unp
 from hasim.core.scheduler.history.parameter_changes import has_definition_changed
 from hasim.core.scheduler.history.result_codes import (
     RECORDED_TASKS,
+    AgentStatus,
     ExecutionStatus,
-    ExitStatus,
     RecordedResult,
     read_result,
 )
@@ -44,7 +44,7 @@ _KNOWN_STATUSES = frozenset(
     {ExecutionStatus.PENDING, ExecutionStatus.DONE, *range(ExecutionStatus.TIMEOUT, ExecutionStatus.NO_SECRETS + 1)}
 )
 _EXPECTED_PROBE_RESULTS = frozenset(
-    {ExitStatus.OK, ExitStatus.NOT_RUNNING, ExitStatus.PROMOTED, ExitStatus.DEGRADED, ExitStatus.DEGRADED_PROMOTED}
+    {AgentStatus.OK, AgentStatus.NOT_RUNNING, AgentStatus.PROMOTED, AgentStatus.DEGRADED, AgentStatus.DEGRADED_PROMOTED}
 )
 _CLEARED_BY_SUCCESS = frozenset({OnFail.BLOCK, OnFail.IGNORE, OnFail.DEMOTE, OnFail.RESTART, OnFail.RESTART_CONTAINER})
 """The failure policies that a later successful operation cancels."""
@@ -84,10 +84,11 @@ def unpack_operation(state: HistoryState, operation: HistoryEntry) -> None:
     if expired and _is_ignored(state, result):
         return
     if result.masked:
+        # The probe found that the resource cannot run on this node, so there is nothing to stop.
         _update_role(state, result, result.expected)
         record_failure(state, operation)
-        victim = state.resource if state.resource.unique else state.resource.top
-        ban(victim, state.node, CauseKind.FAILURE, id=operation.id, through=_get_cause_name(state, victim))
+        banned = state.resource.ban_target
+        ban(banned, state.node, CauseKind.FAILURE, id=operation.id, through=_get_cause_name(state, banned))
     elif result.status == ExecutionStatus.PENDING:
         _handle_pending(state, operation)
     elif result.status == ExecutionStatus.DONE:
@@ -110,25 +111,27 @@ def _check_expiry(state: HistoryState, operation: HistoryEntry) -> bool:
     """Return whether an entry is older than failure-timeout, and request that expired fail counts be cleared."""
     resource, node = state.resource, state.history.node
     expired = _is_past_failure_timeout(resource, operation) and not _is_exempt_from_expiry(resource, operation)
-    kind: ReasonKind | None = None
+    is_last_failure = operation.id.endswith("_last_failure_0")
+    clear_reason: ReasonKind | None = None
     if expired:
         if apply_failure_timeout(resource, node, effective=False, entry=operation).count:
             if apply_failure_timeout(resource, node, entry=operation).count:
-                expired = False
+                expired = False  # Failures expire together, and a later one is still in effect.
             else:
-                kind = ReasonKind.EXPIRED
-        elif resource.reconnect_interval and operation.id.endswith("_last_failure_0"):
-            kind = ReasonKind.RECONNECT
-    if not expired and operation.id.endswith("_last_failure_0") and operation.operation in ("start", "monitor"):
+                clear_reason = ReasonKind.EXPIRED
+        elif resource.reconnect_interval and is_last_failure:
+            clear_reason = ReasonKind.RECONNECT
+    if not expired and is_last_failure and operation.operation in ("start", "monitor"):
+        # New parameters may have fixed the problem, so the resource gets another chance.
         if has_definition_changed(resource, node, operation):
-            kind = ReasonKind.PARAMETERS
-    if kind is not None and (resource, node) not in state.cluster.clearing:
+            clear_reason = ReasonKind.PARAMETERS
+    if clear_reason is not None and (resource, node) not in state.cluster.clearing:
         state.cluster.clearing.add((resource, node))
         state.cluster.requested_actions.append(
-            RequestedAction(RequestedActionKind.CLEAR_FAILCOUNT, resource, node, reason=Reason(kind))
+            RequestedAction(RequestedActionKind.CLEAR_FAILCOUNT, resource, node, reason=Reason(clear_reason))
         )
-    is_probe = operation.operation == "monitor" and operation.interval_ms == 0
-    return expired and not (is_probe and operation.rc in _EXPECTED_PROBE_RESULTS)
+    # A probe that merely reported the resource's state is no failure, so it never expires.
+    return expired and not (operation.is_probe and operation.rc in _EXPECTED_PROBE_RESULTS)
 
 
 def _is_past_failure_timeout(resource: Primitive, operation: HistoryEntry) -> bool:
@@ -146,11 +149,11 @@ def _is_exempt_from_expiry(resource: Primitive, operation: HistoryEntry) -> bool
 
 
 def _is_ignored(state: HistoryState, result: RecordedResult) -> bool:
-    """Return whether an expired entry is to be ignored."""
+    """Return whether an expired entry is to be ignored. Only failures are, because a success still tells the role."""
     operation = result.operation
     if result.masked and operation.rc != result.expected:
         if state.resource.role <= Role.STOPPED:
-            state.resource.role = Role.UNKNOWN
+            state.resource.role = Role.UNKNOWN  # This causes a new probe.
         return True
     if result.rc == result.expected:
         return False
@@ -183,47 +186,51 @@ def _force_reschedule(history: ResourceHistory, operation: HistoryEntry) -> None
 
 def _remap_result(state: HistoryState, result: RecordedResult, expired: bool) -> None:
     """Determine whether an operation succeeded, based on its type and exit status."""
-    if result.rc in (ExitStatus.DEGRADED, ExitStatus.DEGRADED_PROMOTED):
+    # A degraded resource still works. It is listed among the failures, but is not recovered.
+    if result.rc in (AgentStatus.DEGRADED, AgentStatus.DEGRADED_PROMOTED):
         if result.operation.operation == "monitor" or not state.cluster.policy.only_monitors_find_degraded:
-            result.rc = ExitStatus.OK if result.rc == ExitStatus.DEGRADED else ExitStatus.PROMOTED
+            result.rc = AgentStatus.OK if result.rc == AgentStatus.DEGRADED else AgentStatus.PROMOTED
             if not expired:
                 record_failure(state, result.operation)
-    if result.masked and not (result.status == ExecutionStatus.DONE and result.rc == ExitStatus.NOT_RUNNING):
-        result.status, result.rc = ExecutionStatus.DONE, ExitStatus.NOT_RUNNING
+    if result.masked:
+        result.status, result.rc = ExecutionStatus.DONE, AgentStatus.NOT_RUNNING
     if result.status in (ExecutionStatus.NO_FENCE_DEVICE, ExecutionStatus.NO_SECRETS):
         result.status = ExecutionStatus.HARD
     if result.status in (ExecutionStatus.DONE, ExecutionStatus.ERROR):
-        result.status = (
-            ExecutionStatus.DONE if result.rc == result.expected and result.expected >= 0 else ExecutionStatus.ERROR
-        )
+        as_expected = result.rc == result.expected and result.expected >= 0
+        result.status = ExecutionStatus.DONE if as_expected else ExecutionStatus.ERROR
         _remap_by_exit_status(state, result, expired)
 
 
 def _remap_by_exit_status(state: HistoryState, result: RecordedResult, expired: bool) -> None:
+    """Grade an exit status as a success, or as an error that is soft (retry), hard (this node), or fatal (all nodes).
+
+    A probe only asks for the state, so it succeeds whether it finds the resource started, stopped, or promoted.
+    """
     resource = state.resource
     match result.rc:
-        case ExitStatus.OK:
-            if result.is_probe and result.expected == ExitStatus.NOT_RUNNING:
+        case AgentStatus.OK:
+            if result.is_probe and result.expected == AgentStatus.NOT_RUNNING:
                 result.status = ExecutionStatus.DONE
-        case ExitStatus.NOT_RUNNING:
-            if result.is_probe or result.expected == ExitStatus.NOT_RUNNING or not resource.managed:
+        case AgentStatus.NOT_RUNNING:
+            if result.is_probe or result.expected == AgentStatus.NOT_RUNNING or not resource.managed:
                 result.status = ExecutionStatus.DONE
                 resource.role, resource.next_role = Role.STOPPED, Role.UNKNOWN
                 state.worst_on_fail = OnFail.IGNORE
-        case ExitStatus.PROMOTED:
+        case AgentStatus.PROMOTED:
             if result.is_probe and result.rc != result.expected:
                 result.status = ExecutionStatus.DONE
             if not expired or result.rc == result.expected:
                 resource.role = Role.PROMOTED
-        case ExitStatus.FAILED_PROMOTED | ExitStatus.DEGRADED_PROMOTED:
+        case AgentStatus.FAILED_PROMOTED | AgentStatus.DEGRADED_PROMOTED:
             if not expired:
                 resource.role = Role.PROMOTED
             result.status = ExecutionStatus.ERROR
-        case ExitStatus.NOT_CONFIGURED:
+        case AgentStatus.NOT_CONFIGURED:
             result.status = ExecutionStatus.FATAL
-        case ExitStatus.UNIMPLEMENTED if result.operation.interval_ms > 0:
+        case AgentStatus.UNIMPLEMENTED if result.operation.interval_ms > 0:
             result.status = ExecutionStatus.NOT_SUPPORTED
-        case ExitStatus.UNIMPLEMENTED | ExitStatus.INVALID_PARAM | ExitStatus.PERMISSION | ExitStatus.NOT_INSTALLED:
+        case AgentStatus.UNIMPLEMENTED | AgentStatus.INVALID_PARAM | AgentStatus.PERMISSION | AgentStatus.NOT_INSTALLED:
             if not expired or state.cluster.policy.expired_stops_block:
                 _block_if_unrecoverable(state, result.operation)
             result.status = ExecutionStatus.HARD
@@ -248,6 +255,7 @@ def _set_active(resource: Primitive) -> None:
 
 
 def _handle_pending(state: HistoryState, operation: HistoryEntry) -> None:
+    """Assume that an operation in progress takes effect, unless its failure has already been recorded."""
     failure, resource = state.last_failure, state.resource
     if (
         failure is not None
@@ -262,23 +270,23 @@ def _handle_pending(state: HistoryState, operation: HistoryEntry) -> None:
     elif operation.operation == "promote":
         resource.role = Role.PROMOTED
     elif operation.operation == "migrate_to" and state.node.unclean:
+        # The source was lost in the middle of a migration, so the resource may be active on the target.
         target = state.cluster.node(operation.other.get("migrate_target", ""))
         if target is not None:
             request_stop(state.cluster, resource, target)
-    is_probe = operation.operation == "monitor" and operation.interval_ms == 0
-    if not resource.pending_task and not is_probe:
+    if not resource.pending_task and not operation.is_probe:
         resource.pending_task, resource.pending_node = operation.operation, state.node
 
 
 def _update_role(state: HistoryState, result: RecordedResult, rc: int) -> None:
     """Update the resource's role after a successful operation with exit status `rc`."""
     resource, task = state.resource, result.operation.operation
-    clears = True
-    if rc == ExitStatus.NOT_INSTALLED or result.masked:
+    ends_failure = True
+    if rc == AgentStatus.NOT_INSTALLED or result.masked:
         resource.role = Role.STOPPED
-        clears = False
-    elif rc == ExitStatus.NOT_RUNNING:
-        pass
+        ends_failure = False
+    elif rc == AgentStatus.NOT_RUNNING:
+        pass  # `_remap_by_exit_status` has already set the role.
     elif task in ("start", "migrate_from"):
         resource.role = Role.STARTED
     elif task == "stop":
@@ -287,23 +295,25 @@ def _update_role(state: HistoryState, result: RecordedResult, rc: int) -> None:
         resource.role = Role.PROMOTED
     elif task == "demote":
         resource.role = Role.UNPROMOTED
-        clears = state.worst_on_fail is OnFail.DEMOTE
+        ends_failure = state.worst_on_fail is OnFail.DEMOTE
     elif task == "migrate_to":
         unpack_successful_migration(resource, state.node, result.operation)
-        clears = False
+        ends_failure = False
     else:
-        clears = task == "monitor" and _has_same_key(state.last_failure, result.operation)
+        # A successful monitor makes up only for a failure of the same monitor.
+        ends_failure = task == "monitor" and _has_same_key(state.last_failure, result.operation)
         if resource.role < Role.STARTED:
             _set_active(resource)
-    if clears:
-        _clear(state)
+    if ends_failure:
+        _cancel_recovery(state)
 
 
 def _has_same_key(left: HistoryEntry | None, right: HistoryEntry) -> bool:
     return left is not None and (left.operation_key or left.id) == (right.operation_key or right.id)
 
 
-def _clear(state: HistoryState) -> None:
+def _cancel_recovery(state: HistoryState) -> None:
+    """Drop the reaction to an earlier failure, because the resource has recovered. Bans and fencing remain."""
     forgivable = state.worst_on_fail in _CLEARED_BY_SUCCESS
     if forgivable or (state.worst_on_fail is OnFail.RESET_REMOTE and not state.resource.reconnect_interval):
         state.worst_on_fail = OnFail.IGNORE
@@ -314,45 +324,53 @@ def _clear(state: HistoryState) -> None:
 
 
 def _handle_failure(state: HistoryState, result: RecordedResult) -> None:
+    """Apply the ``on-fail`` policy of a failed operation, and ban the resource where a retry cannot succeed."""
     resource, node, operation = state.resource, state.node, result.operation
+    # The operation never reached its remote node, so the connection must be recovered too.
     if result.status == ExecutionStatus.NOT_CONNECTED and node.is_remote and node.connection is not None:
         if node.connection.managed:
             node.connection.failed = node.connection.stop_if_failed = True
-    top = resource if resource.unique else resource.top
+    banned = resource.ban_target
     response = get_on_fail(resource, operation.operation, operation.interval_ms)
-    through = _get_cause_name(state, top)
+    through = _get_cause_name(state, banned)
     if result.status == ExecutionStatus.NOT_INSTALLED:
+        # A missing agent cannot be ignored.
         if response is OnFail.IGNORE:
             state.worst_on_fail = OnFail.BAN
-        ban(top, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("not-installed"))
-        _fail(state, result, response)
+        ban(banned, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("not-installed"))
+        _apply_failure(state, result, response)
         return
     restarts_container = response is OnFail.RESTART_CONTAINER and operation.operation == "stop"
     if response is OnFail.IGNORE or restarts_container:
+        # Carry on as if the operation had succeeded, but still show the failure.
         _update_role(state, result, result.expected)
         resource.failure_ignored = True
         record_failure(state, operation, response)
         if restarts_container and state.worst_on_fail <= OnFail.RESTART:
             state.worst_on_fail = response
         return
-    _fail(state, result, response)
+    _apply_failure(state, result, response)
     if result.status == ExecutionStatus.HARD:
-        ban(top, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("hard-error"))
+        ban(banned, node, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("hard-error"))
         _report(state, operation, FailureEffect.BANNED_FROM_NODE)
     elif result.status == ExecutionStatus.FATAL:
-        ban_everywhere(top, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("fatal-error"))
+        ban_everywhere(
+            banned, CauseKind.FAILURE, id=operation.id, through=through, detail=CauseDetail.of("fatal-error")
+        )
         _report(state, operation, FailureEffect.BANNED_EVERYWHERE)
 
 
-def _get_cause_name(state: HistoryState, victim: Resource) -> str:
-    return "" if victim is state.resource else state.resource.name
+def _get_cause_name(state: HistoryState, banned: Resource) -> str:
+    """Return the name of the failed instance if its whole clone is banned, or else an empty string."""
+    return "" if banned is state.resource else state.resource.name
 
 
-def _fail(state: HistoryState, result: RecordedResult, response: OnFail) -> None:
+def _apply_failure(state: HistoryState, result: RecordedResult, response: OnFail) -> None:
+    """Record a failure, and derive the role in which it leaves the resource and the role that must follow."""
     resource, operation = state.resource, result.operation
     state.last_failure = operation
     # A missing agent is expected in an opt-in cluster.
-    if result.rc != ExitStatus.NOT_INSTALLED or state.cluster.options.symmetric:
+    if result.rc != AgentStatus.NOT_INSTALLED or state.cluster.options.symmetric:
         _report(state, operation, FailureEffect.RECORDED)
         record_failure(state, operation, response)
     state.worst_on_fail = max(state.worst_on_fail, response)
@@ -362,32 +380,33 @@ def _fail(state: HistoryState, result: RecordedResult, response: OnFail) -> None
         case "migrate_to" | "migrate_from":
             unpack_failed_migration(resource, state.node, operation)
         case "promote":
-            resource.role = Role.PROMOTED
+            resource.role = Role.PROMOTED  # The recovery must begin with a demote.
         case "demote":
             _fail_demote(resource, result, response)
-    if result.is_probe and result.rc == ExitStatus.NOT_INSTALLED:
+    if result.is_probe and result.rc == AgentStatus.NOT_INSTALLED:
         resource.role = Role.STOPPED
     elif resource.role < Role.STARTED:
-        _set_active(resource)
-    then = get_role_after_failure(resource, operation.operation, response)
-    if then is not Role.STARTED and resource.next_role < then:
-        resource.next_role = then
-    if then is Role.STOPPED:
+        _set_active(resource)  # A failed resource may be partly running, so it needs a stop.
+    next_role = get_role_after_failure(resource, operation.operation, response)
+    if next_role is not Role.STARTED and resource.next_role < next_role:
+        resource.next_role = next_role
+    if next_role is Role.STOPPED:
         resource.stopped_by = operation.id
-        table = resource if resource.unique else resource.top
+        banned = resource.ban_target
         reset_to_banned(
-            table,
+            banned,
             CauseKind.FAILURE,
             id=operation.id,
-            through=_get_cause_name(state, table),
+            through=_get_cause_name(state, banned),
             detail=CauseDetail.of("on-fail", response="stop"),
         )
 
 
 def _fail_demote(resource: Primitive, result: RecordedResult, response: OnFail) -> None:
+    """Set the role after a failed demote. Counting it as unpromoted leads to a stop instead of another demote."""
     if response is OnFail.BLOCK:
         resource.role, resource.next_role = Role.PROMOTED, Role.STOPPED
-    elif result.rc == ExitStatus.NOT_RUNNING:
+    elif result.rc == AgentStatus.NOT_RUNNING:
         resource.role = Role.STOPPED
     else:
         resource.role = Role.UNPROMOTED
@@ -395,10 +414,8 @@ def _fail_demote(resource: Primitive, result: RecordedResult, response: OnFail) 
 
 def record_failure(state: HistoryState, operation: HistoryEntry, response: OnFail = OnFail.IGNORE) -> None:
     """Add a failure to the list shown to the user, unless the node is offline or the operation is already listed."""
-    key = operation.operation_key or operation.id
     failures = state.cluster.failures
-    if state.node.online and not any(
-        other.node is state.node and (other.operation.operation_key or other.operation.id) == key for other in failures
-    ):
+    is_listed = any(other.node is state.node and _has_same_key(other.operation, operation) for other in failures)
+    if state.node.online and not is_listed:
         element = next((other for other in state.history.element.children if other.id == operation.id), None)
         failures.append(FailedOperation(state.node, operation, state.resource, response, element))

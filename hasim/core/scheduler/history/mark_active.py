@@ -66,6 +66,7 @@ def is_multiply_active(resource: Primitive) -> bool:
 
 
 def _apply_multiple_active(resource: Primitive) -> None:
+    """Apply ``stop_only`` or ``block``. The policies that restart the resource take effect when actions are created."""
     if resource.multiple_active is MultipleActive.STOP_ONLY:
         reset_to_banned(resource, CauseKind.MULTIPLE_ACTIVE)
     elif resource.multiple_active is MultipleActive.BLOCK:

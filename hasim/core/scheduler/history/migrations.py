@@ -12,6 +12,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.history.mark_active import add_running
+from hasim.core.scheduler.history.result_codes import AgentStatus, ExecutionStatus
 from hasim.core.scheduler.history.sorting import compare_age
 from hasim.core.scheduler.working_set import WorkingSet
 
@@ -26,30 +27,33 @@ def unpack_successful_migration(resource: Primitive, node: Node, departure: Hist
     source, target = _get_source_and_target(departure)
     if source != node.name or not target:
         return
-    left_since = _has_moved_after(cluster, resource, source, departure, same_node=True)
-    arrival = _find(cluster, resource, target, "migrate_from", source)
-    if arrival is not None and left_since:
+    # A migration that later operations have superseded says nothing about the current state.
+    source_changed = _has_moved_after(cluster, resource, source, departure, same_node=True)
+    arrival = _find_migration_step(cluster, resource, target, "migrate_from", source)
+    if arrival is not None and source_changed:
         return
-    changed_there = _has_newer_state(cluster, resource, target, departure, arrival)
-    if left_since and changed_there:
+    target_changed = _has_newer_state(cluster, resource, target, departure, arrival)
+    if source_changed and target_changed:
         return
-    if arrival is not None and (arrival.rc, arrival.status) == (0, 0):
+    if arrival is not None and _has_completed(arrival, AgentStatus.OK):
+        # A dangling migration: both steps succeeded, and only the stop on the source is missing.
         resource.role = Role.STOPPED
         resource.dangling_sources.insert(0, node)
         return
     resource.role = Role.STARTED
     target_node = cluster.node(target)
-    arrived = target_node if target_node is not None and target_node.online and not changed_there else None
-    if arrival is not None and arrival.status != -1:  # The ``migrate_from`` operation failed.
-        _mark_active_on(resource, arrived)
+    active_target = target_node if target_node is not None and target_node.online and not target_changed else None
+    if arrival is not None and arrival.status != ExecutionStatus.PENDING:  # The ``migrate_from`` operation failed.
+        _mark_active_on(resource, active_target)
         return
     if target_node is not None and target_node.online and not _has_known_result(cluster, resource, target):
         return  # The history was probably cleaned up, so a probe will determine the state.
-    if arrived is not None:
-        add_running(resource, arrived)
+    if active_target is not None:
+        # A partial migration: migrate_from has yet to finish, so the resource counts as active on both nodes.
+        add_running(resource, active_target)
         if node.online:
-            resource.partial_source, resource.partial_target = node, arrived
-    elif not left_since:
+            resource.partial_source, resource.partial_target = node, active_target
+    elif not source_changed:
         _mark_active_on(resource, None)
 
 
@@ -66,24 +70,27 @@ def unpack_failed_migration(resource: Primitive, node: Node, failed: HistoryEntr
     """Determine where `resource` is active after `failed`, a ``migrate_to`` or ``migrate_from`` on `node`."""
     cluster = resource.cluster
     source, target = _get_source_and_target(failed)
-    own = source if failed.operation == "migrate_to" else target
-    if not (source and target) or own.lower() != node.name.lower():
+    recorded_on = source if failed.operation == "migrate_to" else target
+    if not (source and target) or recorded_on.lower() != node.name.lower():
         return
+    # It is unknown how far the migration got, so the resource may be active at both ends.
     resource.role = Role.STARTED
     if failed.operation == "migrate_to":
-        arrival = _find(cluster, resource, target, "migrate_from", source, rc=0)
-        if _has_known_result(cluster, resource, target) and not _has_newer_state(
-            cluster, resource, target, failed, arrival
-        ):
+        arrival = _find_migration_step(cluster, resource, target, "migrate_from", source, successful=True)
+        is_known = _has_known_result(cluster, resource, target)
+        if is_known and not _has_newer_state(cluster, resource, target, failed, arrival):
             _add_if_online(resource, cluster.node(target))
         elif not _has_moved_after(cluster, resource, source, failed, same_node=True):
             resource.dangling_sources.insert(0, node)
     else:
-        leaving = _find(cluster, resource, source, "migrate_to", target, rc=0)
-        if _has_known_result(cluster, resource, source) and not _has_newer_state(
-            cluster, resource, source, leaving, failed
-        ):
+        departure = _find_migration_step(cluster, resource, source, "migrate_to", target, successful=True)
+        is_known = _has_known_result(cluster, resource, source)
+        if is_known and not _has_newer_state(cluster, resource, source, departure, failed):
             _add_if_online(resource, cluster.node(source))
+
+
+def _has_completed(operation: HistoryEntry, rc: int) -> bool:
+    return operation.status == ExecutionStatus.DONE and operation.rc == rc
 
 
 def _add_if_online(resource: Primitive, node: Node | None) -> None:
@@ -101,23 +108,23 @@ def _list_operations(cluster: WorkingSet, resource: Primitive, node: str) -> lis
     for state in cluster.node_states:
         if state.get("uname") != node:
             continue
-        lists = state.find("lrm", "lrm_resources")
-        if lists is None:
+        lrm_resources = state.find("lrm", "lrm_resources")
+        if lrm_resources is None:
             continue
-        for history in lists.all("lrm_resource"):
+        for history in lrm_resources.all("lrm_resource"):
             if history.id == resource.id:
                 return [HistoryEntry.from_element(entry) for entry in history.all("lrm_rsc_op")]
     return []
 
 
-def _find(
-    cluster: WorkingSet, resource: Primitive, node: str, task: str, other_end: str, rc: int | None = None
+def _find_migration_step(
+    cluster: WorkingSet, resource: Primitive, node: str, task: str, other_end: str, *, successful: bool = False
 ) -> HistoryEntry | None:
     """Return the entry for `task` on `node` whose migration peer is `other_end`, or None unless it is unique."""
     attribute = "migrate_source" if task == "migrate_from" else "migrate_target"
     operations = _list_operations(cluster, resource, node)
     matches = [entry for entry in operations if entry.operation == task and entry.other.get(attribute) == other_end]
-    if len(matches) != 1 or (rc is not None and (matches[0].rc, matches[0].status) != (rc, 0)):
+    if len(matches) != 1 or (successful and not _has_completed(matches[0], AgentStatus.OK)):
         return None
     return matches[0]
 
@@ -143,25 +150,25 @@ def _was_stopped_after(
     """Return whether a monitor found the resource stopped on `node` after `event`."""
     return any(
         operation.operation == "monitor"
-        and (operation.rc, operation.status) == (7, 0)
+        and _has_completed(operation, AgentStatus.NOT_RUNNING)
         and compare_age(operation, event, same_node=same_node) > 0
         for operation in _list_operations(cluster, resource, node)
     )
 
 
 def _has_newer_state(
-    cluster: WorkingSet, resource: Primitive, node: str, leaving: HistoryEntry | None, arrival: HistoryEntry | None
+    cluster: WorkingSet, resource: Primitive, node: str, departure: HistoryEntry | None, arrival: HistoryEntry | None
 ) -> bool:
     """Return whether the history of the resource on `node` has a state that is newer than the migration.
 
     The migration's entry on that node is compared if it exists, because call IDs are more precise than times.
     """
-    event = leaving or arrival
+    event = departure or arrival
     assert event is not None
-    own, other = (leaving, arrival) if _get_source_and_target(event)[0] == node else (arrival, leaving)
-    event = own or other
-    assert event is not None
-    same_node = own is not None
-    return _has_moved_after(cluster, resource, node, event, same_node=same_node) or _was_stopped_after(
-        cluster, resource, node, event, same_node=same_node
-    )
+    source, _ = _get_source_and_target(event)
+    local_step = departure if node == source else arrival
+    event = local_step or event
+    same_node = local_step is not None
+    if _has_moved_after(cluster, resource, node, event, same_node=same_node):
+        return True
+    return _was_stopped_after(cluster, resource, node, event, same_node=same_node)

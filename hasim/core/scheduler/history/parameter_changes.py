@@ -65,9 +65,10 @@ def has_definition_changed(resource: Primitive, node: Node, operation: HistoryEn
         return False
     values = merge_operation_parameters(resource, node, operation.operation, operation.interval_ms)
     recurring = operation.interval_ms > 0
+    # This digest covers only the parameters that cannot be changed by a reload.
     if restart_digest is not None:
-        listed = operation.other.get("op-force-restart")
-        only = listed.split() if listed is not None else None
+        restart_parameters = operation.other.get("op-force-restart")
+        only = restart_parameters.split() if restart_parameters is not None else None
         if compute_parameter_digest(values, recurring=recurring, only=only) != restart_digest:
             return True
     return digest is not None and compute_parameter_digest(values, recurring=recurring) != digest
@@ -99,17 +100,17 @@ def compute_device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
     everything, public = [], []
     changed = False
     features = cluster.cib.feature_set
-    old = bool(features) and features < _FENCER_DIGEST_FEATURE_SET
-    known = node.attributes.get(_NODE_ALL)
-    known_public = node.attributes.get(_NODE_SECURE) or ""
+    hides_pcmk = bool(features) and features < _FENCER_DIGEST_FEATURE_SET
+    recorded = node.attributes.get(_NODE_ALL)
+    recorded_public = node.attributes.get(_NODE_SECURE) or ""
     devices = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.meta.get("provides") == "unfencing"]
     for device in reversed(devices):
         values = get_parameters(device, node)
-        hidden = [name for name in values if name in _PRIVATE_PARAMETERS or (old and name.startswith("pcmk_"))]
-        head = f"{device.id}:{device.type}:"
-        everything.append(f"{head}{compute_parameter_digest(values)}")
-        public.append(f"{head}{compute_parameter_digest(values, without=hidden)}")
-        if known is not None and everything[-1] not in known and public[-1] not in known_public:
+        hidden = [name for name in values if name in _PRIVATE_PARAMETERS or (hides_pcmk and name.startswith("pcmk_"))]
+        prefix = f"{device.id}:{device.type}:"
+        everything.append(f"{prefix}{compute_parameter_digest(values)}")
+        public.append(f"{prefix}{compute_parameter_digest(values, without=hidden)}")
+        if recorded is not None and everything[-1] not in recorded and public[-1] not in recorded_public:
             changed = True
     return DeviceDigests(
         "".join(f"{digest}," for digest in everything), "".join(f"{digest}," for digest in public), changed

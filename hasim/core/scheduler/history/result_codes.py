@@ -37,7 +37,7 @@ class ExecutionStatus:
     NO_SECRETS: Final = 11
 
 
-class ExitStatus:
+class AgentStatus:
     """Exit statuses of resource agents."""
 
     OK: Final = 0
@@ -69,11 +69,11 @@ class RecordedResult:
 
 def read_result(operation: HistoryEntry) -> RecordedResult:
     """Wrap a history entry in a `RecordedResult`, without remapping its result."""
-    is_probe = operation.operation == "monitor" and operation.interval_ms == 0
-    hopeless = (
-        operation.rc in (ExitStatus.NOT_INSTALLED, ExitStatus.INVALID_PARAM)
+    is_probe = operation.is_probe
+    cannot_run_here = (
+        operation.rc in (AgentStatus.NOT_INSTALLED, AgentStatus.INVALID_PARAM)
         or operation.status == ExecutionStatus.NOT_INSTALLED
     )
     return RecordedResult(
-        operation, operation.rc, operation.status, operation.expected_rc, is_probe, is_probe and hopeless
+        operation, operation.rc, operation.status, operation.expected_rc, is_probe, is_probe and cannot_run_here
     )

@@ -37,18 +37,20 @@ def apply_locks(cluster: WorkingSet) -> None:
     """Ban locked resources from all other nodes."""
     if cluster.options.shutdown_lock:
         for resource in cluster.resources:
-            _apply(cluster, resource)
+            _apply_lock(cluster, resource)
 
 
-def _apply(cluster: WorkingSet, resource: Resource) -> None:
+def _apply_lock(cluster: WorkingSet, resource: Resource) -> None:
+    """Lock a primitive or the members of a group. Clones, bundles, fence devices, and connections are never locked."""
     if isinstance(resource, Group):
         for member in resource.children:
-            _apply(cluster, member)
+            _apply_lock(cluster, member)
     elif isinstance(resource, Primitive) and not (resource.is_fence_device or resource.is_remote_connection):
-        _apply_primitive(cluster, resource)
+        _lock_primitive(cluster, resource)
 
 
-def _apply_primitive(cluster: WorkingSet, resource: Primitive) -> None:
+def _lock_primitive(cluster: WorkingSet, resource: Primitive) -> None:
+    """Lock a resource to a node that is shutting down cleanly, so that it waits for the node instead of moving."""
     if resource.lock_node is not None:
         if resource.active_on:  # Starting the resource on any node releases the lock.
             cluster.constraint_log.append(RequestedAction(RequestedActionKind.LRM_DELETE, resource, resource.lock_node))

@@ -9,6 +9,7 @@ from collections.abc import Callable, Sequence
 from typing import TypeVar
 
 from hasim.core.cib.status import HistoryEntry
+from hasim.core.scheduler.history.result_codes import AgentStatus, ExecutionStatus
 
 PENDING = -1
 """The call ID and status of a pending operation."""
@@ -37,7 +38,8 @@ def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[
     left, right = merge_sort(items[:middle], compare), merge_sort(items[middle:], compare)
     merged = []
     while left and right:
-        merged.append((left if compare(left[0], right[0]) <= 0 else right).pop(0))
+        smaller = left if compare(left[0], right[0]) <= 0 else right
+        merged.append(smaller.pop(0))
     return merged + left + right
 
 
@@ -57,6 +59,7 @@ def compare_age(left: HistoryEntry, right: HistoryEntry, *, same_node: bool) -> 
         return -1 if left.call_id < right.call_id else 1
     if left.call_id >= 0 and (not same_node or left.call_id == right.call_id):
         return _compare_by_time(left, right)
+    # A pending operation has no call ID yet.
     return _compare_by_transition(left, right)
 
 
@@ -71,15 +74,19 @@ def _compare_by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
     first, second = _parse_transition(left), _parse_transition(right)
     if first is None or second is None:
         return 0
-    if first[1] != second[1] or first[0] == second[0]:
+    left_number, left_controller = first
+    right_number, right_controller = second
+    if left_controller != right_controller or left_number == right_number:
         return -1 if right.call_id == PENDING else 1
-    if first[0] == -1 or (first[0] > second[0] and second[0] != -1):
+    # The number -1 sorts after every real transition.
+    if left_number == -1 or (left_number > right_number and right_number != -1):
         return 1
     return -1
 
 
 def _parse_transition(operation: HistoryEntry) -> tuple[int, str] | None:
     """Return the number of the transition and the id of the controller that ran the operation."""
+    # The format is STATUS:RC;ACTION:TRANSITION:EXPECTED_RC:CONTROLLER.
     parts = operation.transition_magic.partition(";")[2].split(":")
     if len(parts) < 4:
         return None
@@ -98,12 +105,12 @@ def find_active_range(operations: Sequence[HistoryEntry]) -> tuple[int, int]:
     start = stop = monitor = promotion = -1
     for index, operation in enumerate(operations):
         task = operation.operation
-        if task == "stop" and operation.status == 0:
+        if task == "stop" and operation.status == ExecutionStatus.DONE:
             stop = index
         elif task in ("start", "migrate_from"):
             start = index
         elif task == "monitor" and monitor <= stop:
-            if operation.rc in (0, 8):
+            if operation.rc in (AgentStatus.OK, AgentStatus.PROMOTED):
                 monitor = index
         elif task in ("promote", "demote"):
             promotion = index

@@ -37,8 +37,9 @@ def find_instance(builder: ResourceBuilder, clone: Clone, node: Node, base_id: s
     """
     chosen = _find_known_or_inactive(clone, node, base_id)
     if chosen is not None and not chosen.needs_fencing and (not node.online or node.unclean):
-        universal = clone.clone_max == len(clone.cluster.nodes)
-        if not universal:
+        # Do not tie up an instance on a lost node if it could start elsewhere without waiting for fencing.
+        runs_everywhere = clone.clone_max == len(clone.cluster.nodes)
+        if not runs_everywhere:
             chosen = None
     if chosen is None:
         instance = builder.add_instance(clone, len(clone.children), removed=True)
@@ -47,16 +48,20 @@ def find_instance(builder: ResourceBuilder, clone: Clone, node: Node, base_id: s
 
 
 def _find_known_or_inactive(clone: Clone, node: Node, base_id: str) -> Primitive | None:
+    """Return the member `base_id` of the instance that is already on `node`, or else of the first unused instance.
+
+    If that member is already active, the node has a second history for it, which needs an extra instance: return None.
+    """
     spare: Primitive | None = None
     duplicate = False
     for instance in clone.children:
-        places = _list_occupied_nodes(instance)
-        if places and places[0] is node:
+        nodes = _list_occupied_nodes(instance)
+        if nodes and nodes[0] is node:
             member = _find_member(instance, base_id)
             if member is not None and not member.active_on:
                 return member
             duplicate = duplicate or member is not None
-        elif not places and not duplicate and spare is None and not instance.blocked:
+        elif not nodes and not duplicate and spare is None and not instance.blocked:
             spare = _find_member(instance, base_id)
             if spare is not None and spare.pending_node not in (None, node):
                 spare = None
@@ -123,17 +128,17 @@ def _is_readable(cluster: WorkingSet, node: Node) -> bool:
 def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state: Element) -> None:
     if node.is_remote:
         read_remote_state(cluster, node, state)
-    lists = state.find("lrm", "lrm_resources")
-    if lists is None:
+    lrm_resources = state.find("lrm", "lrm_resources")
+    if lrm_resources is None:
         return
-    histories = lists.all("lrm_resource")
+    histories = lrm_resources.all("lrm_resource")
     for element in histories:
         _read_history(cluster, builder, node, element)
     for element in histories:
-        _find_launcher(cluster, element)
+        _link_orphan_to_launcher(cluster, element)
 
 
-def _find_launcher(cluster: WorkingSet, element: Element) -> None:
+def _link_orphan_to_launcher(cluster: WorkingSet, element: Element) -> None:
     """Link a removed resource to its launcher, if the launcher is still configured."""
     resource, launcher = cluster.resource(element.id), cluster.by_id.get(element.get("container") or "")
     if resource is None or not resource.removed or resource.launcher is not None or resource is launcher:
@@ -150,13 +155,14 @@ def find_state_node(cluster: WorkingSet, state: Element) -> Node | None:
 
 
 def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, element: Element) -> None:
+    """Match an ``lrm_resource`` element to a resource, or to a new orphan, and evaluate its operations."""
     operations, by_age = _read_entries(element)
     locked = cluster.options.shutdown_lock and read_lock_time(element) > 0
     if not element.id or not (operations or locked):
         return
     history = ResourceHistory(node, element, list(operations), list(by_age))
     cluster.histories.append(history)
-    resource = _find(cluster, builder, node, element.id)
+    resource = _find_history_owner(cluster, builder, node, element.id)
     if resource is None:
         if not operations:
             return
@@ -181,20 +187,22 @@ def _read_entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[His
 def read_entry(element: Element) -> HistoryEntry:
     """Parse a history entry. If its numeric fields are invalid, its status is `UNREADABLE`."""
     operation = HistoryEntry.from_element(element)
+    # `from_element` gives -1 for invalid text, but -1 is also a valid status (pending).
     numbers = (operation.status, "op-status"), (operation.rc, "rc-code")
     if any(number == -1 and parse_integer(element.get(name)) is None for number, name in numbers):
         return replace(operation, status=UNREADABLE)
     return operation
 
 
-def _find(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
+def _find_history_owner(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
     """Return the configured resource that a history called `name` on `node` belongs to."""
     resource = cluster.resource(name)
     base = _INSTANCE_SUFFIX.sub("", name)
     if resource is None:
-        first = cluster.by_id.get(f"{base}:0")
-        if first is not None and not first.unique:
-            resource = first
+        # The history of an anonymous clone has no instance number, or one that may no longer exist.
+        first_instance = cluster.by_id.get(f"{base}:0")
+        if first_instance is not None and not first_instance.unique:
+            resource = first_instance
     if not isinstance(resource, Primitive):
         return None
     clone = resource.top
@@ -209,8 +217,8 @@ def _find(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) 
 def _create_orphan(cluster: WorkingSet, builder: ResourceBuilder, element: Element) -> Primitive | None:
     """Create an orphan: a resource that is in the history but no longer configured."""
     names = ("id", "class", "provider", "type")
-    known = {name: value for name in names if (value := element.get(name)) is not None}
-    resource = builder.make(Element("primitive", known), removed=True)
+    attributes = {name: value for name in names if (value := element.get(name)) is not None}
+    resource = builder.make(Element("primitive", attributes), removed=True)
     if not isinstance(resource, Primitive):
         return None
     cluster.resources.append(resource)
@@ -235,20 +243,22 @@ def _record_history_name(cluster: WorkingSet, resource: Primitive, name: str) ->
 
 def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
     """Determine the state of `resource` on a node by evaluating its recorded operations from oldest to newest."""
-    before = resource.role
+    # Each node is evaluated from scratch, and the resource ends up with its highest role on any node.
+    role_elsewhere = resource.role
     resource.role = Role.UNKNOWN
-    reading = HistoryState(resource, history)
+    state = HistoryState(resource, history)
     for operation in list(history.sorted_operations):
-        unpack_operation(reading, operation)
+        unpack_operation(state, operation)
     _record_recurring(cluster, resource, history)
-    finalize_state(reading)
-    wanted = resource.target_role
-    if wanted is not Role.UNKNOWN and (resource.next_role is Role.UNKNOWN or wanted < resource.next_role):
-        resource.next_role = wanted
-    resource.role = max(resource.role, before)
+    finalize_state(state)
+    target_role = resource.target_role
+    if target_role is not Role.UNKNOWN and (resource.next_role is Role.UNKNOWN or target_role < resource.next_role):
+        resource.next_role = target_role
+    resource.role = max(resource.role, role_elsewhere)
 
 
 def _record_recurring(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
+    """Note the recurring operations that are already running, so that they are not scheduled again."""
     operations = history.sorted_operations
     history.start_index, history.stop_index = find_active_range(operations)
     if not history.node.online:

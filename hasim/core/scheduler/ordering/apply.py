@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 def apply_orderings(plan: ActionPlan) -> None:
     """Create the edges for all orderings, and propagate action flags until nothing changes."""
     for relation in list(plan.relations):
-        _apply(plan, relation)
+        _create_edges(plan, relation)
     updater = ActionUpdater(plan)
     for action in reversed(plan.actions):
         updater.block_colocated(action)
@@ -52,7 +52,8 @@ def apply_orderings(plan: ActionPlan) -> None:
     _drop_invalid_edges(plan)
 
 
-def _apply(plan: ActionPlan, relation: PendingOrdering) -> None:
+def _create_edges(plan: ActionPlan, relation: PendingOrdering) -> None:
+    """Connect every action on the "first" side of an ordering to every action on its "then" side."""
     if relation.first_resource is not None:
         for first in _find_first_actions(plan, relation):
             if relation.then_resource is None:
@@ -66,6 +67,7 @@ def _apply(plan: ActionPlan, relation: PendingOrdering) -> None:
 
 
 def _find_actions(plan: ActionPlan, resource: Resource, key: str) -> list[Action]:
+    """Return a resource's actions for a key, even if the key uses another name for it, such as that of an instance."""
     actions = plan.find(resource, key)
     if actions or key.startswith(f"{resource.id}_"):
         return actions
@@ -83,6 +85,7 @@ def _find_first_actions(plan: ActionPlan, relation: PendingOrdering) -> list[Act
     if actions or resource is relation.then_resource:
         return actions
     _, task, interval = split_key(relation.first_key)
+    # There is nothing to wait for if the resource is already in the role that the task leads to.
     if task == "stop" and resource.current_role is Role.STOPPED:
         return []
     if task == "demote" and resource.current_role is Role.UNPROMOTED:
@@ -91,14 +94,16 @@ def _find_first_actions(plan: ActionPlan, relation: PendingOrdering) -> list[Act
 
 
 def _order_after(plan: ActionPlan, first: Action | None, relation: PendingOrdering) -> None:
+    """Connect `first` to the "then" actions of an ordering. If it is missing, a mandatory ordering blocks them."""
     resource = relation.then_resource
     assert resource is not None
     flags = relation.flags
+    # Cleaning up after a dangling migration must not restart the resource on its new node.
     if first is not None and first.flags & ABORTS_MIGRATION and first.resource is resource:
         flags &= ~FIRST_IMPLIES_THEN
     then_action = relation.then_action
-    thens = [then_action] if then_action is not None else _find_actions(plan, resource, relation.then_key)
-    for then in thens:
+    then_actions = [then_action] if then_action is not None else _find_actions(plan, resource, relation.then_key)
+    for then in then_actions:
         if first is not None:
             connect(first, then, flags)
         elif flags & FIRST_IMPLIES_THEN:
@@ -109,6 +114,7 @@ def _order_after(plan: ActionPlan, first: Action | None, relation: PendingOrderi
 
 
 def _order_probes(plan: ActionPlan) -> None:
+    """Make actions wait for the probes whose results could change the plan."""
     if not any(action.key.endswith("_monitor_0") for action in plan.actions):
         return
     for leaf in plan.cluster.leaves():
@@ -148,17 +154,21 @@ def _block_inactive_instances(plan: ActionPlan, probe: Action, edge: OrderingEdg
 _INVERSE_TASKS = {"start": "stop", "promote": "demote"}
 
 
-def _order_before_restarts(plan: ActionPlan, probe: Action, after: Action, visited: set[int]) -> None:
-    if after.id in visited:
+def _order_before_restarts(plan: ActionPlan, probe: Action, action: Action, visited: set[int]) -> None:
+    """Follow the actions that `action` implies, and order the probe before the stop or demote of each restart.
+
+    If the probe finds its resource running, the start is not needed, and neither are the restarts that it causes.
+    """
+    if action.id in visited:
         return
-    visited.add(after.id)
-    resource = after.resource
-    if isinstance(resource, Primitive) and resource is not probe.resource and after.task in _INVERSE_TASKS:
-        for down in plan.find(resource, make_key(resource.id, _INVERSE_TASKS[after.task])):
-            if not down.flags & PSEUDO:
-                connect(probe, down, ORDERED)
-    for edge in reversed(after.after):
-        if not edge.flags & FIRST_IMPLIES_THEN and not _leads_to_child(probe, after, edge.action):
+    visited.add(action.id)
+    resource = action.resource
+    if isinstance(resource, Primitive) and resource is not probe.resource and action.task in _INVERSE_TASKS:
+        for inverse in plan.find(resource, make_key(resource.id, _INVERSE_TASKS[action.task])):
+            if not inverse.flags & PSEUDO:
+                connect(probe, inverse, ORDERED)
+    for edge in reversed(action.after):
+        if not edge.flags & FIRST_IMPLIES_THEN and not _leads_to_child(probe, action, edge.action):
             continue
         _order_before_restarts(plan, probe, edge.action, visited)
 
@@ -182,19 +192,21 @@ def _leads_to_child(probe: Action, after: Action, then: Action) -> bool:
 
 def _order_probes_like_stop(plan: ActionPlan, relation: PendingOrdering) -> None:
     """Order a resource's probes before every action that is ordered after its stop."""
+    # A probe may find the resource active, in which case a stop would have had to come first.
     first, then = relation.first_resource, relation.then_resource
     if first is None or first is then or not _is_stop(relation):
         return
     if then is not None and first.launcher is then and _get_then_task(relation) == "stop":
         return
+    # Keep the conditions under which the ordering applies, but do not let a probe require or block anything.
     flags = relation.flags
     if flags not in (IF_REQUIRED_ON_SAME_NODE, IF_ON_SAME_NODE_OR_TARGET):
         flags = ORDERED | (flags & (IF_ON_SAME_NODE | IF_FIRST_UNMIGRATABLE))
-    thens = [relation.then_action] if relation.then_action is not None else []
-    if not thens and then is not None:
-        thens = _find_actions(plan, then, relation.then_key)
+    then_actions = [relation.then_action] if relation.then_action is not None else []
+    if not then_actions and then is not None:
+        then_actions = _find_actions(plan, then, relation.then_key)
     for probe in _list_probes(plan, first):
-        for action in thens:
+        for action in then_actions:
             if action is not None and _may_wait_for(probe, action):
                 connect(probe, action, flags)
 
@@ -236,12 +248,15 @@ def _drop_invalid_edges(plan: ActionPlan) -> None:
 
 
 def _is_invalid_edge(edge: OrderingEdge, action: Action, resource: Resource) -> bool:
+    """Return whether an edge would make an action wait for something that in turn depends on it."""
+    # A launcher cannot wait for an action inside the guest node that it provides.
     if resource.launched and edge.action.resource is not None and not edge.flags & GUEST_ALLOWED:
         node = edge.action.node
         if node is not None and node.connection is not None and node.connection in resource.launched:
             return True
     if action.task != "migrate_to" or not edge.flags & IF_ON_SAME_NODE_OR_TARGET:
         return False
+    # Migrations can each be waiting for the capacity that the other one frees.
     return _closes_loop(action, action, edge, set())
 
 

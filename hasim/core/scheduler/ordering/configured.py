@@ -97,12 +97,13 @@ def order_configured(plan: ActionPlan, element: Element) -> None:
     then_set = _expand_side(plan, then, element.get("then-action") or "")
     if not first_set.members or not then_set.members:
         return
+    # A tag or template stands for a set of resources.
     if first_set.expanded or then_set.expanded:
         _order_two_sets(plan, first_set, then_set, kind, symmetric=symmetric)
         return
     first_task = first_set.task or "start"
-    step = _OrderedPair(first_set.members[0], first_task, then_set.members[0], then_set.task or first_task)
-    _order_simple(plan, element, step, kind, symmetric=symmetric)
+    pair = _OrderedPair(first_set.members[0], first_task, then_set.members[0], then_set.task or first_task)
+    _order_simple(plan, element, pair, kind, symmetric=symmetric)
 
 
 def read_order_kind(element: Element) -> OrderKind:
@@ -116,23 +117,22 @@ def read_order_kind(element: Element) -> OrderKind:
 
 
 def _is_symmetric(element: Element, kind: OrderKind) -> bool:
-    symmetrical = parse_boolean(element.get("symmetrical"))
-    if symmetrical is None:
-        return kind is not OrderKind.SERIALIZE
-    return symmetrical and kind is not OrderKind.SERIALIZE
+    """Return whether an ordering also applies in reverse, which is the default for all kinds but Serialize."""
+    return parse_boolean(element.get("symmetrical")) is not False and kind is not OrderKind.SERIALIZE
 
 
-def _get_flags(kind: OrderKind, first_task: str, mode: OrderSymmetry) -> int:
+def _get_flags(kind: OrderKind, first_task: str, symmetry: OrderSymmetry) -> int:
+    """Translate the kind and direction of an ordering into edge flags."""
     if kind is OrderKind.OPTIONAL:
         return ORDERED
     if kind is OrderKind.SERIALIZE:
         return SERIALIZE
-    if mode is OrderSymmetry.ASYMMETRIC:
+    if symmetry is OrderSymmetry.ASYMMETRIC:
         return ORDERED | ASYMMETRIC
-    if mode is OrderSymmetry.INVERSE:
+    if symmetry is OrderSymmetry.INVERSE:
         return ORDERED | THEN_IMPLIES_FIRST
-    gates = UNRUNNABLE_FIRST_BLOCKS if first_task in ("start", "promote", "migrate_from") else 0
-    return ORDERED | FIRST_IMPLIES_THEN | gates
+    blocking = UNRUNNABLE_FIRST_BLOCKS if first_task in ("start", "promote", "migrate_from") else 0
+    return ORDERED | FIRST_IMPLIES_THEN | blocking
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,16 +145,17 @@ class _OrderedPair:
     then_task: str
 
 
-def _order_simple(plan: ActionPlan, element: Element, step: _OrderedPair, kind: OrderKind, *, symmetric: bool) -> None:
-    flags = _get_flags(kind, step.first_task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
-    minimum = _get_min_instances(element, step.first)
+def _order_simple(plan: ActionPlan, element: Element, pair: _OrderedPair, kind: OrderKind, *, symmetric: bool) -> None:
+    """Order two resources. If symmetric, "start A, then start B" also means "stop B, then stop A"."""
+    flags = _get_flags(kind, pair.first_task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
+    minimum = _get_min_instances(element, pair.first)
     if minimum:
-        _order_minimum(plan, element.id, step, flags, minimum)
+        _order_minimum(plan, element.id, pair, flags, minimum)
     else:
-        plan.order_tasks(step.first, step.first_task, step.then, step.then_task, flags)
-    if symmetric and step.first_task in INVERSE and step.then_task in INVERSE:
-        first, then = INVERSE[step.first_task], INVERSE[step.then_task]
-        plan.order_tasks(step.then, then, step.first, first, _get_flags(kind, first, OrderSymmetry.INVERSE))
+        plan.order_tasks(pair.first, pair.first_task, pair.then, pair.then_task, flags)
+    if symmetric and pair.first_task in INVERSE and pair.then_task in INVERSE:
+        first, then = INVERSE[pair.first_task], INVERSE[pair.then_task]
+        plan.order_tasks(pair.then, then, pair.first, first, _get_flags(kind, first, OrderSymmetry.INVERSE))
 
 
 def _get_min_instances(element: Element, first: Resource) -> int:
@@ -167,14 +168,15 @@ def _get_min_instances(element: Element, first: Resource) -> int:
     return 1 if parse_boolean(element.get("require-all")) is False else 0
 
 
-def _order_minimum(plan: ActionPlan, id: str, step: _OrderedPair, flags: int, minimum: int) -> None:
+def _order_minimum(plan: ActionPlan, id: str, pair: _OrderedPair, flags: int, minimum: int) -> None:
+    """Make "then" wait for a pseudo-action that becomes runnable once `minimum` instances of "first" are."""
     counter = plan.get_pseudo(f"clone-one-or-more:{id}")
     counter.required_runnable = minimum
-    for child in step.first.children:
-        task = make_key(child.id, step.first_task)
-        plan.order(child, task, None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED)
-    then = make_key(step.then.id, step.then_task)
-    plan.order(None, counter, step.then, then, flags | UNRUNNABLE_FIRST_BLOCKS)
+    for child in pair.first.children:
+        first_key = make_key(child.id, pair.first_task)
+        plan.order(child, first_key, None, counter, MIN_RUNNABLE | FIRST_IMPLIES_THEN_GRAPHED)
+    then_key = make_key(pair.then.id, pair.then_task)
+    plan.order(None, counter, pair.then, then_key, flags | UNRUNNABLE_FIRST_BLOCKS)
 
 
 # Resource sets
@@ -224,16 +226,17 @@ def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
 
 
 def _order_sets(plan: ActionPlan, element: Element, kind: OrderKind, *, symmetric: bool) -> None:
+    """Order the members within each resource set, and each set after the previous one."""
     previous: _ResourceSet | None = None
     for child in iter_sets(plan.cluster, element):
-        current = _read_set(plan, child)
-        if not current.members:
+        resource_set = _read_set(plan, child)
+        if not resource_set.members:
             continue
-        own = current.kind or kind
-        _order_inside(plan, current, own, symmetric=_is_set_symmetric(child, element, own))
+        set_kind = resource_set.kind or kind
+        _order_inside(plan, resource_set, set_kind, symmetric=_is_set_symmetric(child, element, set_kind))
         if previous is not None:
-            _order_two_sets(plan, previous, current, kind, symmetric=symmetric)
-        previous = current
+            _order_two_sets(plan, previous, resource_set, kind, symmetric=symmetric)
+        previous = resource_set
 
 
 def _is_set_symmetric(element: Element, constraint: Element, kind: OrderKind) -> bool:
@@ -242,9 +245,10 @@ def _is_set_symmetric(element: Element, constraint: Element, kind: OrderKind) ->
     return (symmetrical is not False) and kind is not OrderKind.SERIALIZE
 
 
-def _order_inside(plan: ActionPlan, current: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
-    members = current.members
-    task = current.task or "start"
+def _order_inside(plan: ActionPlan, resource_set: _ResourceSet, kind: OrderKind, *, symmetric: bool) -> None:
+    """Order the members of one set: every pair if it is serialized, or each after the previous one if sequential."""
+    members = resource_set.members
+    task = resource_set.task or "start"
     if len(members) < 2:
         return
     flags = _get_flags(kind, task, OrderSymmetry.SYMMETRIC if symmetric else OrderSymmetry.ASYMMETRIC)
@@ -253,7 +257,7 @@ def _order_inside(plan: ActionPlan, current: _ResourceSet, kind: OrderKind, *, s
             for then in members[index + 1 :]:
                 plan.order_tasks(first, task, then, task, flags)
         return
-    if current.sequential is False:
+    if resource_set.sequential is False:
         return
     for first, then in pairwise(members):
         plan.order_tasks(first, task, then, task, flags)
@@ -272,22 +276,25 @@ def _order_two_sets(
         _order_set_pair(plan, then, first, kind, OrderSymmetry.INVERSE)
 
 
-def _get_set_task(resource_set: _ResourceSet, mode: OrderSymmetry) -> str:
+def _get_set_task(resource_set: _ResourceSet, symmetry: OrderSymmetry) -> str:
     task = resource_set.task or "start"
-    return INVERSE.get(task, task) if mode is OrderSymmetry.INVERSE else task
+    return INVERSE.get(task, task) if symmetry is OrderSymmetry.INVERSE else task
 
 
 def _order_set_pair(
-    plan: ActionPlan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, mode: OrderSymmetry
+    plan: ActionPlan, first: _ResourceSet, then: _ResourceSet, kind: OrderKind, symmetry: OrderSymmetry
 ) -> None:
-    first_task, then_task = _get_set_task(first, mode), _get_set_task(then, mode)
-    flags = _get_flags(kind, first_task, mode)
+    """Order the set `then` after the set `first`, in one direction."""
+    first_task, then_task = _get_set_task(first, symmetry), _get_set_task(then, symmetry)
+    flags = _get_flags(kind, first_task, symmetry)
+    # With require-all=false, one started member is enough. Stopping always waits for all of them.
     if not (first.require_all or first_task in ("stop", "demote")):
-        counter = _count_any(plan, first, first_task)
+        counter = _create_one_or_more(plan, first, first_task)
         for member in then.members:
             plan.order(None, counter, member, make_key(member.id, then_task), flags | UNRUNNABLE_FIRST_BLOCKS)
         return
-    inverse = mode is OrderSymmetry.INVERSE
+    # A sequential set is already a chain, so only the ends that meet need an ordering.
+    inverse = symmetry is OrderSymmetry.INVERSE
     firsts = _get_boundary_members(first, last=not inverse)
     thens = _get_boundary_members(then, last=inverse)
     for first_resource in firsts:
@@ -302,7 +309,8 @@ def _get_boundary_members(resource_set: _ResourceSet, *, last: bool) -> Sequence
     return resource_set.members[-1:] if last else resource_set.members[:1]
 
 
-def _count_any(plan: ActionPlan, first: _ResourceSet, task: str) -> Action:
+def _create_one_or_more(plan: ActionPlan, first: _ResourceSet, task: str) -> Action:
+    """Return a pseudo-action that is runnable as soon as one member of the set can perform `task`."""
     counter = plan.get_pseudo(f"one-or-more:{first.id}")
     counter.required_runnable = 1
     for member in first.members:

@@ -37,44 +37,48 @@ def is_eligible(action: Action) -> bool:
     if action.flags & OPTIONAL and not action.flags & FORCED:
         return False
     resource, node = action.resource, action.node
+    # An unmanaged resource is still probed and monitored.
     if resource is not None and not resource.managed and action.task != "monitor" and not action.interval:
         return False
     if action.flags & PSEUDO or action.task in ("stonith", "do_shutdown"):
         return True
     if node is None:
         return False
+    # A guest node need not be online yet, because this transition can start it.
     if action.flags & ON_DC or (node.kind is NodeKind.GUEST and not node.needs_reset):
         return True
     return node.online and not node.unclean
 
 
 def is_input(action: Action, edge: OrderingEdge) -> bool:
-    """Return whether an edge is an input of an action. The flags of an ineffective edge are cleared."""
-    predecessor, meaning = edge.action, edge.flags
-    if meaning == NONE:
+    """Return whether an action must wait for the predecessor on an edge. An edge that does not apply is disabled."""
+    predecessor, flags = edge.action, edge.flags
+    if flags == NONE:
         return False
     if not predecessor.flags & RUNNABLE:
-        if not meaning & ~_NON_BLOCKING_FLAGS or meaning & (MIN_RUNNABLE | UNMIGRATABLE_THEN_BLOCKS):
+        # Waiting for an action that never runs is right only if the edge is meant to block.
+        only_orders = not flags & ~_NON_BLOCKING_FLAGS
+        if only_orders or flags & (MIN_RUNNABLE | UNMIGRATABLE_THEN_BLOCKS):
             return False
-    if predecessor.flags & MIGRATABLE and (
-        meaning & IF_FIRST_UNMIGRATABLE or (meaning == ORDERED and predecessor.key.endswith("_stop_0"))
-    ):
-        return False
-    if meaning == IF_ON_SAME_NODE_OR_TARGET:
+    if predecessor.flags & MIGRATABLE:
+        is_plain_stop = flags == ORDERED and predecessor.key.endswith("_stop_0")
+        if is_plain_stop or flags & IF_FIRST_UNMIGRATABLE:
+            return False
+    if flags == IF_ON_SAME_NODE_OR_TARGET:  # From utilization.
         if _frees_capacity_elsewhere(action, predecessor):
             edge.flags = NONE
             return False
-    elif meaning == IF_REQUIRED_ON_SAME_NODE:
+    elif flags == IF_REQUIRED_ON_SAME_NODE:  # From an anti-colocation.
         elsewhere = action.node is not None and predecessor.node is not None and action.node is not predecessor.node
         if elsewhere or predecessor.flags & OPTIONAL:
             edge.flags = NONE
             return False
     else:
-        return not _is_failed_unmanaged_stop(action, predecessor) and _is_shown(predecessor)
+        return not _is_failed_unmanaged_stop(action, predecessor) and _is_required_or_graphed(predecessor)
     return True
 
 
-def _is_shown(action: Action) -> bool:
+def _is_required_or_graphed(action: Action) -> bool:
     return not action.flags & OPTIONAL or bool(action.flags & (FORCED | IN_GRAPH)) or is_eligible(action)
 
 

@@ -29,7 +29,7 @@ from hasim.core.scheduler.actions.flags import (
     UNRUNNABLE_FIRST_BLOCKS,
 )
 from hasim.core.scheduler.actions.unfencing import get_unfence_action
-from hasim.core.scheduler.placement.launchers import find_machine
+from hasim.core.scheduler.placement.launchers import find_host_connection
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
@@ -50,12 +50,14 @@ def order_internally(plan: ActionPlan, resource: Resource) -> None:
 
 
 def _order_primitive(plan: ActionPlan, resource: Primitive) -> None:
+    """Order a primitive's own actions: demote, stop, start, and promote. A launcher starts first and stops last."""
     if not resource.managed:
         return
     plan.order_tasks(resource, "stop", resource, "start", ORDERED | FIRST_IMPLIES_THEN | INTERMEDIATE_STOP)
     if resource.top.promotable or resource.role > Role.UNPROMOTED:
         plan.order_tasks(resource, "demote", resource, "stop", PROMOTED_THEN_IMPLIES_FIRST)
         plan.order_tasks(resource, "start", resource, "promote", UNRUNNABLE_FIRST_BLOCKS)
+    # Do not erase the history on a node where a probe is about to record a new result.
     plan.order_tasks(resource, "lrm_delete", resource, "monitor", IF_ON_SAME_NODE | THEN_CANCELS_FIRST)
     if resource.requires is Requires.UNFENCING and not resource.is_fence_device:
         _order_unfencing(plan, resource)
@@ -64,7 +66,7 @@ def _order_primitive(plan: ActionPlan, resource: Primitive) -> None:
     launcher = resource.launcher
     if launcher is not None and resource.is_remote_connection:
         plan.order_tasks(launcher, "monitor", resource, "stop", ORDERED)
-    if launcher is not None and find_machine(resource) is None:
+    if launcher is not None and find_host_connection(resource) is None:
         plan.order_tasks(launcher, "start", resource, "start", FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS)
         plan.order_tasks(resource, "stop", launcher, "stop", THEN_IMPLIES_FIRST)
 
@@ -74,6 +76,7 @@ def _sort_allowed_nodes(resource: Resource) -> list[Node]:
 
 
 def _order_unfencing(plan: ActionPlan, resource: Primitive) -> None:
+    """Unfence a node between the resource's stop and start there, so that unfencing restarts the resource."""
     for node in _sort_allowed_nodes(resource):
         unfence = get_unfence_action(plan, node, optional=True)
         stop, start = make_key(resource.id, "stop"), make_key(resource.id, "start")
@@ -93,6 +96,7 @@ def _order_utilization(plan: ActionPlan, resource: Primitive) -> None:
 
 
 def _get_load_stopped(plan: ActionPlan, node: Node) -> Action:
+    """Return the pseudo-action that marks the point at which all stops on a node have freed their capacity."""
     key = f"load_stopped_{node.name}"
     action = plan.get(None, key, node, optional=False, key=key)
     action.flags |= PSEUDO | RUNNABLE
@@ -100,6 +104,7 @@ def _get_load_stopped(plan: ActionPlan, node: Node) -> Action:
 
 
 def _order_group(plan: ActionPlan, group: Group) -> None:
+    """Order a group's pseudo-actions (stop, stopped, start, running), and its members between them."""
     plan.order_tasks(group, "stop", group, "stopped", UNRUNNABLE_FIRST_BLOCKS)
     plan.order_tasks(group, "stopped", group, "start", ORDERED)
     plan.order_tasks(group, "start", group, "running", UNRUNNABLE_FIRST_BLOCKS)
@@ -110,6 +115,7 @@ def _order_group(plan: ActionPlan, group: Group) -> None:
         _order_member(plan, group, member, is_first=previous is None)
         if previous is not None and group.ordered:
             _order_after_previous(plan, group, member, previous)
+            # An inactive member has no stop, which would leave a gap in the chain of stops.
             if member.active_on and not previous.active_on and last_active is not None:
                 plan.order_tasks(member, "stop", last_active, "stop", ORDERED)
         if member.active_on:
@@ -118,34 +124,34 @@ def _order_group(plan: ActionPlan, group: Group) -> None:
 
 
 def _order_member(plan: ActionPlan, group: Group, member: Resource, *, is_first: bool) -> None:
-    down, post = THEN_IMPLIES_FIRST_GRAPHED, FIRST_IMPLIES_THEN_GRAPHED
+    """Place each action of a member between the group's pseudo-actions that begin and complete that task."""
+    before_stop, after_stop = THEN_IMPLIES_FIRST_GRAPHED, FIRST_IMPLIES_THEN_GRAPHED
     if is_first and group.ordered:
-        down, post = down | ORDERED, FIRST_IMPLIES_THEN
-    up = UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN | FIRST_IMPLIES_THEN_GRAPHED
-    begin = (
-        THEN_IMPLIES_FIRST_GRAPHED
-        if group.ordered
-        else THEN_IMPLIES_FIRST_GRAPHED | FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS
-    )
+        before_stop, after_stop = before_stop | ORDERED, FIRST_IMPLIES_THEN
+    after_start = UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN | FIRST_IMPLIES_THEN_GRAPHED
     promotable = group.top.promotable
     if promotable:
-        plan.order_tasks(group, "demote", member, "demote", down)
-        plan.order_tasks(member, "demote", group, "demoted", post)
-        plan.order_tasks(member, "promote", group, "promoted", up)
+        plan.order_tasks(group, "demote", member, "demote", before_stop)
+        plan.order_tasks(member, "demote", group, "demoted", after_stop)
+        plan.order_tasks(member, "promote", group, "promoted", after_start)
         plan.order_tasks(group, "promote", member, "promote", THEN_IMPLIES_FIRST_GRAPHED)
-    plan.order_tasks(group, "stop", member, "stop", down)
-    plan.order_tasks(member, "stop", group, "stopped", post)
+    plan.order_tasks(group, "stop", member, "stop", before_stop)
+    plan.order_tasks(member, "stop", group, "stopped", after_stop)
     plan.order_tasks(group, "start", member, "start", THEN_IMPLIES_FIRST_GRAPHED)
-    plan.order_tasks(member, "start", group, "running", up)
+    plan.order_tasks(member, "start", group, "running", after_start)
     if not group.ordered:
-        plan.order_tasks(group, "start", member, "start", begin)
+        # No chain of members passes the group's start along, so each member depends on it directly.
+        before_start = THEN_IMPLIES_FIRST_GRAPHED | FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS
+        plan.order_tasks(group, "start", member, "start", before_start)
         if promotable:
-            plan.order_tasks(group, "promote", member, "promote", begin)
+            plan.order_tasks(group, "promote", member, "promote", before_start)
 
 
 def _order_after_previous(plan: ActionPlan, group: Group, member: Resource, previous: Resource) -> None:
+    """Start a group member after the previous one, and stop it before."""
     plan.order_tasks(previous, "start", member, "start", FIRST_IMPLIES_THEN | UNRUNNABLE_FIRST_BLOCKS)
     plan.order_tasks(member, "stop", previous, "stop", ORDERED | INTERMEDIATE_STOP)
+    # A member that is running out of turn must stop before its predecessor starts.
     if member.active_on and not previous.active_on:
         plan.order_tasks(member, "stop", previous, "start", THEN_IMPLIES_FIRST | UNRUNNABLE_FIRST_BLOCKS)
     if group.top.promotable:
@@ -154,6 +160,7 @@ def _order_after_previous(plan: ActionPlan, group: Group, member: Resource, prev
 
 
 def _order_clone(plan: ActionPlan, clone: Clone) -> None:
+    """Order a clone's pseudo-actions, and its instances between them. Only an ordered clone chains its instances."""
     plan.order_tasks(clone, "stopped", clone, "start", ORDERED)
     plan.order_tasks(clone, "start", clone, "running", UNRUNNABLE_FIRST_BLOCKS)
     plan.order_tasks(clone, "stop", clone, "stopped", UNRUNNABLE_FIRST_BLOCKS)
@@ -177,6 +184,7 @@ def _order_clone(plan: ActionPlan, clone: Clone) -> None:
 
 
 def _order_bundle(plan: ActionPlan, bundle: Bundle) -> None:
+    """Place the actions of the replicas and of the bundled clone between the bundle's pseudo-actions."""
     for replica in bundle.replicas:
         _order_replica(plan, bundle, replica)
     clone = bundle.inner
@@ -195,6 +203,7 @@ def _order_bundle(plan: ActionPlan, bundle: Bundle) -> None:
 
 
 def _order_replica(plan: ActionPlan, bundle: Bundle, replica: Replica) -> None:
+    """Place a container between the bundle's pseudo-actions. Its IP address starts before it and stops after it."""
     container = replica.container
     order_internally(plan, container)
     plan.order_tasks(bundle, "start", container, "start", UNRUNNABLE_FIRST_BLOCKS | THEN_IMPLIES_FIRST_GRAPHED)
@@ -228,6 +237,7 @@ def _order_restart(plan: ActionPlan, collective: Resource) -> None:
 
 
 def _order_promotions(plan: ActionPlan, clone: Clone) -> None:
+    """Order all demotions before any promotion, so that old and new promoted instances never overlap."""
     _order_restart(plan, clone)
     previous: Resource | None = None
     for child in clone.children:

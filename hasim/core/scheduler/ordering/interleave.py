@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.flags import OPTIONAL, RUNNABLE
+from hasim.core.scheduler.history.result_codes import AgentStatus
 from hasim.core.scheduler.placement.node_assignment import unassign
 from hasim.core.scheduler.placement.node_order import sort_by_preference
 
@@ -29,13 +30,13 @@ def find_interleave_partner(resource: Resource, clone: Clone | Bundle, *, curren
     node = get_single_node(resource, current=current)
     if node is not None:
         return next((instance for place, instance in _list_placed(clone, current=current) if place is node), None)
-    first_on: dict[Node, Resource] = {}
+    instance_by_node: dict[Node, Resource] = {}
     for place, instance in _list_placed(clone, current=current):
-        first_on.setdefault(place, instance)
-    if not first_on:
+        instance_by_node.setdefault(place, instance)
+    if not instance_by_node:
         return None
     nodes = (entry.node for entry in sort_by_preference(resource.cluster, resource.scores.values()))
-    return next((first_on[node] for node in nodes if node in first_on), None)
+    return next((instance_by_node[node] for node in nodes if node in instance_by_node), None)
 
 
 def _list_placed(clone: Clone | Bundle, *, current: bool) -> Iterator[tuple[Node, Resource]]:
@@ -61,7 +62,8 @@ def withdraw_instance(instance: Resource) -> bool:
 def adapt_to_no_node(leaf: Primitive) -> None:
     """Update the actions of an unassigned primitive so that it must stop and cannot start."""
     for action in leaf.actions:
+        expects_stopped = action.meta.get("op_target_rc") == str(AgentStatus.NOT_RUNNING)
         if action.task == "stop":
             action.flags &= ~OPTIONAL
-        elif action.task == "start" or (action.interval and action.meta.get("op_target_rc") != "7"):
+        elif action.task == "start" or (action.interval and not expects_stopped):
             action.flags &= ~RUNNABLE

@@ -4,6 +4,10 @@ Each edge flag is applied separately, in a way that depends on the resource type
 updated. For a group, clone, or bundle, its own action is updated first, followed by those of its children. Between
 interleaved clones, the flag is instead applied to each pair of instances on the same node.
 
+The functions share these parameters: `rule` is the edge flag being applied, `first_flags` holds the effective flags of
+`first` (for a collective resource, derived from its children), and `mask` selects the action flags that the rule
+considers. Clearing OPTIONAL makes an action required, and clearing RUNNABLE blocks it.
+
 Corresponds to `pcmk__update_ordered_actions`, `pcmk__group_update_ordered_actions` and
 `pcmk__instance_update_ordered_actions` in Pacemaker.
 """
@@ -40,48 +44,51 @@ from hasim.core.scheduler.actions.flags import (
     UNRUNNABLE_FIRST_BLOCKS,
 )
 from hasim.core.scheduler.actions.plan import clear
+from hasim.core.scheduler.ordering.interleave import find_interleave_partner, withdraw_instance
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
     from hasim.core.scheduler.ordering.update import ActionUpdater
 
-FIRST: int = 1
+FIRST_CHANGED: int = 1
 """The "first" action was updated."""
-THEN: int = 2
+THEN_CHANGED: int = 2
 """The "then" action was updated."""
 
 
 def propagate(
     updater: ActionUpdater, first: Action, then: Action, first_flags: int, then_flags: int, edge: OrderingEdge
 ) -> int:
-    """Apply all flags of an edge, and return a bitmask of `FIRST` and `THEN` for the updated actions."""
+    """Apply all flags of an edge, and return a bitmask of `FIRST_CHANGED` and `THEN_CHANGED`."""
     node = then.node
+    # Unfencing a node affects only the instances on that node.
     if edge.flags & FIRST_IMPLIES_SAME_NODE_THEN:
         edge.flags = (edge.flags & ~FIRST_IMPLIES_SAME_NODE_THEN) | FIRST_IMPLIES_THEN
         node = first.node
     edge_flags = edge.flags
     changed = 0
+    # An action without a resource, such as fencing, has no children to consider and is updated directly.
     if edge_flags & FIRST_IMPLIES_THEN:
         if then.resource is not None:
-            flags = first_flags & OPTIONAL
-            changed |= apply(updater, first, then, node, flags, OPTIONAL, FIRST_IMPLIES_THEN, then.resource)
+            optional = first_flags & OPTIONAL
+            changed |= apply(updater, first, then, node, optional, OPTIONAL, FIRST_IMPLIES_THEN, then.resource)
         elif not first_flags & OPTIONAL and clear(then, OPTIONAL, first):
-            changed |= THEN
+            changed |= THEN_CHANGED
     if edge_flags & INTERMEDIATE_STOP and then.resource is not None:
         changed |= apply(updater, first, then, node, first_flags, OPTIONAL | RUNNABLE, INTERMEDIATE_STOP, then.resource)
     if edge_flags & THEN_IMPLIES_FIRST:
         if first.resource is not None:
             changed |= apply(updater, first, then, node, first_flags, OPTIONAL, THEN_IMPLIES_FIRST, first.resource)
         elif not first_flags & OPTIONAL and clear(first, RUNNABLE, then):
-            changed |= FIRST
+            changed |= FIRST_CHANGED
     if edge_flags & PROMOTED_THEN_IMPLIES_FIRST and then.resource is not None:
-        flags = first_flags & OPTIONAL
-        changed |= apply(updater, first, then, node, flags, OPTIONAL, PROMOTED_THEN_IMPLIES_FIRST, then.resource)
+        optional = first_flags & OPTIONAL
+        changed |= apply(updater, first, then, node, optional, OPTIONAL, PROMOTED_THEN_IMPLIES_FIRST, then.resource)
     if edge_flags & MIN_RUNNABLE:
-        changed |= _count(updater, first, then, first_flags, node)
+        changed |= _count_runnable(updater, first, then, first_flags, node)
     if edge_flags & NESTED_REMOTE_PROBE:
         _resolve_nested_probe(first, first_flags, edge)
-    changed |= _propagate_gates(updater, first, then, first_flags, edge.flags, node)
+    changed |= _propagate_blocking(updater, first, then, first_flags, edge.flags, node)
     if edge.flags & (FIRST_IMPLIES_THEN_GRAPHED | THEN_IMPLIES_FIRST_GRAPHED):
         _force_into_graph(first, then, first_flags, then_flags, edge.flags)
     if first.resource is not None and first.resource.blocked:
@@ -89,25 +96,27 @@ def propagate(
     return changed
 
 
-def _count(updater: ActionUpdater, first: Action, then: Action, first_flags: int, node: Node | None) -> int:
+def _count_runnable(updater: ActionUpdater, first: Action, then: Action, first_flags: int, node: Node | None) -> int:
+    """Count a runnable predecessor, and unblock `then` once it has enough (clone-min or require-all=false)."""
     if then.resource is not None:
         return apply(updater, first, then, node, first_flags, RUNNABLE, MIN_RUNNABLE, then.resource)
     if first_flags & RUNNABLE:
         then.runnable_count += 1
         if then.runnable_count >= then.required_runnable and not then.flags & RUNNABLE:
             then.flags |= RUNNABLE
-            return THEN
+            return THEN_CHANGED
     return 0
 
 
 def _resolve_nested_probe(first: Action, first_flags: int, edge: OrderingEdge) -> None:
+    """Make a connection's probe depend on its container's start, unless the container is active and cannot restart."""
     if not first_flags & RUNNABLE and first.resource is not None and first.resource.active_on:
         edge.flags = NONE
     else:
         edge.flags |= UNRUNNABLE_FIRST_BLOCKS
 
 
-_GATES = (
+_RULE_MASKS = (
     (UNMIGRATABLE_THEN_BLOCKS, OPTIONAL),
     (FIRST_ELSE_THEN, OPTIONAL),
     (ORDERED, RUNNABLE),
@@ -115,23 +124,25 @@ _GATES = (
 )
 
 
-def _propagate_gates(
+def _propagate_blocking(
     updater: ActionUpdater, first: Action, then: Action, first_flags: int, edge_flags: int, node: Node | None
 ) -> int:
+    """Apply the edge flags by which an action that cannot run, or cannot migrate, holds back the other one."""
     changed = 0
     if edge_flags & UNRUNNABLE_FIRST_BLOCKS:
         if then.resource is not None:
             changed |= apply(updater, first, then, node, first_flags, RUNNABLE, UNRUNNABLE_FIRST_BLOCKS, then.resource)
         elif not first_flags & RUNNABLE and clear(then, RUNNABLE, first):
-            changed |= THEN
+            changed |= THEN_CHANGED
     if then.resource is not None:
-        for step, wanted in _GATES:
-            if edge_flags & step:
-                changed |= apply(updater, first, then, node, first_flags, wanted, step, then.resource)
+        for rule, mask in _RULE_MASKS:
+            if edge_flags & rule:
+                changed |= apply(updater, first, then, node, first_flags, mask, rule, then.resource)
     return changed
 
 
 def _force_into_graph(first: Action, then: Action, first_flags: int, then_flags: int, edge_flags: int) -> None:
+    """Keep an optional action in the graph if the other one is required, like a group's start for a member's start."""
     if edge_flags & FIRST_IMPLIES_THEN_GRAPHED and first.flags & RUNNABLE and not first_flags & OPTIONAL:
         then.flags |= FORCED
     if edge_flags & THEN_IMPLIES_FIRST_GRAPHED and not then_flags & OPTIONAL:
@@ -139,13 +150,14 @@ def _force_into_graph(first: Action, then: Action, first_flags: int, then_flags:
 
 
 def _block_after_blocked_stop(first: Action, then: Action, blocked: Resource, edge_flags: int) -> int:
+    """Block an action that depends on the stop of a blocked resource, because that stop will never happen."""
     if not edge_flags & (FIRST_IMPLIES_THEN | THEN_IMPLIES_FIRST | INTERMEDIATE_STOP):
         return 0
     stuck = not blocked.managed and not first.flags & RUNNABLE and first.task == "stop"
     if not stuck or not then.flags & RUNNABLE:
         return 0
     then.flags &= ~RUNNABLE  # Calling `clear` would also set a reason.
-    return THEN
+    return THEN_CHANGED
 
 
 def apply(
@@ -153,58 +165,58 @@ def apply(
     first: Action,
     then: Action,
     node: Node | None,
-    flags: int,
-    wanted: int,
-    step: int,
-    by: Resource,
+    first_flags: int,
+    mask: int,
+    rule: int,
+    resource: Resource,
 ) -> int:
-    """Apply one edge flag (`step`) according to the type of the resource `by`.
-
-    `flags` holds the effective flags of `first` for this edge, and `wanted` masks the action flags to consider. The
-    return value is the same as for `propagate`.
-    """
-    if isinstance(by, Primitive):
-        return _apply_primitive(updater, first, then, flags, wanted, step)
-    if isinstance(by, Group):
-        return _apply_group(updater, first, then, node, flags, wanted, step)
-    return _apply_clone(updater, first, then, node, flags, wanted, step)
+    """Apply one edge flag in the way that suits the type of `resource`. The result is as for `propagate`."""
+    if isinstance(resource, Primitive):
+        return _apply_primitive(updater, first, then, first_flags, mask, rule)
+    if isinstance(resource, Group):
+        return _apply_group(updater, first, then, node, first_flags, mask, rule)
+    return _apply_clone(updater, first, then, node, first_flags, mask, rule)
 
 
-def _apply_primitive(updater: ActionUpdater, first: Action, then: Action, flags: int, wanted: int, step: int) -> int:
+def _apply_primitive(
+    updater: ActionUpdater, first: Action, then: Action, first_flags: int, mask: int, rule: int
+) -> int:
+    """Apply one edge flag to the two actions themselves, and return which of them changed."""
     first_before, then_before = first.flags, then.flags
     # The rules of an ordinary ordering come first and are written inline, for speed.
-    if step == UNRUNNABLE_FIRST_BLOCKS:
-        if wanted & RUNNABLE and then.flags & RUNNABLE and not flags & RUNNABLE:
+    if rule == UNRUNNABLE_FIRST_BLOCKS:
+        if mask & RUNNABLE and then.flags & RUNNABLE and not first_flags & RUNNABLE:
             clear(then, RUNNABLE, first)
             clear(then, MIGRATABLE, first)
-    elif step == FIRST_IMPLIES_THEN:
-        if wanted & OPTIONAL and then.flags & OPTIONAL and not flags & OPTIONAL and not first.flags & MIGRATABLE:
+    elif rule == FIRST_IMPLIES_THEN:
+        if mask & OPTIONAL and then.flags & OPTIONAL and not first_flags & OPTIONAL and not first.flags & MIGRATABLE:
             clear(then, OPTIONAL, first)
-    elif step == THEN_IMPLIES_FIRST:
-        _require_first(first, then, flags, wanted)
-    elif step == INTERMEDIATE_STOP:
-        _apply_restart(first, then, wanted)
-    elif step == ASYMMETRIC:
+    elif rule == THEN_IMPLIES_FIRST:
+        _require_first(first, then, first_flags, mask)
+    elif rule == INTERMEDIATE_STOP:
+        _apply_restart(first, then, mask)
+    elif rule == ASYMMETRIC:
         _apply_asymmetric(first, then)
-    elif step == PROMOTED_THEN_IMPLIES_FIRST:
-        _require_first_if_promoted(first, then, wanted)
-    elif step == UNMIGRATABLE_THEN_BLOCKS:
-        _block_first_if_unmigratable(first, then, wanted)
-    elif step == FIRST_ELSE_THEN:
-        _fall_back_to_then(first, then, wanted)
+    elif rule == PROMOTED_THEN_IMPLIES_FIRST:
+        _require_first_if_promoted(first, then, mask)
+    elif rule == UNMIGRATABLE_THEN_BLOCKS:
+        _block_first_if_unmigratable(first, then, mask)
+    elif rule == FIRST_ELSE_THEN:
+        _fall_back_to_then(first, then, mask)
     changed = 0
     if then.flags != then_before:
-        changed |= THEN
+        changed |= THEN_CHANGED
+        # Pass the change on at once, because the flags of the parent's actions are derived from it.
         if then.resource is not None and then.resource.parent is not None:
             updater.update(then)
     if first.flags != first_before:
-        changed |= FIRST
+        changed |= FIRST_CHANGED
     return changed
 
 
-def _block_first_if_unmigratable(first: Action, then: Action, wanted: int) -> None:
+def _block_first_if_unmigratable(first: Action, then: Action, mask: int) -> None:
     """Make `first` unrunnable unless `then` is both migratable and runnable, and required if `then` is."""
-    if not wanted & OPTIONAL:
+    if not mask & OPTIONAL:
         return
     if not then.flags & MIGRATABLE or not then.flags & RUNNABLE:
         clear(first, RUNNABLE, then)
@@ -212,9 +224,9 @@ def _block_first_if_unmigratable(first: Action, then: Action, wanted: int) -> No
         clear(first, OPTIONAL, then)
 
 
-def _fall_back_to_then(first: Action, then: Action, wanted: int) -> None:
+def _fall_back_to_then(first: Action, then: Action, mask: int) -> None:
     """If `first` is unrunnable, turn `then` into a real action that is not part of a migration."""
-    if wanted & OPTIONAL and not first.flags & RUNNABLE:
+    if mask & OPTIONAL and not first.flags & RUNNABLE:
         clear(then, MIGRATABLE, first)
         then.flags &= ~PSEUDO
 
@@ -238,82 +250,84 @@ def _apply_asymmetric(first: Action, then: Action) -> None:
     clear(then, RUNNABLE, first)
 
 
-def _require_first(first: Action, then: Action, flags: int, wanted: int) -> None:
+def _require_first(first: Action, then: Action, first_flags: int, mask: int) -> None:
+    """If `then` is required, require `first` as far as its effective flags do, and let it migrate only with `then`."""
     if then.flags & OPTIONAL:
         return
-    if wanted & OPTIONAL and not flags & OPTIONAL and first.flags & OPTIONAL:
+    if mask & OPTIONAL and not first_flags & OPTIONAL and first.flags & OPTIONAL:
         clear(first, OPTIONAL, then)
-    if flags & MIGRATABLE and not then.flags & MIGRATABLE:
+    if first_flags & MIGRATABLE and not then.flags & MIGRATABLE:
         clear(first, MIGRATABLE, then)
 
 
-def _require_first_if_promoted(first: Action, then: Action, wanted: int) -> None:
+def _require_first_if_promoted(first: Action, then: Action, mask: int) -> None:
+    """Require the demote (`first`) of a promoted resource that has to stop (`then`)."""
     resource = then.resource
     if resource is None or resource.current_role is not Role.PROMOTED:
         return
-    if wanted & OPTIONAL and not then.flags & OPTIONAL:
+    if mask & OPTIONAL and not then.flags & OPTIONAL:
         clear(first, OPTIONAL, then)
         if not then.flags & MIGRATABLE:
             clear(first, MIGRATABLE, then)
 
 
-def _apply_restart(first: Action, then: Action, wanted: int) -> None:
+def _apply_restart(first: Action, then: Action, mask: int) -> None:
     """Apply the ordering between a stop (`first`) and the action that follows it in a restart.
 
     The stop becomes required if `then` is required or unrunnable. If a required stop is unrunnable, `then` becomes
     unrunnable too.
     """
     resource = then.resource
-    pulled = wanted & OPTIONAL and not then.flags & OPTIONAL
-    stuck = (
-        wanted & RUNNABLE
+    then_required = mask & OPTIONAL and not then.flags & OPTIONAL
+    cannot_start_again = (
+        mask & RUNNABLE
         and not then.flags & RUNNABLE
         and resource is not None
         and resource.managed
         and resource is first.resource
     )
-    if not pulled and not stuck:
+    if not then_required and not cannot_start_again:
         return
-    if first.flags & RUNNABLE:
-        clear(first, OPTIONAL, then)
-    if not then.flags & OPTIONAL:
+    if first.runnable or then.required:
         clear(first, OPTIONAL, then)
     if not then.flags & MIGRATABLE:
         clear(first, MIGRATABLE, then)
-    if not first.flags & OPTIONAL and not first.flags & RUNNABLE:
+    if first.required and not first.runnable:
         clear(then, RUNNABLE, first)
 
 
 def _apply_group(
-    updater: ActionUpdater, first: Action, then: Action, node: Node | None, flags: int, wanted: int, step: int
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, first_flags: int, mask: int, rule: int
 ) -> int:
-    changed = _apply_primitive(updater, first, then, flags, wanted, step)
+    """Apply an edge flag to a group's action, and then to the same task of each member."""
+    changed = _apply_primitive(updater, first, then, first_flags, mask, rule)
     resource = then.resource
     if resource is None:
         return changed
     for member in resource.children:
         action = updater.plan.find_newest(member, then.task, node)
         if action is not None:
-            changed |= apply(updater, first, action, node, flags, wanted, step, member)
+            changed |= apply(updater, first, action, node, first_flags, mask, rule, member)
     return changed
 
 
 def _apply_clone(
-    updater: ActionUpdater, first: Action, then: Action, node: Node | None, flags: int, wanted: int, step: int
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, first_flags: int, mask: int, rule: int
 ) -> int:
+    """Apply an edge flag to a clone's action, and then to the same task of each instance that can perform it."""
     resource = then.resource
     if resource is None:
         return 0
     if _is_interleaved(first, then):
-        return _apply_interleaved(updater, first, then, node, wanted, step)
-    changed = _apply_primitive(updater, first, then, flags, wanted, step)
+        return _apply_interleaved(updater, first, then, node, mask, rule)
+    changed = _apply_primitive(updater, first, then, first_flags, mask, rule)
     for instance in resource.instances:
         action = updater.plan.find_newest(instance, then.task, node)
         if action is None or not get_action_flags(updater.plan, action, node) & RUNNABLE:
             continue
-        result = apply(updater, first, action, node, flags, wanted, step, instance)
+        result = apply(updater, first, action, node, first_flags, mask, rule, instance)
         changed |= result
-        if result & THEN:
+        if result & THEN_CHANGED:
             updater.update_after(action)
     return changed
 
@@ -327,33 +341,38 @@ def _is_interleaved(first: Action, then: Action) -> bool:
         or first_resource is then_resource
     ):
         return False
-    concerned = first_resource if then.key.endswith(("_stop_0", "_demote_0")) else then_resource
-    return is_true(concerned.meta.get("interleave", ""))
+    # The dependent clone's option decides. It starts last, but stops first.
+    dependent = first_resource if then.key.endswith(("_stop_0", "_demote_0")) else then_resource
+    return is_true(dependent.meta.get("interleave", ""))
 
 
 def _apply_interleaved(
-    updater: ActionUpdater, first: Action, then: Action, node: Node | None, wanted: int, step: int
+    updater: ActionUpdater, first: Action, then: Action, node: Node | None, mask: int, rule: int
 ) -> int:
+    """Order each instance of `then` after only the instance of `first` that is on the same node."""
     assert isinstance(first.resource, (Clone, Bundle))
     assert isinstance(then.resource, (Clone, Bundle))
+    # Instances stop where they are now, and start where they are assigned.
     current = first.key.endswith(("_stopped_0", "_demoted_0"))
     changed = 0
     for then_instance in then.resource.instances:
-        first_instance = updater.find_compatible_instance(then_instance, first.resource, current=current)
+        first_instance = find_interleave_partner(then_instance, first.resource, current=current)
         if first_instance is None:
-            if not current and step & (UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN):
-                changed |= THEN if updater.unassign(then_instance) else 0
+            # Under a mandatory ordering, an instance cannot run without a partner.
+            if not current and rule & (UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN):
+                changed |= THEN_CHANGED if withdraw_instance(then_instance) else 0
             continue
+        # In a bundle, the task determines whether the container or the resource inside it is meant.
         inside = first.task not in ("stop", "stopped")
         first_action = _find_instance_action(updater, first_instance, get_instance_task(first), node, inside=inside)
         inside = then.task in ("promote", "promoted", "demote", "demoted")
         then_action = _find_instance_action(updater, then_instance, then.task, node, inside=inside)
         if first_action is None or then_action is None:
             continue
-        if connect(first_action, then_action, step):
-            changed |= FIRST | THEN
-        flags = get_action_flags(updater.plan, first_action, node)
-        changed |= apply(updater, first_action, then_action, node, flags, wanted, step, then_instance)
+        if connect(first_action, then_action, rule):
+            changed |= FIRST_CHANGED | THEN_CHANGED
+        first_flags = get_action_flags(updater.plan, first_action, node)
+        changed |= apply(updater, first_action, then_action, node, first_flags, mask, rule, then_instance)
     return changed
 
 

@@ -41,6 +41,7 @@ def order_remote_actions(plan: ActionPlan) -> None:
         if node is None or not node.is_remote or action.flags & PSEUDO or node.connection is None:
             continue
         if action.task == "start":
+            # A resource that moves to a remote node keeps running on its old node until the connection is up.
             for stop in reversed(resource.actions):
                 if stop.task == "stop" and stop.node is not None and stop.node is not node:
                     key = make_key(node.connection.id, "start")
@@ -60,45 +61,46 @@ def _order_before_stop(plan: ActionPlan, first: Action, then: Primitive, flags: 
     plan.order(first.resource, first, then, make_key(then.id, "stop"), flags | GUEST_ALLOWED)
 
 
-def _is_recurring(action: Action) -> bool:
-    return action.interval > 0
-
-
 def _order_on_guest(plan: ActionPlan, action: Action, connection: Primitive) -> None:
+    """Order an action on a guest node so that it runs while the guest and its connection are up."""
     launcher, node = connection.launcher, action.node
     assert launcher is not None
     assert node is not None
     if launcher.failed:
         plan.mark_for_fencing(node, Reason(ReasonKind.LAUNCHER_FAILED))
     if action.task in ("start", "promote"):
+        # Restarting the guest restarts everything in it.
         _order_after_start(plan, launcher, action, FIRST_IMPLIES_THEN)
         _order_after_start(plan, connection, action)
     elif action.task in _STOPPING_TASKS or action.task == "demote":
         if not launcher.failed:  # Otherwise, the launcher's stop implies these actions.
             _order_before_stop(plan, action, connection)
-    elif not _is_recurring(action):
+    elif action.interval <= 0:
         _order_after_start(plan, connection, action)
     elif action.task != "cancel":
         _order_after_start(plan, connection, action, FIRST_IMPLIES_THEN)
 
 
 def _order_on_remote(plan: ActionPlan, action: Action, connection: Primitive) -> None:
+    """Order an action on a remote node so that it runs while the connection is up."""
     assert action.node is not None
     state = get_connection_state(action.node)
     if action.task in ("start", "promote"):
         _order_after_start(plan, connection, action, FIRST_IMPLIES_THEN if state is ConnectionState.FAILED else 0)
     elif action.task in _STOPPING_TASKS:
-        _order_end(plan, action, connection, state)
+        _order_stop(plan, action, connection, state)
     elif action.task == "demote":
         if state in (ConnectionState.RESTING, ConnectionState.UNKNOWN):
             _order_after_start(plan, connection, action)
-    elif _is_recurring(action):
+    # Monitors are started again whenever the connection is.
+    elif action.interval > 0:
         _order_after_start(plan, connection, action, FIRST_IMPLIES_THEN)
     else:
         _order_one_off(plan, action, connection, state)
 
 
-def _order_end(plan: ActionPlan, action: Action, connection: Primitive, state: ConnectionState) -> None:
+def _order_stop(plan: ActionPlan, action: Action, connection: Primitive, state: ConnectionState) -> None:
+    """Run a stop before the connection closes or after it is restored. If it cannot be restored, fence the node."""
     assert action.node is not None
     if state is ConnectionState.ALIVE:
         _order_before_stop(plan, action, connection, THEN_IMPLIES_FIRST)

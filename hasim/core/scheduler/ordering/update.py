@@ -15,8 +15,7 @@ from hasim.core.scheduler.actions.action import Action, connect, make_key, make_
 from hasim.core.scheduler.actions.collective_flags import COMPLETION, get_ordering_flags
 from hasim.core.scheduler.actions.flags import IF_ON_SAME_NODE, NONE, OPTIONAL, RUNNABLE, THEN_CANCELS_FIRST
 from hasim.core.scheduler.actions.plan import ActionPlan, set_reason
-from hasim.core.scheduler.ordering.interleave import find_interleave_partner, withdraw_instance
-from hasim.core.scheduler.ordering.propagation import FIRST, THEN, propagate
+from hasim.core.scheduler.ordering.propagation import FIRST_CHANGED, THEN_CHANGED, propagate
 from hasim.core.scheduler.reason import Reason, ReasonKind
 
 if TYPE_CHECKING:
@@ -34,20 +33,23 @@ class ActionUpdater:
 
     def update(self, then: Action) -> None:
         """Apply an action's incoming edges, and update all affected actions."""
-        last = then.flags
+        old_flags = then.flags
         changed = 0
         if then.required_runnable:
+            # The edges count the runnable predecessors afresh, and restore the flag if there are enough.
             then.runnable_count = 0
             then.flags &= ~RUNNABLE
         for edge in reversed(then.before):
-            changed = (changed & ~FIRST) | self._apply(edge, then)
-            if changed & FIRST:
+            changed &= ~FIRST_CHANGED  # Each edge has its own "first" action.
+            changed |= self._apply_edge(edge, then)
+            if changed & FIRST_CHANGED:
                 self.update_after(edge.action)
                 self.update(edge.action)
         if then.required_runnable:
-            changed = THEN if then.flags != last else 0
-        if changed & THEN:
-            if last & RUNNABLE and not then.flags & RUNNABLE:
+            # Restoring the flag is not a change. Treating it as one would recurse forever.
+            changed = THEN_CHANGED if then.flags != old_flags else 0
+        if changed & THEN_CHANGED:
+            if old_flags & RUNNABLE and not then.flags & RUNNABLE:
                 self.block_colocated(then)
             self.update(then)
             self.update_after(then)
@@ -57,7 +59,8 @@ class ActionUpdater:
         for edge in reversed(action.after):
             self.update(edge.action)
 
-    def _apply(self, edge: OrderingEdge, then: Action) -> int:
+    def _apply_edge(self, edge: OrderingEdge, then: Action) -> int:
+        """Apply one incoming edge of `then`, and return which of the two actions changed."""
         first = edge.action
         first_node, then_node = _get_action_node(first), _get_action_node(then)
         if edge.flags & IF_ON_SAME_NODE and first_node is not None and then_node is not None:
@@ -75,12 +78,14 @@ class ActionUpdater:
             and first_resource is not then_resource
             and not first_resource.contains(then_resource)
         ):
+            # For an outsider, "after the group starts" means after all of it is running.
             first = self._get_completion_action(first)
         if first is edge.action:
             first_flags = get_ordering_flags(self.plan, first, then_node)
             then_flags = get_ordering_flags(self.plan, then, first_node)
             return propagate(self, first, then, first_flags, then_flags, edge)
-        changed = THEN if connect(first, then, edge.flags) else 0
+        # Replace the edge with one from the completion action.
+        changed = THEN_CHANGED if connect(first, then, edge.flags) else 0
         edge.flags = NONE
         return changed
 
@@ -102,9 +107,10 @@ class ActionUpdater:
         if resource is None or action.flags & RUNNABLE or action.task not in ("start", "promote"):
             return
         top = resource.bundle or resource.top
+        # A collective resource blocks its dependents only if none of its children can perform the task.
         for child in top.children:
-            same = self.plan.find_newest(child, action.task)
-            if same is None or same.flags & RUNNABLE:
+            child_action = self.plan.find_newest(child, action.task)
+            if child_action is None or child_action.flags & RUNNABLE:
                 return
         for colocation in top.with_this:
             if colocation.score < INFINITY:
@@ -115,6 +121,7 @@ class ActionUpdater:
             self._block_dependent(action, colocation.dependent, task)
 
     def _block_dependent(self, action: Action, dependent: Resource, task: str) -> None:
+        """Make `task` unrunnable for a dependent and its descendants, and pass that on to whatever depends on them."""
         assert action.resource is not None
         for candidate in reversed(dependent.actions):
             if candidate.task != task or not candidate.flags & RUNNABLE:
@@ -125,14 +132,6 @@ class ActionUpdater:
             self.update(candidate)
         for child in dependent.children:
             self._block_dependent(action, child, task)
-
-    def find_compatible_instance(self, instance: Resource, other: Clone | Bundle, *, current: bool) -> Resource | None:
-        """Return the instance of the clone `other` on the same node as `instance`, if there is one."""
-        return find_interleave_partner(instance, other, current=current)
-
-    def unassign(self, instance: Resource) -> bool:
-        """Unassign an instance that has no partner on its node; return whether it was assigned."""
-        return withdraw_instance(instance)
 
 
 def _get_action_node(action: Action) -> Node | None:

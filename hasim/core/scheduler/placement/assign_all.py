@@ -26,7 +26,7 @@ from hasim.core.scheduler.placement.bundle import assign_bundle
 from hasim.core.scheduler.placement.clone import assign_clone
 from hasim.core.scheduler.placement.colocated_scores import ScoreMergeOptions, add_colocated_scores
 from hasim.core.scheduler.placement.group import assign_group
-from hasim.core.scheduler.placement.launchers import bind_replica, bind_to_machine
+from hasim.core.scheduler.placement.launchers import bind_replica, bind_to_launcher
 from hasim.core.scheduler.placement.node_assignment import ASSIGNERS, assign
 from hasim.core.scheduler.placement.node_criteria import add_stickiness, check_thresholds
 from hasim.core.scheduler.placement.node_order import sort_by_preference
@@ -80,6 +80,7 @@ def assign_all(cluster: WorkingSet) -> None:
 
 
 def _add_internal_colocations(cluster: WorkingSet, resource: Resource) -> None:
+    """Add the colocations that groups, bundles, and launchers imply."""
     if isinstance(resource, Clone) and resource.ordered:
         resource.children.sort(key=lambda instance: instance.instance or 0)
     for child in resource.children:
@@ -89,7 +90,7 @@ def _add_internal_colocations(cluster: WorkingSet, resource: Resource) -> None:
     if isinstance(resource, Group):
         add_group_colocations(cluster, resource)
     elif isinstance(resource, Primitive) and resource.managed:
-        bind_to_machine(resource)
+        bind_to_launcher(resource)
 
 
 def _sort_by_scores(cluster: WorkingSet) -> None:
@@ -100,8 +101,8 @@ def _sort_by_scores(cluster: WorkingSet) -> None:
     def compare(left: Resource, right: Resource) -> int:
         if left.priority != right.priority:
             return right.priority - left.priority
-        places = left.current_node, right.current_node
-        by_current = _get_score(tables[right], places[1]) - _get_score(tables[left], places[0])
+        # Compare the scores on each resource's current node, and then on every node from best to worst.
+        by_current = _get_score(tables[right], right.current_node) - _get_score(tables[left], left.current_node)
         if by_current:
             return by_current
         for node in nodes:
@@ -114,6 +115,7 @@ def _sort_by_scores(cluster: WorkingSet) -> None:
 
 
 def _get_preferences(resource: Resource) -> ScoreTable:
+    """Return a resource's scores combined with those of the resources that it is colocated with."""
     return add_colocated_scores(resource, None, None, 1.0, ScoreMergeOptions(resource, follow_primaries=True))
 
 

@@ -57,16 +57,14 @@ def _assign_replica(replica: Replica, prefer: Node | None, stop_if_fail: bool) -
     child = replica.child
     if child is None or child.parent is None:
         return
+    # The bundled instance can run only in its own container.
     for node, entry in child.scores.items():
         if node is not replica.node:
             entry.ban(cluster.cause(CauseKind.LAUNCHER, -INFINITY))
         elif not is_threshold_reached(child, node):
-            entry.put(
-                INFINITY,
-                cluster.cause(
-                    CauseKind.LAUNCHER, INFINITY, detail=CauseDetail.of("container", container=replica.container.id)
-                ),
-            )
+            detail = CauseDetail.of("container", container=replica.container.id)
+            entry.put(INFINITY, cluster.cause(CauseKind.LAUNCHER, INFINITY, detail=detail))
+    # Otherwise, assigning this instance would first assign its whole clone.
     child.parent.assigning = True
     assign(child, replica.node, stop_if_fail)
     child.parent.assigning = False

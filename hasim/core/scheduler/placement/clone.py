@@ -29,6 +29,7 @@ def assign_clone(resource: Clone, prefer: Node | None = None, stop_if_fail: bool
     resource.assigning = True
     if resource.promotable:
         add_promotion_scores(resource)
+    # Only place the primaries here. Each instance applies the colocations when it is assigned.
     for colocation in list_this_with(resource):
         assign(colocation.primary, prefer, stop_if_fail)
     for colocation in list_with_this(resource):
@@ -57,16 +58,16 @@ class InstanceAssigner:
         self.assigned = 0
 
     def run(self) -> None:
-        """Assign all instances."""
+        """Keep active instances where they are, up to an even share per node, and then place the rest."""
         available = 0
         for entry in self.collective.scores.values():
             entry.count = 0
             available += entry.node.available
-        fair = max(1, self.maximum // available) if available else 1
+        fair_share = max(1, self.maximum // available) if available else 1
         for instance in self.instances:
             if self.assigned >= self.maximum:
                 break
-            self._keep_in_place(instance, fair)
+            self._keep_in_place(instance, fair_share)
         for instance in self.instances:
             if instance.assignment_final:
                 continue
@@ -75,7 +76,7 @@ class InstanceAssigner:
             elif self._try_assign(instance, None) is not None:
                 self.assigned += 1
 
-    def _keep_in_place(self, instance: Resource, fair: int) -> None:
+    def _keep_in_place(self, instance: Resource, fair_share: int) -> None:
         """Keep an active instance on its current node, unless that node would exceed its share of instances."""
         if instance.assignment_final or not instance.active_on or instance.failed:
             return
@@ -83,7 +84,7 @@ class InstanceAssigner:
         if current is None or not current.available or current.default_entry.score < 0:
             return
         entry = self.collective.scores.get(current)
-        if entry is not None and entry.count < fair and self._assign_to_current_node(instance, current):
+        if entry is not None and entry.count < fair_share and self._assign_to_current_node(instance, current):
             entry.count += 1
             self.assigned += 1
 
@@ -95,40 +96,42 @@ class InstanceAssigner:
         entry = instance.scores.get(current)
         if entry is None or entry.score < 0:
             return False
-        before = {part: part.scores.copy() for part in instance.walk()}
-        table = self.collective.scores
-        self.collective.scores = table.copy()
+        # Reservations are counted in a copy of the clone's table, so that they last only for this attempt.
+        saved_scores = {part: part.scores.copy() for part in instance.walk()}
+        saved_limits = self.collective.scores
+        self.collective.scores = saved_limits.copy()
         kept = False
         for _ in range(self.maximum - self.assigned):
             chosen = self._try_assign(instance, current)
             if chosen is current:
                 kept = True
                 break
-            for part, scores in before.items():
+            for part, scores in saved_scores.items():
                 part.scores = scores.copy()
             if chosen is None:
                 instance.assignment_final = False
                 break
             unassign(instance)
-        self.collective.scores = table
+        self.collective.scores = saved_limits
         return kept
 
     def _try_assign(self, instance: Resource, prefer: Node | None) -> Node | None:
+        """Ban an instance from the nodes that cannot take another one, and assign it to the best remaining node."""
         if instance.assigning:
             return None
         limits = self.collective.scores
-        for node, entry in instance.scores.items():
+        for node in instance.scores:
             if not self._is_below_node_limit(instance, node, limits):
-                limit = explain_limit(self.per_node, limits, node) if instance.cluster.explain else None
-                cause = instance.cluster.cause(CauseKind.LIMIT, -INFINITY, detail=limit)
-                behind = limits.get(node)
-                if cause is not None and behind is not None and behind.score < 0 and node.available:
-                    cause = replace(cause, because=behind.causes)
-                entry.ban(cause)
+                detail = explain_limit(self.per_node, limits, node) if instance.cluster.explain else None
+                cause = instance.cluster.cause(CauseKind.LIMIT, -INFINITY, detail=detail)
+                clone_entry = limits.get(node)
+                if cause is not None and clone_entry is not None and clone_entry.score < 0 and node.available:
+                    cause = replace(cause, because=clone_entry.causes)
                 for part in instance.walk():
-                    if part is not instance and node in part.scores:
+                    if node in part.scores:
                         part.scores[node].ban(cause)
-        chosen = assign(instance, prefer, prefer is None)
+        # An instance that cannot keep its current node gets a second attempt, so it is not stopped yet.
+        chosen = assign(instance, prefer, stop_if_fail=prefer is None)
         if chosen is not None:
             limits.entry(chosen).count += 1
         return chosen

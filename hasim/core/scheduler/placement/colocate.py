@@ -40,14 +40,14 @@ def find_compatible_instance(
 
 
 def _is_compatible(resource: Resource, instance: Resource, node: Node, role: Role, attribute: str) -> bool:
+    """Return whether an unblocked instance will have `role` on `node`, or on a node with the same attribute value."""
     if (role is not Role.UNKNOWN and instance.effective_next_role is not role) or instance.is_blocked:
         return False
-    places = instance.assigned_nodes
-    if len(places) != 1:
+    host = get_single_node(instance)
+    if host is None:
         return False
-    return places[0] is node or get_colocation_value(places[0], attribute, instance) == get_colocation_value(
-        node, attribute, resource
-    )
+    host_value = get_colocation_value(host, attribute, instance)
+    return host is node or host_value == get_colocation_value(node, attribute, resource)
 
 
 class ColocationEffect(Enum):
@@ -65,6 +65,7 @@ def get_colocation_effect(
     if not preview and not primary.assignment_final:
         return ColocationEffect.NOTHING
     dependent_with_role, primary_with_role = _get_role_resource(dependent), _get_role_resource(primary)
+    # A promotable instance gets its node first and its role later, so the colocation can still affect the role.
     by_role = colocation.dependent_role >= Role.UNPROMOTED and dependent_with_role.parent is not None
     if by_role and dependent_with_role.top.promotable and dependent_with_role.assignment_final:
         return ColocationEffect.ROLE
@@ -93,10 +94,10 @@ def apply_colocation(dependent: Resource, primary: Resource, colocation: Colocat
             return _colocate_with_clone(dependent, primary, colocation)
         case Bundle():
             return _colocate_with_bundle(dependent, primary, colocation)
-    what = get_colocation_effect(dependent, primary, colocation)
-    if what is ColocationEffect.LOCATION:
+    effect = get_colocation_effect(dependent, primary, colocation)
+    if effect is ColocationEffect.LOCATION:
         _apply_to_scores(dependent, primary, colocation)
-    return _compute_promotion_delta(dependent, primary, colocation) if what is ColocationEffect.ROLE else 0
+    return _compute_promotion_delta(dependent, primary, colocation) if effect is ColocationEffect.ROLE else 0
 
 
 def _build_cause(dependent: Resource, primary: Resource, colocation: Colocation, score: int) -> ScoreCause | None:
@@ -105,10 +106,12 @@ def _build_cause(dependent: Resource, primary: Resource, colocation: Colocation,
 
 
 def _apply_to_group(group: Group, primary: Resource, colocation: Colocation) -> int:
+    """Colocate a group through its first member, which the other members follow."""
     if not group.children:
         return 0
     if group.colocated:
         return apply_colocation(group.children[0], primary, colocation)
+    # A group whose members may run apart can take part only in a colocation below INFINITY.
     if colocation.score < INFINITY:
         for member in group.children:
             apply_colocation(member, primary, colocation)
@@ -116,6 +119,7 @@ def _apply_to_group(group: Group, primary: Resource, colocation: Colocation) -> 
 
 
 def _colocate_with_group(dependent: Resource, group: Group, colocation: Colocation) -> int:
+    """Colocate with the last member if the whole group must be running (INFINITY), or else with the first."""
     if not group.assignment_final or not group.children:
         return 0
     if group.colocated:
@@ -136,15 +140,16 @@ def _apply_to_scores(dependent: Resource, primary: Resource, colocation: Colocat
     table = dependent.scores.copy()
     node = primary.assigned
     if node is None:
+        # The primary will not run. That satisfies an anti-colocation, and counts against every node otherwise.
         if score < 0:
             return
         cause = _build_cause(dependent, primary, colocation, -score)
         for entry in table.values():
             entry.add(-score, cause)
     else:
-        place_of_primary = get_colocation_value(node, attribute, primary)
+        primary_value = get_colocation_value(node, attribute, primary)
         for other, entry in table.items():
-            if get_colocation_value(other, attribute, dependent) == place_of_primary:
+            if get_colocation_value(other, attribute, dependent) == primary_value:
                 if score < INFINITY:
                     entry.add(score, _build_cause(dependent, primary, colocation, score))
             elif score >= INFINITY:
@@ -166,15 +171,20 @@ def record_ignored(dependent: Resource, primary: Resource, colocation: Colocatio
 
 def _compute_promotion_delta(dependent: Resource, primary: Resource, colocation: Colocation) -> int:
     """Return the amount that a role-specific colocation adds to the dependent's promotion score."""
-    own, other = dependent.assigned, primary.assigned
-    if own is None:
+    dependent_node, primary_node = dependent.assigned, primary.assigned
+    if dependent_node is None:
         return 0
-    if other is not None and colocation.primary_role not in (Role.UNKNOWN, _get_role_resource(primary).next_role):
+    if primary_node is not None and colocation.primary_role not in (
+        Role.UNKNOWN,
+        _get_role_resource(primary).next_role,
+    ):
         return 0
     score, attribute = colocation.score, colocation.node_attribute
-    there = get_colocation_value(other, attribute, primary) if other is not None else None
-    if get_colocation_value(own, attribute, dependent) != there:
+    primary_value = get_colocation_value(primary_node, attribute, primary) if primary_node is not None else None
+    if get_colocation_value(dependent_node, attribute, dependent) != primary_value:
+        # Away from its primary, a mandatory dependent cannot be promoted.
         return -score if score >= INFINITY and colocation.dependent_role is Role.PROMOTED else 0
+    # A preference for being unpromoted on this node is a preference against promotion.
     return -score if colocation.dependent_role is Role.UNPROMOTED else score
 
 
@@ -182,6 +192,7 @@ def _compute_promotion_delta(dependent: Resource, primary: Resource, colocation:
 
 
 def _colocate_with_bundle(dependent: Resource, bundle: Bundle, colocation: Colocation) -> int:
+    """Colocate with a bundle's containers. An instance of a clone or bundle is paired with a single container."""
     if not bundle.assignment_final:
         return 0
     if isinstance(colocation.dependent, (Clone, Bundle)):
@@ -215,6 +226,7 @@ def _replica_matches_role(replica: Replica, role: Role) -> bool:
 
 
 def _colocate_with_clone(dependent: Resource, clone: Clone, colocation: Colocation) -> int:
+    """Colocate with the instances that have a given role, with one interleaved partner, or with any instance."""
     if not clone.assignment_final:
         return 0
     if clone.promotable and colocation.primary_role is not Role.UNKNOWN:
@@ -241,40 +253,42 @@ def _interleaves(dependent: Resource, clone: Clone) -> bool:
 
 
 def _ban_without_instance(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
-    places = {get_single_node(instance) for instance in clone.children if not instance.is_blocked}
+    hosts = {get_single_node(instance) for instance in clone.children if not instance.is_blocked}
     for node, entry in dependent.scores.items():
-        if node not in places:
+        if node not in hosts:
             entry.ban(_build_cause(dependent, clone, colocation, -INFINITY))
 
 
 def get_single_node(instance: Resource) -> Node | None:
     """Return the node that `instance` is assigned to, or None unless there is exactly one."""
-    places = instance.assigned_nodes
-    return places[0] if len(places) == 1 else None
+    hosts = instance.assigned_nodes
+    return hosts[0] if len(hosts) == 1 else None
 
 
 def _apply_to_scores_by_role(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
     """Add the colocation score on each node whose instance will have the role required of the primary."""
     score, attribute = colocation.score, colocation.node_attribute
-    scores_there: dict[Node, int] = {}
+    instance_scores: dict[Node, int] = {}
     for instance in clone.children:
         node = get_single_node(instance)
         if node is None or instance.effective_next_role is not colocation.primary_role:
             continue
-        first = next(instance.leaves())
-        scores_there[node] = first.assigned_score
+        first_member = next(instance.leaves())
+        instance_scores[node] = first_member.assigned_score
         if score < INFINITY:
             for other, entry in dependent.scores.items():
                 if get_colocation_value(other, attribute, dependent) == get_colocation_value(node, attribute, instance):
                     entry.add(score, _build_cause(dependent, instance, colocation, score))
+    # "Promoted with promoted" restricts only promotion, so unpromoted instances may still run elsewhere.
     both_promoted = colocation.dependent_role is Role.PROMOTED and colocation.primary_role is Role.PROMOTED
     if score >= INFINITY and not both_promoted:
         for node, entry in dependent.scores.items():
-            delta = scores_there.get(node, -INFINITY)
+            delta = instance_scores.get(node, -INFINITY)
             entry.add(delta, _build_cause(dependent, clone, colocation, delta))
 
 
 def _promote_with(dependent: Resource, clone: Clone, colocation: Colocation) -> int:
+    """Return what a colocation adds to a promotion score. A mandatory one forbids promotion without a partner."""
     instance = find_compatible_instance(dependent, clone, colocation.primary_role, colocation.node_attribute)
     if instance is not None:
         return colocation.score

@@ -49,6 +49,7 @@ def add_dependent_scores(colocation: Colocation, primary: Resource) -> None:
     """Add the dependent's scores to the scores of `primary`, if the dependent has influence in `colocation`."""
     if has_influence(colocation):
         options = ScoreMergeOptions(primary, active=True, nonnegative=isinstance(primary, Clone))
+        # A mandatory dependent's preferences count in full, and those of an optional one in proportion.
         factor = colocation.score / INFINITY
         primary.scores = add_colocated_scores(colocation.dependent, primary.scores, colocation, factor, options)
 
@@ -61,7 +62,7 @@ def add_colocated_scores(
     If no table is given, the table of `source` is used. `table` is never modified, and is returned as is if merging
     would leave no usable node. Raises CibError if too many colocation chains lead to the target.
     """
-    if source.merging_scores:
+    if source.merging_scores:  # The colocations form a loop.
         return source.scores if table is None else table
     if next(options.chain_counter) > _MAX_COLOCATION_CHAINS:
         raise CibError(f"colocations lead to {options.target.id} in more than {_MAX_COLOCATION_CHAINS} ways")
@@ -76,6 +77,7 @@ def add_colocated_scores(
 def _merge_group_scores(
     group: Group, table: ScoreTable | None, colocation: Colocation | None, factor: float, options: ScoreMergeOptions
 ) -> ScoreTable:
+    """Merge a group through the member at one end. The colocations between the members bring in the rest."""
     if not group.children:
         return group.scores if table is None else table
     group.merging_scores = True
@@ -88,20 +90,22 @@ def _merge_group_scores(
 def _merge_scores(
     source: Resource, table: ScoreTable | None, colocation: Colocation | None, factor: float, options: ScoreMergeOptions
 ) -> ScoreTable:
+    """Add the scores of `source` to a copy of `table`, and then follow its colocations, multiplying their weights."""
     if table is None or colocation is None:
         result = source.scores.copy()
     else:
         result = table.copy()
         _add_matching(result, source, colocation, factor, options)
     if result.has_usable_node():
-        further = options if options.active else replace(options, active=True)
+        next_options = options if options.active else replace(options, active=True)
         colocations = list_this_with(source) if options.follow_primaries else list_with_this(source)
         for related in colocations:
             other = related.primary if options.follow_primaries else related.dependent
             if options.follow_primaries or has_influence(related):
-                onward = factor * related.score / INFINITY
-                result = add_colocated_scores(other, result, related, onward, further)
+                next_factor = factor * related.score / INFINITY
+                result = add_colocated_scores(other, result, related, next_factor, next_options)
     elif options.active and table is not None:
+        # A dependent that cannot run anywhere must not take its primary down with it.
         return table
     if options.nonnegative:
         for entry in result.values():
@@ -118,7 +122,7 @@ def _add_matching(
     attribute = colocation.node_attribute
     cluster = source.cluster
     for node, entry in table.items():
-        if attribute == "#uname" and not cluster.has_remote_nodes:
+        if attribute == "#uname" and not cluster.has_remote_nodes:  # Each node matches only itself.
             source_entry = scores.get(node) if node.available else None
         else:
             source_entry = find_best(source, scores, get_colocation_value(node, attribute, options.target), attribute)
@@ -128,21 +132,21 @@ def _add_matching(
         if entry.score == _FLOOR_SENTINEL:
             continue
         delta = _apply_weight(factor, best)
-        score = arithmetic.add(delta, entry.score)
-        if not (options.nonnegative and score < 0 and entry.score >= 0):
-            cause = (
-                _build_cause(source_entry, delta, colocation, source, options.target)
-                if cluster.explain and delta
-                else None
-            )
+        turns_negative = options.nonnegative and entry.score >= 0 and arithmetic.add(delta, entry.score) < 0
+        if not turns_negative:
+            cause = None
+            if cluster.explain and delta:
+                cause = _build_cause(source_entry, delta, colocation, source, options.target)
             entry.add(delta, cause)
         elif entry.score > 0:
+            # A dependent may make a node less attractive for a clone, but cannot ban the clone from it.
             entry.score = _FLOOR_SENTINEL
 
 
 def _build_cause(
     source_entry: ScoreEntry | None, delta: int, colocation: Colocation, source: Resource, target: Resource
 ) -> ScoreCause:
+    """Explain a score that `target` takes over from a dependent, naming the resource in between if there is one."""
     because = source_entry.causes if source_entry is not None else ()
     primary = colocation.primary
     direct = primary.contains(target) or target.contains(primary)

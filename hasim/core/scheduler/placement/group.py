@@ -14,9 +14,11 @@ SCORE_LABEL = "pcmk__group_assign"
 
 def assign_group(resource: Group, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
     """Assign a group's members in order, and return the node of the first assigned member."""
-    if resource.assignment_final or resource.assigning or not resource.children:
-        resource.assignment_final = resource.assignment_final or not resource.children
-        return _get_node(resource) if resource.assignment_final else None
+    if resource.assignment_final or not resource.children:
+        resource.assignment_final = True
+        return _get_node(resource)
+    if resource.assigning:  # The colocations form a loop.
+        return None
     resource.assigning = True
     first = resource.children[0]
     resource.role = first.current_role

@@ -20,24 +20,28 @@ class InstanceOrder:
         self._colocation_scores: dict[Resource, int] = {}
 
     def compare(self, left: Resource, right: Resource) -> int:
-        """Return a negative number if `left` comes before `right`."""
-        places = len(left.current_nodes), len(right.current_nodes)
-        if all(places) and places[0] != places[1]:
-            return places[0] - places[1]
-        left_node, left_good = _get_allowed_node(left)
-        right_node, right_good = _get_allowed_node(right)
-        if left_good is not right_good:
-            return -1 if left_good else 1
+        """Return a negative number if `left` chooses its node before `right`.
+
+        Instances with the best claim to their current node go first, so that as few as possible have to move.
+        """
+        left_count, right_count = len(left.current_nodes), len(right.current_nodes)
+        if left_count and right_count and left_count != right_count:
+            return left_count - right_count
+        left_node, left_may_stay = _get_allowed_node(left)
+        right_node, right_may_stay = _get_allowed_node(right)
+        if left_may_stay is not right_may_stay:
+            return -1 if left_may_stay else 1
         if left.priority != right.priority:
             return right.priority - left.priority
         if left_node is None or right_node is None:
-            return (left_node is None) - (right_node is None)
+            return (left_node is None) - (right_node is None)  # An instance without a node goes last.
         return self._compare_active(left, left_node, right, right_node)
 
     def _compare_active(self, left: Resource, left_node: Node, right: Resource, right_node: Node) -> int:
+        """Prefer an available node, an allowed one, fewer instances, no failure, and a higher colocation score."""
         if left_node.available is not right_node.available:
             return -1 if left_node.available else 1
-        left_entry, right_entry = _limit(left, left_node), _limit(right, right_node)
+        left_entry, right_entry = _get_clone_entry(left, left_node), _get_clone_entry(right, right_node)
         if left_entry is None or right_entry is None:
             return (left_entry is None) - (right_entry is None)
         if left_entry.count != right_entry.count:
@@ -70,12 +74,13 @@ def _get_allowed_node(instance: Resource) -> tuple[Node | None, bool]:
     return (node, True) if entry is not None and entry.score >= 0 else (None, False)
 
 
-def _limit(instance: Resource, node: Node) -> ScoreEntry | None:
+def _get_clone_entry(instance: Resource, node: Node) -> ScoreEntry | None:
     assert instance.parent is not None
     return instance.parent.scores.get(node)
 
 
 def _compute_colocation_score(instance: Resource, node: Node) -> int:
+    """Return how strongly an instance's primaries and dependents favor `node`."""
     table = ScoreTable({node: node.default_entry.copy()})
     for colocation in list_this_with(instance):
         table = add_colocated_scores(

@@ -18,7 +18,7 @@ _CONNECTION_COLOCATION_SCORE = 10_000
 """The score that colocates a connection with its container. It is finite because the host may be a remote node."""
 
 
-def find_machine(resource: Primitive) -> Primitive | None:
+def find_host_connection(resource: Primitive) -> Primitive | None:
     """Return the connection of the node named by a resource's ``container`` meta-attribute, or None.
 
     ``container`` names a remote node or the launcher of a guest node. If the resource is itself a connection, the
@@ -30,13 +30,13 @@ def find_machine(resource: Primitive) -> Primitive | None:
     return launcher if launcher.is_remote_connection else find_guest_connection(launcher)
 
 
-def bind_to_machine(resource: Primitive) -> None:
+def bind_to_launcher(resource: Primitive) -> None:
     """Tie a resource to its launcher or guest node, and ban connections and fence devices from remote nodes."""
     launcher = resource.launcher
     if launcher is not None:
         if resource.is_remote_connection and not resource.may_nest:
             _avoid_remote_nodes(launcher)
-        machine = find_machine(resource)
+        machine = find_host_connection(resource)
         if machine is not None:
             cause = resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY, resource=machine.id)
             resource.scores.ban_others(lambda node: node.connection is machine, cause)

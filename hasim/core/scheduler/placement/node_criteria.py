@@ -28,27 +28,28 @@ def add_stickiness(cluster: WorkingSet) -> None:
 
 def check_thresholds(cluster: WorkingSet) -> None:
     """Ban resources from nodes where they have reached migration-threshold or are excluded by exclusive discovery."""
-    exclusive = any(resource.exclusive_discovery for top in cluster.resources for resource in top.walk())
+    any_exclusive = any(resource.exclusive_discovery for top in cluster.resources for resource in top.walk())
     for node in cluster.nodes:
-        failures = any(is_fail_count(name) for name in node.attributes)
-        if not failures and not exclusive:
+        has_failures = any(is_fail_count(name) for name in node.attributes)
+        if not has_failures and not any_exclusive:
             continue
         for resource in cluster.resources:
-            if failures:
+            if has_failures:
                 for leaf in resource.leaves():
                     _check_threshold(leaf, node)
-            if exclusive:
+            if any_exclusive:
                 _check_discovery(resource, node)
 
 
 def _check_threshold(leaf: Primitive, node: Node) -> None:
+    """Ban a resource from a node where it has failed too often, unless those failures are about to be cleared."""
     threshold = leaf.migration_threshold
     if threshold == 0 or leaf.failure_ignored or (leaf, node) in leaf.cluster.clearing:
         return
     if is_threshold_reached(leaf, node):
-        victim = leaf if leaf.unique else leaf.top
+        banned = leaf.ban_target
         detail = _explain_threshold(leaf, node) if leaf.cluster.explain else None
-        ban(victim, node, CauseKind.THRESHOLD, through="" if victim is leaf else leaf.name, detail=detail)
+        ban(banned, node, CauseKind.THRESHOLD, through="" if banned is leaf else leaf.name, detail=detail)
 
 
 def _explain_threshold(leaf: Primitive, node: Node) -> CauseDetail:
@@ -71,6 +72,7 @@ def count_failures(leaf: Primitive, node: Node) -> int:
 
 
 def _check_discovery(resource: Resource, node: Node) -> None:
+    """Ban a resource that uses resource-discovery=exclusive from a node on which it is not probed."""
     if resource.exclusive_discovery or resource.top.exclusive_discovery:
         for child in resource.children:
             _check_discovery(child, node)

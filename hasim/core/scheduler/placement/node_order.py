@@ -31,7 +31,7 @@ def sort_by_preference(
             return _compare_balanced(left, right, current)
 
         return sorted(entries, key=cmp_to_key(compare))
-    return sorted(entries, key=lambda entry: (-get_usable_score(entry), *_order(entry, current)))
+    return sorted(entries, key=lambda entry: (-get_usable_score(entry), *_get_tiebreakers(entry, current)))
 
 
 def find_tied_nodes(
@@ -40,11 +40,14 @@ def find_tied_nodes(
     """Return the nodes that tie with the best node on every criterion except the name."""
     strategy, tied = cluster.options.placement_strategy, []
     for entry in entries:
-        same = entry is not best and get_usable_score(entry) == get_usable_score(best)
-        if same and strategy == "balanced":
-            same = compare_capacity(entry.node.capacity, best.node.capacity) == 0
-        if same and (strategy == "minimal" or _order(entry, current)[:2] == _order(best, current)[:2]):
-            tied.append(entry.node)
+        node = entry.node
+        if entry is best or get_usable_score(entry) != get_usable_score(best):
+            continue
+        if strategy == "balanced" and compare_capacity(node.capacity, best.node.capacity) != 0:
+            continue
+        same_load = node.assigned_count == best.node.assigned_count
+        if strategy == "minimal" or (same_load and current not in (node, best.node)):
+            tied.append(node)
     return tied
 
 
@@ -53,7 +56,8 @@ def get_usable_score(entry: ScoreEntry) -> int:
     return entry.score if entry.node.available else -INFINITY
 
 
-def _order(entry: ScoreEntry, current: Node | None) -> tuple[int, bool, str]:
+def _get_tiebreakers(entry: ScoreEntry, current: Node | None) -> tuple[int, bool, str]:
+    """Return the sort key among equally good nodes: the least loaded, then the current one, then by name."""
     node = entry.node
     return node.assigned_count, node is not current, node.name
 
@@ -65,7 +69,7 @@ def _compare_balanced(left: ScoreEntry, right: ScoreEntry, current: Node | None)
     by_capacity = compare_capacity(left.node.capacity, right.node.capacity)
     if by_capacity:
         return by_capacity
-    first, second = _order(left, current), _order(right, current)
+    first, second = _get_tiebreakers(left, current), _get_tiebreakers(right, current)
     return (first > second) - (first < second)
 
 

@@ -16,7 +16,7 @@ from hasim.core.scheduler.placement.colocate import apply_colocation, record_ign
 from hasim.core.scheduler.placement.colocated_scores import add_dependent_scores
 from hasim.core.scheduler.placement.node_assignment import assign, place, record_table
 from hasim.core.scheduler.placement.node_order import find_tied_nodes, sort_by_preference
-from hasim.core.scheduler.placement.utilization import reserve_capacity
+from hasim.core.scheduler.placement.utilization import ban_insufficient_capacity
 from hasim.core.scheduler.unpack.colocation import list_this_with, list_with_this
 from hasim.core.scores import CauseDetail, CauseKind, ScoreEntry
 
@@ -25,11 +25,12 @@ SCORE_LABEL = "pcmk__primitive_assign"
 
 def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fail: bool = True) -> Node | None:
     """Assign a primitive to its best node, after assigning its primaries and applying its colocations."""
+    # A group or clone decides the order in which its children are assigned.
     if resource.parent is not None and not resource.parent.assigning:
         assign(resource.parent, prefer, stop_if_fail)
     if resource.assignment_final:
         return resource.assigned
-    if resource.assigning:
+    if resource.assigning:  # The colocations form a loop.
         return None
     resource.assigning = True
     _apply_colocations(resource)
@@ -40,6 +41,7 @@ def assign_primitive(resource: Primitive, prefer: Node | None = None, stop_if_fa
         resource.next_role = resource.role
     record_table(resource, SCORE_LABEL)
     if cluster.options.fencing_enabled and not cluster.has_fence_device:
+        # Nothing could be recovered safely, so the cluster neither starts nor stops resources.
         resource.managed = False
     if not resource.managed:
         _assign_unmanaged(resource, stop_if_fail)
@@ -91,13 +93,13 @@ def _apply_colocations(resource: Primitive) -> None:
 
 def _apply_this_with(resource: Primitive, colocation: Colocation) -> None:
     """Assign the primary and apply the colocation. Revert an optional colocation that leaves no allowed node."""
-    dispensable = colocation.dependent_role is Role.PROMOTED or -INFINITY < colocation.score < 0
-    before = resource.scores.copy() if dispensable else None
+    may_revert = colocation.dependent_role is Role.PROMOTED or -INFINITY < colocation.score < 0
+    saved_scores = resource.scores.copy() if may_revert else None
     if not colocation.primary.assignment_final:
-        assign(colocation.primary, None, True)
+        assign(colocation.primary)
     apply_colocation(resource, colocation.primary, colocation)
-    if before is not None and not resource.scores.has_usable_node():
-        resource.scores = before
+    if saved_scores is not None and not resource.scores.has_usable_node():
+        resource.scores = saved_scores
         record_ignored(resource, colocation.primary, colocation)
 
 
@@ -110,25 +112,26 @@ def _assign_unmanaged(resource: Primitive, stop_if_fail: bool) -> None:
 
 def _choose_best_entry(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
     """Return the best entry in the resource's score table, or None."""
-    freest = reserve_capacity(resource)
+    freest = ban_insufficient_capacity(resource)
     prefer = prefer or freest
     current = resource.current_node
-    nodes = sort_by_preference(resource.cluster, resource.scores.values(), current)
-    if not nodes:
+    ranked = sort_by_preference(resource.cluster, resource.scores.values(), current)
+    if not ranked:
         return None
-    best = nodes[0]
+    best = ranked[0]
     preferred = resource.scores.get(prefer) if prefer is not None else None
     if preferred is not None and preferred.node.available and preferred.score >= max(best.score, 0):
         return preferred
-    parent = resource.parent
-    if not (isinstance(parent, Clone) and parent.unique) and best.score > 0 and best.node.available:
-        best = _keep_current(best, nodes, current)
+    is_unique_instance = isinstance(resource.parent, Clone) and resource.parent.unique
+    # A tie at a positive score keeps the resource where it is. At 0, the node with fewer resources wins.
+    if not is_unique_instance and best.score > 0 and best.node.available:
+        best = _keep_current(best, ranked, current)
         if best.score >= INFINITY and current is not None and current.available:
-            count = sum(entry.score == best.score and entry.node.available for entry in nodes)
+            count = sum(entry.score == best.score and entry.node.available for entry in ranked)
             if count > 1:
                 resource.cluster.diagnostics.append(TieDiagnostic(resource, best.node, count))
     if resource.cluster.explain and best.node is not current:
-        resource.tied_nodes = find_tied_nodes(resource.cluster, best, nodes, current)
+        resource.tied_nodes = find_tied_nodes(resource.cluster, best, ranked, current)
     return best
 
 

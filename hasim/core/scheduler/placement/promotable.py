@@ -39,9 +39,10 @@ def get_promotion_score(resource: Resource, node: Node) -> tuple[int, bool]:
     """Return the promotion score of an instance or member on `node`, and whether it defaulted to 0."""
     if not isinstance(resource, Primitive):
         parts = [get_promotion_score(child, node) for child in resource.children]
-        return sum(score for score, _ in parts), all(default for _, default in parts)
-    if not _applies(resource, node):
+        return sum(score for score, _ in parts), all(is_unset for _, is_unset in parts)
+    if not _does_score_apply(resource, node):
         return 0, True
+    # The agent sets this attribute to say how suitable its instance is for promotion.
     name = resource.attribute_name
     value = _get_attribute(resource, node, f"master-{name}")
     if value is None and not resource.unique:
@@ -56,18 +57,20 @@ def _get_attribute(resource: Primitive, node: Node, name: str) -> str | None:
     return node.attributes.get(name)
 
 
-def _applies(resource: Primitive, node: Node) -> bool:
+def _does_score_apply(resource: Primitive, node: Node) -> bool:
     """Return whether the promotion score on `node` applies to this instance rather than to a sibling instance."""
     entry = resource.scores.get(node)
     if entry is None or entry.score < 0:
         return False
     if not resource.unique:
-        same = [leaf for leaf in resource.top.leaves() if leaf.configured_id == resource.configured_id]
-        active = next((leaf for leaf in same if node in leaf.active_on), None)
+        # Anonymous instances share one attribute per node. It belongs to the instance that is active there, if any.
+        siblings = [leaf for leaf in resource.top.leaves() if leaf.configured_id == resource.configured_id]
+        active = next((leaf for leaf in siblings if node in leaf.active_on), None)
         if active is resource:
             return True
-        if active is None and any(node in leaf.known_on for leaf in same):
+        if active is None and any(node in leaf.known_on for leaf in siblings):
             return True
+    # Before any probe, as when the cluster starts, the stored score is all there is to go by.
     if not resource.active_on and not resource.known_on:
         return True
     return node in resource.known_on or node in resource.active_on
@@ -104,16 +107,16 @@ class _PromotionChooser:
                 self._rate_on(instance, node)
 
     def _rate_on(self, instance: Resource, node: Node) -> None:
+        """Add up the score from the agent and those from the locations and colocations of the promoted role."""
         rating = ScoreEntry(node)
-        coming = instance.effective_next_role
-        if coming in (Role.UNKNOWN, Role.STARTED):
-            score, default = get_promotion_score(instance, node)
-            score = -1 if default else score
-            rating.put(
-                score,
-                self.cluster.cause(CauseKind.PROMOTION, score, detail=CauseDetail.of("not-set") if default else None),
-            )
-        elif coming in (Role.UNPROMOTED, Role.STOPPED):
+        next_role = instance.effective_next_role
+        if next_role in (Role.UNKNOWN, Role.STARTED):
+            score, is_unset = get_promotion_score(instance, node)
+            # An instance whose agent has set no score is promoted only if a constraint favors it.
+            score = -1 if is_unset else score
+            detail = CauseDetail.of("not-set") if is_unset else None
+            rating.put(score, self.cluster.cause(CauseKind.PROMOTION, score, detail=detail))
+        elif next_role in (Role.UNPROMOTED, Role.STOPPED):
             rating.put(-INFINITY, self.cluster.cause(CauseKind.TARGET_ROLE, -INFINITY))
         else:
             rating.put(instance.priority, self.cluster.cause(CauseKind.PROMOTION, instance.priority))
@@ -123,7 +126,7 @@ class _PromotionChooser:
             delta = apply_colocation(instance, colocation.primary, colocation)
             rating.add(delta, self._build_cause(colocation.id, colocation.primary, delta) if delta else None)
         instance.priority = rating.score
-        if coming is Role.PROMOTED:
+        if next_role is Role.PROMOTED:
             rating.put(INFINITY, self.cluster.cause(CauseKind.TARGET_ROLE, INFINITY))
         self.scores[instance] = rating
 
@@ -149,20 +152,22 @@ class _PromotionChooser:
             if rating.score >= 0 and entry is not None:
                 entry.score = arithmetic.add(entry.score, rating.score)
                 entry.causes += rating.causes
+        # Resources that run with the promoted instance have a say in where it is.
         for colocation in list_with_this(clone):
             if colocation.primary_role is Role.PROMOTED and has_influence(colocation):
-                how = ScoreMergeOptions(clone, active=True, nonnegative=True)
+                options = ScoreMergeOptions(clone, active=True, nonnegative=True)
                 clone.scores = add_colocated_scores(
-                    colocation.dependent, clone.scores, colocation, colocation.score / INFINITY, how
+                    colocation.dependent, clone.scores, colocation, colocation.score / INFINITY, options
                 )
         self._check_tickets()
         for instance in clone.children:
-            self._set_final(instance)
+            self._finalize_score(instance)
         order = InstanceOrder()
         clone.children.sort(key=cmp_to_key(lambda left, right: self._compare(order, left, right)))
         clone.merging_scores = False
 
     def _check_tickets(self) -> None:
+        """Prevent all promotions if the promoted role depends on a ticket that this site cannot use."""
         for constraint in self.clone.tickets:
             ticket = self.cluster.tickets.get(constraint.ticket, Ticket(constraint.ticket))
             if constraint.role is Role.PROMOTED and (ticket.standby or not ticket.granted):
@@ -173,7 +178,8 @@ class _PromotionChooser:
                     detail=CauseDetail.of("ticket", ticket=constraint.ticket),
                 )
 
-    def _set_final(self, instance: Resource) -> None:
+    def _finalize_score(self, instance: Resource) -> None:
+        """Give a candidate the merged score of its node. An unmanaged instance that is promoted stays promoted."""
         node = get_single_node(instance)
         rating = self.scores.get(instance)
         if not instance.managed and instance.effective_next_role is Role.PROMOTED and node is not None:
@@ -192,6 +198,7 @@ class _PromotionChooser:
         return -INFINITY if rating is None else rating.score
 
     def _compare(self, order: InstanceOrder, left: Resource, right: Resource) -> int:
+        """Prefer the higher score and then the higher current role, so that a tie does not move the promoted role."""
         by_score = self._get_score(right) - self._get_score(left)
         return by_score or right.current_role - left.current_role or order.compare(left, right)
 
@@ -200,8 +207,9 @@ class _PromotionChooser:
         promoted = 0
         for instance in self.clone.children:
             self._record(instance)
-            wanted = self._get_score(instance) >= 0 and (promoted < self.clone.promoted_max or not self.clone.managed)
-            entry = self._find_promotion_entry(instance) if wanted else None
+            below_limit = promoted < self.clone.promoted_max or not self.clone.managed
+            is_candidate = below_limit and self._get_score(instance) >= 0
+            entry = self._find_promotion_entry(instance) if is_candidate else None
             if entry is None or (self.cluster.frozen_without_quorum and instance.current_role is not Role.PROMOTED):
                 _leave_unpromoted(instance)
                 continue
@@ -212,6 +220,7 @@ class _PromotionChooser:
                     part.next_role = Role.PROMOTED
 
     def _record(self, instance: Resource) -> None:
+        """Record an instance's promotion score for ``crm_simulate -s``."""
         rating = self.scores.get(instance)
         if rating is not None:
             record = ScoreRecord("", instance.id, rating.node.name, rating.score, rating.causes)

@@ -18,7 +18,7 @@ from hasim.core.scheduler.unpack.colocation import list_this_with, list_with_thi
 from hasim.core.scores import CauseDetail, CauseKind
 
 
-def reserve_capacity(resource: Primitive) -> Node | None:
+def ban_insufficient_capacity(resource: Primitive) -> Node | None:
     """Ban the nodes that lack the capacity for `resource` and all resources that must be colocated with it.
 
     If no node can hold all of them, ban only the nodes that cannot hold the resource itself, and return the node with
@@ -30,18 +30,18 @@ def reserve_capacity(resource: Primitive) -> Node | None:
     needed = _sum_utilization(_collect_colocated(resource, {}))
     usable = [entry for entry in resource.scores.values() if entry.node.available and entry.score >= 0]
     freest: Node | None = None
-    capable = 0
+    fitting_nodes = 0
     for entry in usable:
-        capable += _has_capacity(entry.node, needed)
+        fitting_nodes += _has_capacity(entry.node, needed)
         if freest is None or compare_capacity(entry.node.capacity, freest.capacity) < 0:
             freest = entry.node
-    if not capable:
+    if not fitting_nodes:
         needed = dict(resource.utilization)
     for entry in resource.scores.values():
         if entry.node.available and not _has_capacity(entry.node, needed):
             detail = _describe_shortage(entry.node, needed) if cluster.explain else None
             entry.ban(cluster.cause(CauseKind.CAPACITY, -INFINITY, detail=detail))
-    return None if capable else freest
+    return None if fitting_nodes else freest
 
 
 def _has_capacity(node: Node, needed: Mapping[str, int]) -> bool:
@@ -93,6 +93,7 @@ def _sum_utilization(resources: dict[Resource, None]) -> dict[str, int]:
 
 
 def _add_utilization(resource: Resource, together: dict[Resource, None], total: dict[str, int]) -> None:
+    """Add what a resource needs on one node to `total`, except for children that `together` already counts."""
     match resource:
         case Primitive():
             for name, amount in resource.utilization.items():
@@ -109,6 +110,7 @@ def _add_utilization(resource: Resource, together: dict[Resource, None], total: 
 
 
 def _add_clone_utilization(clone: Clone, together: dict[Resource, None], total: dict[str, int]) -> None:
+    """Count a single instance of a clone, preferably one that has a member among the colocated resources."""
     if any(instance in together for instance in clone.children):
         return
     for instance in clone.children:

@@ -55,31 +55,34 @@ def make_bundle(builder: ResourceBuilder, element: Element) -> Bundle | None:
         bundle.inner.notify = any(is_true(child.meta.get("notify")) for child in bundle.inner.children)
         bundle.children.append(bundle.inner)
     builder.cluster.sort_nodes()
+    # A bundle cannot run inside the containers of a bundle.
     for node in [node for node in bundle.scores if node.default_entry.discovery is ResourceDiscovery.NEVER]:
         del bundle.scores[node]
     return bundle
 
 
 def _add_replica(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, number: int, address: str) -> None:
-    container = _make(builder, bundle, build_container(config, number, address))
+    """Create one container, with its IP address and the connection to its bundled instance if it has them."""
+    container = _add_primitive(builder, bundle, build_container(config, number, address))
     replica = Replica(bundle, number, container, address=address)
     container.replica = replica
     bundle.replicas.append(replica)
     if address:
-        replica.ip = _make(builder, bundle, build_address(config, number, address))
+        replica.ip = _add_primitive(builder, bundle, build_address(config, number, address))
         replica.ip.replica = replica
     if bundle.inner is None:
         return
     child = bundle.inner.children[number]
     assert isinstance(child, Primitive)  # Only primitives can be bundled.
     child.replica, replica.child = replica, child
+    # It is the container that takes up capacity on the host.
     container.utilization, child.utilization = child.utilization, {}
     _connect(builder, bundle, config, replica)
     if address:
         child.meta["external-ip"] = address
 
 
-def _make(builder: ResourceBuilder, bundle: Bundle, element: Element) -> Primitive:
+def _add_primitive(builder: ResourceBuilder, bundle: Bundle, element: Element) -> Primitive:
     primitive = builder.make(element, bundle)
     assert isinstance(primitive, Primitive)  # The generated element is always valid.
     bundle.children.append(primitive)
@@ -96,21 +99,19 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
         name = f"{bundle.id}-remote-{replica.number}"
     node = _get_guest_node(cluster, name)
     replica.node = node
+    # The bundled instance runs and is probed on this guest node only.
     child.exclusive_discovery = True
     entry = ScoreEntry(node, discovery=ResourceDiscovery.EXCLUSIVE)
-    entry.put(
-        _BUNDLED_RESOURCE_SCORE,
-        cluster.cause(
-            CauseKind.LAUNCHER,
-            _BUNDLED_RESOURCE_SCORE,
-            detail=CauseDetail.of("container", container=replica.container.id),
-        ),
-    )
+    detail = CauseDetail.of("container", container=replica.container.id)
+    entry.put(_BUNDLED_RESOURCE_SCORE, cluster.cause(CauseKind.LAUNCHER, _BUNDLED_RESOURCE_SCORE, detail=detail))
     child.scores = ScoreTable({node: entry})
     banned = ScoreEntry(node, discovery=ResourceDiscovery.EXCLUSIVE)
     banned.ban(cluster.cause(CauseKind.LAUNCHER, -INFINITY))
     clone.scores[node] = banned
-    connection = _make(builder, bundle, build_replica_connection(config, name, replica.container.id, replica.address))
+    # The connection itself must run on a cluster node.
+    connection = _add_primitive(
+        builder, bundle, build_replica_connection(config, name, replica.container.id, replica.address)
+    )
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY, detail=CauseDetail.of("remote-node"))
     connection.scores.ban_others(lambda allowed: not allowed.is_remote, cause)
     connection.replica, replica.connection = replica, connection
@@ -127,11 +128,11 @@ def _get_guest_node(cluster: WorkingSet, name: str) -> Node:
     node.default_entry.discovery = ResourceDiscovery.NEVER
     for top in cluster.resources:
         for resource in top.walk():
-            _close(resource, node)
+            _ban_and_skip_probes(resource, node)
     return node
 
 
-def _close(resource: Resource, node: Node) -> None:
+def _ban_and_skip_probes(resource: Resource, node: Node) -> None:
     entry = resource.scores.get(node)
     if entry is not None:
         entry.ban(resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY))

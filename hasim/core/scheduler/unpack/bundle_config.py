@@ -156,8 +156,8 @@ def _increment_address(address: str) -> str:
         parsed = ip_address(address)
     except ValueError:
         return address
-    if parsed.version == 4 and int(parsed) & 0xFF == 254:
-        return str(parsed + 3)
+    if parsed.version == 4 and parsed.packed[-1] == 254:
+        return str(parsed + 3)  # Skip .255 and .0.
     return str(parsed + 1)
 
 

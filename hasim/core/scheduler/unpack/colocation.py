@@ -36,7 +36,7 @@ def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
         return
     names = element.get("rsc") or "", element.get("with-rsc") or ""
     collective = [is_collective_name(cluster, name) for name in names]
-    if all(collective):
+    if all(collective):  # A tag or template is allowed on one side only.
         return
     if any(collective):
         _unpack_collective(cluster, element, score, names)
@@ -45,7 +45,7 @@ def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
     if dependent is not None and primary is not None:
         roles = _parse_role(element.get("rsc-role")), _parse_role(element.get("with-rsc-role"))
         attribute = element.get("node-attribute") or DEFAULT_ATTRIBUTE
-        _configure(cluster, element, score, dependent, primary, roles, attribute)
+        _add_configured(cluster, element, score, dependent, primary, roles, attribute)
 
 
 def _parse_role(text: str | None) -> Role:
@@ -59,7 +59,7 @@ def _unpack_collective(cluster: WorkingSet, element: Element, score: int, names:
     roles = _parse_role(element.get("rsc-role")), _parse_role(element.get("with-rsc-role"))
     for dependent in resolve(cluster, names[0]):
         for primary in resolve(cluster, names[1]):
-            _configure(cluster, element, score, dependent, primary, roles)
+            _add_configured(cluster, element, score, dependent, primary, roles)
 
 
 def _unpack_sets(cluster: WorkingSet, element: Element, score: int, sets: Sequence[Element]) -> None:
@@ -76,6 +76,7 @@ def _is_sequential(resource_set: Element) -> bool:
 
 
 def _colocate_within_set(cluster: WorkingSet, element: Element, score: int, resource_set: Element) -> None:
+    """Chain each member of a set to its neighbor. With a negative score, keep every pair of members apart."""
     own_score = resource_set.get("score")
     score = score if own_score is None else parse_score(own_score)
     if score == 0 or not _is_sequential(resource_set):
@@ -86,14 +87,15 @@ def _colocate_within_set(cluster: WorkingSet, element: Element, score: int, reso
     for index, later in enumerate(members):
         if score < 0:
             for earlier in members[:index]:
-                _configure(cluster, element, score, later, earlier, (role, role), id=resource_set.id)
+                _add_configured(cluster, element, score, later, earlier, (role, role), id=resource_set.id)
         elif index > 0:
             earlier = members[index - 1]
             pair = (later, earlier) if grouped else (earlier, later)
-            _configure(cluster, element, score, *pair, (role, role), id=resource_set.id, influenced_by=later)
+            _add_configured(cluster, element, score, *pair, (role, role), id=resource_set.id, influenced_by=later)
 
 
 def _colocate_sets(cluster: WorkingSet, element: Element, score: int, first: Element, second: Element) -> None:
+    """Colocate the set `first` with the set `second`. A sequential set is a chain, so one end stands for all of it."""
     dependents, primaries = list_members(cluster, first), list_members(cluster, second)
     if _is_sequential(first):
         dependents = dependents[:1]
@@ -102,10 +104,10 @@ def _colocate_sets(cluster: WorkingSet, element: Element, score: int, first: Ele
     roles = _parse_role(first.get("role")), _parse_role(second.get("role"))
     for dependent in dependents:
         for primary in primaries:
-            _configure(cluster, element, score, dependent, primary, roles)
+            _add_configured(cluster, element, score, dependent, primary, roles)
 
 
-def _configure(
+def _add_configured(
     cluster: WorkingSet,
     element: Element,
     score: int,
@@ -117,6 +119,7 @@ def _configure(
     id: str = "",
     influenced_by: Resource | None = None,
 ) -> None:
+    """Add a colocation from the configuration. Its ``influence`` defaults to the dependent's ``critical`` option."""
     configured = parse_boolean(element.get("influence"))
     influence = (influenced_by or dependent).critical if configured is None else configured
     colocation = Colocation(id or element.id, dependent, primary, score, *roles, attribute, influence)
@@ -129,8 +132,8 @@ def add_colocation(cluster: WorkingSet, colocation: Colocation) -> bool:
     if colocation.score == 0:
         return False
     cluster.colocations.append(colocation)
-    insert(colocation.dependent.this_with, colocation, by_primary=True)
-    insert(colocation.primary.with_this, colocation, by_primary=False)
+    insert(colocation.dependent.this_with, colocation, as_dependent=True)
+    insert(colocation.primary.with_this, colocation, as_dependent=False)
     return True
 
 
@@ -152,15 +155,16 @@ _Key = tuple[int, int, bool, str]
 
 
 def _rank(resource: Resource) -> _Key:
+    """Return a sort key: highest priority first, then bundles, clones (promotable first), groups, and primitives."""
     kind = next((rank for resource_type, rank in _KINDS if isinstance(resource, resource_type)), 0)
     return -resource.priority, -kind, not resource.promotable, resource.id
 
 
-def insert(colocations: list[Colocation], new: Colocation, *, by_primary: bool) -> None:
-    """Insert `new` into a sorted list, before colocations of the same rank."""
-    rank = _rank(new.primary if by_primary else new.dependent)
+def insert(colocations: list[Colocation], new: Colocation, *, as_dependent: bool) -> None:
+    """Insert `new` into a list that is sorted by the resource on the other side, before those of the same rank."""
+    rank = _rank(new.primary if as_dependent else new.dependent)
     for index, other in enumerate(colocations):
-        if _rank(other.primary if by_primary else other.dependent) >= rank:
+        if _rank(other.primary if as_dependent else other.dependent) >= rank:
             colocations.insert(index, new)
             return
     colocations.append(new)
@@ -169,46 +173,43 @@ def insert(colocations: list[Colocation], new: Colocation, *, by_primary: bool) 
 def list_this_with(resource: Resource) -> list[Colocation]:
     """Return the colocations in which `resource` is the dependent, including those inherited from its ancestors."""
     colocations: list[Colocation] = []
-    _collect(resource, resource, colocations, by_primary=True)
+    _collect(resource, resource, colocations, as_dependent=True)
     return colocations
 
 
 def list_with_this(resource: Resource) -> list[Colocation]:
     """Return the colocations in which `resource` is the primary, including those inherited from its ancestors."""
     colocations: list[Colocation] = []
-    _collect(resource, resource, colocations, by_primary=False)
+    _collect(resource, resource, colocations, as_dependent=False)
     return colocations
 
 
-def _collect(resource: Resource, origin: Resource, collected: list[Colocation], *, by_primary: bool) -> None:
-    match resource:
-        case Primitive():
-            if resource is origin:
-                _merge(collected, _get_direct_colocations(resource, by_primary), by_primary)
-                if resource.parent is not None:
-                    _collect(resource.parent, origin, collected, by_primary=by_primary)
-            else:
-                for colocation in _get_direct_colocations(resource, by_primary):
-                    if colocation.explicit:
-                        insert(collected, colocation, by_primary=by_primary)
-        case Group() if by_primary:
-            _collect_of_dependent_group(resource, origin, collected)
-        case Group():
-            if origin is resource or (resource.children and origin is resource.children[-1]):
-                _merge(collected, _get_direct_colocations(resource, by_primary), by_primary)
-                if resource.parent is not None:
-                    _collect(resource.parent, origin, collected, by_primary=by_primary)
-                if resource.colocated:
-                    for member in resource.children:
-                        if member is not origin:
-                            _collect(member, origin, collected, by_primary=by_primary)
-        case Bundle():
-            if _is_placed_by(resource, origin):
-                _merge(collected, _get_direct_colocations(resource, by_primary), by_primary)
-        case _:
-            _merge(collected, _get_direct_colocations(resource, by_primary), by_primary)
-            if resource.parent is not None:
-                _collect(resource.parent, origin, collected, by_primary=by_primary)
+def _collect(resource: Resource, origin: Resource, collected: list[Colocation], *, as_dependent: bool) -> None:
+    """Add the colocations of `resource` that affect `origin`, which is that resource, a descendant, or a relative.
+
+    `as_dependent` selects the colocations in which `resource` is the dependent rather than the primary.
+    """
+    own = resource.this_with if as_dependent else resource.with_this
+    if resource is not origin:
+        if isinstance(resource, Primitive):  # Another member of the group contributes only what is configured.
+            for colocation in own:
+                if colocation.explicit:
+                    insert(collected, colocation, as_dependent=as_dependent)
+            return
+        # A group follows other resources with its first member, and is followed at its last member.
+        if isinstance(resource, Group) and origin is not resource.children[0 if as_dependent else -1]:
+            if as_dependent:
+                _collect_behind_unmanaged(resource, origin, collected)
+            return
+        if isinstance(resource, Bundle) and not _is_placed_by(resource, origin):
+            return
+    _merge(collected, own, as_dependent)
+    if resource.parent is not None:
+        _collect(resource.parent, origin, collected, as_dependent=as_dependent)
+    if isinstance(resource, Group) and resource.colocated:
+        for member in resource.children:
+            if member is not origin:
+                _collect(member, origin, collected, as_dependent=as_dependent)
 
 
 def _is_placed_by(bundle: Bundle, origin: Resource) -> bool:
@@ -218,34 +219,24 @@ def _is_placed_by(bundle: Bundle, origin: Resource) -> bool:
     clone = bundle.inner
     if clone is None or not clone.promotable:
         return False
-    return clone.promotion_started if origin is clone else clone.contains(origin) and origin.assignment_final
+    if origin is clone:
+        return clone.promotion_started
+    return clone.contains(origin) and origin.assignment_final
 
 
-def _get_direct_colocations(resource: Resource, by_primary: bool) -> list[Colocation]:
-    return resource.this_with if by_primary else resource.with_this
-
-
-def _collect_of_dependent_group(group: Group, origin: Resource, collected: list[Colocation]) -> None:
-    if origin is group or (group.children and origin is group.children[0]):
-        _merge(collected, group.this_with, True)
-        if group.parent is not None:
-            _collect(group.parent, origin, collected, by_primary=True)
-        if group.colocated:
-            for member in group.children:
-                if member is not origin:
-                    _collect(member, origin, collected, by_primary=True)
-        return
+def _collect_behind_unmanaged(group: Group, origin: Resource, collected: list[Colocation]) -> None:
+    """Add a group's mandatory colocations if a member before `origin` is unmanaged."""
     for member in group.children:
         if member is origin:
             return
         if not member.managed:  # An unmanaged member cannot move, so `origin` must apply these colocations itself.
             for colocation in group.this_with:
                 if colocation.score >= INFINITY:
-                    insert(collected, colocation, by_primary=True)
+                    insert(collected, colocation, as_dependent=True)
             return
 
 
-def _merge(collected: list[Colocation], extra: Iterable[Colocation], by_primary: bool) -> None:
+def _merge(collected: list[Colocation], extra: Iterable[Colocation], as_dependent: bool) -> None:
     """Merge `extra` into `collected`.
 
     If `collected` is not empty, the first element of `extra` is added once per element of `extra`, and the others are
@@ -258,7 +249,7 @@ def _merge(collected: list[Colocation], extra: Iterable[Colocation], by_primary:
         collected.extend(added)
         return
     for _ in added:
-        insert(collected, added[0], by_primary=by_primary)
+        insert(collected, added[0], as_dependent=as_dependent)
 
 
 def has_influence(colocation: Colocation, primary: Resource | None = None) -> bool:
@@ -267,4 +258,5 @@ def has_influence(colocation: Colocation, primary: Resource | None = None) -> bo
     dependent = colocation.dependent
     if isinstance(dependent, Primitive) and dependent.may_nest and not primary.failed and len(primary.active_on) == 1:
         return False  # A healthy, active container does not move to follow its connection.
+    # Without influence, a dependent cannot move its primary, but still has a say in where it starts.
     return colocation.influence or not primary.active_on

@@ -19,17 +19,13 @@ def measure_health(cluster: WorkingSet) -> None:
     """Set each node's health to the sum of its health attributes, or None if there is no health strategy."""
     if cluster.options.health_strategy != "none":
         for node in cluster.nodes:
-            node.health = _sum_health(cluster, node, cluster.options.health_base if _counts_base(cluster) else 0)
+            node.health = _sum_health(cluster, node)
 
 
-def _counts_base(cluster: WorkingSet) -> bool:
-    return cluster.options.health_strategy == "progressive"
-
-
-def _sum_health(cluster: WorkingSet, node: Node, base: int) -> int:
+def _sum_health(cluster: WorkingSet, node: Node) -> int:
     options = cluster.options
     colors = {"red": options.health_red, "yellow": options.health_yellow, "green": options.health_green}
-    total = base
+    total = options.health_base if options.health_strategy == "progressive" else 0
     for name, value in node.attributes.items():
         if name.startswith(_PREFIX):
             color = colors.get(value.lower())

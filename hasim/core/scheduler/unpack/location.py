@@ -43,7 +43,7 @@ def unpack_location(cluster: WorkingSet, element: Element) -> None:
     """Unpack one ``rsc_location`` element."""
     for single in upgrade_location(element):
         for target in _iter_targets(cluster, single):
-            location = _read(cluster, single, target)
+            location = _read_location(cluster, single, target)
             if location is not None:
                 add_location(cluster, location)
 
@@ -84,7 +84,8 @@ def match_pattern(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
             yield _Target(resource, groups=match.groups())
 
 
-def _read(cluster: WorkingSet, element: Element, target: _Target) -> Location | None:
+def _read_location(cluster: WorkingSet, element: Element, target: _Target) -> Location | None:
+    """Return the constraint for one resource, from a node and a score or from a rule. Return None if it is invalid."""
     role = target.role or element.get("role")
     node_name, score = element.get("node"), target.score or element.get("score")
     if node_name is not None and score is not None:
@@ -110,6 +111,7 @@ def _parse_role(text: str | None) -> Role:
 
 
 def _score_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterator[NodeScore]:
+    """Yield a score for each node that matches a rule: a fixed one, or the node's value of ``score-attribute``."""
     attribute = rule.get("score-attribute") if rule.get("score") is None else None
     if attribute is not None:
         attribute = expand_groups(attribute, target.groups)
@@ -152,8 +154,8 @@ def _read_attribute_score(text: str | None, *, always: bool) -> int | None:
         return -INFINITY if text is None else parse_score(text)
     if not text:
         return None
-    score = parse_score(text, -1)
-    return None if score == -1 and parse_score(text, 1) == 1 else score
+    is_valid = parse_score(text, default=0) == parse_score(text, default=1)  # Valid text ignores the default.
+    return parse_score(text) if is_valid else None
 
 
 # Applying location constraints
@@ -169,6 +171,7 @@ def apply_location(resource: Resource, location: Location, *, factor: int = 1) -
     """Apply `location` to `resource` and its descendants. A factor of 0 only adds the missing nodes."""
     apply_to_table(resource, location, factor)
     if isinstance(resource, Group):
+        # The members' scores are added up later, so only the first one gets the score. Otherwise, it would multiply.
         for index, member in enumerate(resource.children):
             apply_location(member, location, factor=factor if index == 0 or not resource.colocated else 0)
     elif isinstance(resource, Clone):

@@ -24,7 +24,7 @@ def unpack_node_state(cluster: WorkingSet, node: Node, state: Element) -> None:
     node.seen = True
     node.standby = is_true(node.attributes.get("standby"))
     node.maintenance = is_true(node.attributes.get("maintenance"))
-    node.shutting_down = node.attributes.get("shutdown", "0") not in ("", "0")
+    node.shutting_down = node.shutdown_requested
     _Membership(cluster, node, state).decide()
     _set_default_score(cluster, node)
     if node.online and not cluster.quorate and cluster.options.no_quorum_policy == "fence":
@@ -44,10 +44,10 @@ class _Membership:
     def __init__(self, cluster: WorkingSet, node: Node, state: Element) -> None:
         self.cluster = cluster
         self.node = node
-        self.member = _parse_since(state.get("in_ccm"), cluster.now)
+        self.member_since = _parse_since(state.get("in_ccm"), cluster.now)
         """The Unix time at which the node became a member, 0 if it is not a member, or -1 if it was never seen."""
-        self.peer = _parse_peer_state(state.get("crmd"))
-        """The equivalent of `member` for the controller's process group."""
+        self.controller_since = _parse_peer_state(state.get("crmd"))
+        """The equivalent of `member_since` for the controller's process group."""
         self.join = state.get("join") or cluster.policy.default_join
         self.expected = state.get("expected") or "down"
 
@@ -58,49 +58,58 @@ class _Membership:
             self._decide_without_fencing()
 
     def _decide_without_fencing(self) -> None:
+        """Count a node as online only if Corosync sees it and its controller has joined."""
         node = self.node
-        if self.member > 0 and self.peer > 0 and self.join == "member":
+        if self.member_since > 0 and self.controller_since > 0 and self.join == "member":
             node.online = True
-        elif self.member > 0 and self.peer <= 0 and self.expected == "member" and not node.shutting_down:
+        elif (
+            self.member_since > 0
+            and self.controller_since <= 0
+            and self.expected == "member"
+            and not node.shutting_down
+        ):
             mark_unclean(self.cluster, node, Reason(ReasonKind.UNEXPECTEDLY_DOWN))
 
     def _decide_with_fencing(self) -> None:
+        """Fence a node that is not where the cluster expects it to be, because it may still be running resources."""
         node = self.node
-        node.online = self.member > 0
-        if node.shutting_down:
-            node.online = self.peer > 0
-        elif self.member < 0:
+        node.online = self.member_since > 0
+        if node.shutting_down:  # It has announced that it is leaving.
+            node.online = self.controller_since > 0
+        elif self.member_since < 0:
             self._fence(ReasonKind.NOT_SEEN)
         elif self.join == "banned":
             self._fence(ReasonKind.CRITERIA)
         elif _wants_termination(node):
-            if self.member > 0 or self.peer > 0 or self.join not in ("", "down"):
+            if self.member_since > 0 or self.controller_since > 0 or self.join not in ("", "down"):
                 self._fence(ReasonKind.REQUESTED)
         elif self.expected == "down":
             self._handle_expected_down()
-        elif self.member <= 0:
+        elif self.member_since <= 0:
             self._fence(ReasonKind.LEFT, priority_delay=True)
-        elif self.peer <= 0:
+        elif self.controller_since <= 0:
             self._fence(ReasonKind.NO_PROCESS)
         elif self.join == "member":
-            pass
+            pass  # The node is healthy.
         elif self.join in ("pending", "down"):
             node.pending = node.standby = True
         else:
             self._fence(ReasonKind.UNKNOWN_STATE)
 
     def _handle_expected_down(self) -> None:
+        """Handle a node that was cleanly down. If it is on its way back, it runs nothing until it has joined."""
         if self._is_pending_too_long():
             self._fence(ReasonKind.PENDING)
-        elif self.member > 0 or self.peer > 0:
+        elif self.member_since > 0 or self.controller_since > 0:
             self.node.pending = self.node.standby = True
 
     def _is_pending_too_long(self) -> bool:
+        """Return whether a Corosync member's controller has missed node-pending-timeout, and recheck at that time."""
         timeout = self.cluster.options.node_pending_timeout
-        if timeout <= 0 or self.member <= 0 or self.peer > 0:
+        if timeout <= 0 or self.member_since <= 0 or self.controller_since > 0:
             return False
-        self.cluster.rules.boundaries.append(self.member + timeout)
-        return self.cluster.now >= self.member + timeout
+        self.cluster.rules.boundaries.append(self.member_since + timeout)
+        return self.cluster.now >= self.member_since + timeout
 
     def _fence(self, kind: ReasonKind, *, priority_delay: bool = False) -> None:
         request_fencing(self.cluster, self.node, Reason(kind), priority_delay=priority_delay)
@@ -117,6 +126,7 @@ def _parse_since(text: str | None, now: int) -> int:
 
 
 def _parse_peer_state(text: str | None) -> int:
+    """Parse ``crmd``, which is a Unix time or a word. The result is positive if the controller is online."""
     if text is None or text == "offline":
         return 0
     return 1 if text == "online" else parse_integer(text) or 0

@@ -35,6 +35,7 @@ def determine_online(node: Node) -> None:
         node.online = True
         if connection.next_role is Role.STOPPED:
             node.shutting_down = True
+    # A guest node goes down with its launcher or its host, and must be recovered unless it stopped cleanly.
     host = connection.active_on[0] if launcher is not None and len(connection.active_on) == 1 else None
     if launcher is not None and launcher.failed:
         node.online, node.needs_reset = False, True
@@ -55,15 +56,15 @@ def read_remote_state(cluster: WorkingSet, node: Node, state: Element) -> None:
     transient = state.first("transient_attributes") or Element("transient_attributes")
     read_attributes(cluster, node, transient, "instance_attributes", transient=True)
     node.seen = True
-    if node.attributes.get("shutdown", "0") not in ("", "0"):
+    if node.shutdown_requested:
         node.shutting_down = True
     if is_true(node.attributes.get("standby")):
         node.standby = True
     connection = node.connection
     if is_true(node.attributes.get("maintenance")) or (connection is not None and not connection.managed):
         node.maintenance = True
-    wanted = node.attributes.get("resource-discovery-enabled")
-    if wanted is not None and not is_true(wanted) and (node.is_guest or cluster.options.fencing_enabled):
+    discovery = node.attributes.get("resource-discovery-enabled")
+    if discovery is not None and not is_true(discovery) and (node.is_guest or cluster.options.fencing_enabled):
         node.probes_allowed = False
 
 

@@ -33,18 +33,20 @@ def expand_template(element: Element, template: Element) -> Element:
     role.
     """
     kept = [child for child in template.children if child.tag != "operations"]
-    theirs, own = template.first("operations"), element.first("operations")
-    if theirs is not None and own is None:
+    template_operations, own_operations = template.first("operations"), element.first("operations")
+    if template_operations is not None and own_operations is None:
         kept = list(template.children)
-    children = [_merge(theirs, child) if theirs and child is own else child for child in element.children]
+    children = [
+        _merge_operations(template_operations, child) if template_operations and child is own_operations else child
+        for child in element.children
+    ]
     return Element(element.tag, {**template.attributes, "id": element.id}, (*kept, *children))
 
 
-def _merge(theirs: Element, own: Element) -> Element:
-    taken = {_get_name_and_role(operation) for operation in own.all("op")}
-    return own.with_children(
-        (*own.children, *(inherited for inherited in theirs.all("op") if _get_name_and_role(inherited) not in taken))
-    )
+def _merge_operations(template_operations: Element, own_operations: Element) -> Element:
+    taken = {_get_name_and_role(operation) for operation in own_operations.all("op")}
+    inherited = [op for op in template_operations.all("op") if _get_name_and_role(op) not in taken]
+    return own_operations.with_children((*own_operations.children, *inherited))
 
 
 def _get_name_and_role(operation: Element) -> tuple[str, str]:
@@ -162,6 +164,7 @@ class ResourceBuilder:
             connection.reconnect_interval = parse_duration(interval)
             connection.failure_timeout = to_seconds(connection.reconnect_interval)
         if "container" in connection.meta:
+            # A guest node's connection follows its launcher, so it is allowed everywhere, even in an opt-in cluster.
             for node in self.cluster.nodes:
                 if node.default_entry.discovery is not ResourceDiscovery.NEVER:
                     connection.scores.entry(node)
@@ -182,6 +185,7 @@ class ResourceBuilder:
         return expand_template(element, template)
 
     def _read_operations(self, primitive: Primitive) -> None:
+        """Index the operations by name and interval, which is all that identifies them in the history."""
         resolve = self.cluster.rules.references.resolve
         for block in primitive.element.all("operations"):
             target = resolve(block)
@@ -218,9 +222,10 @@ class ResourceBuilder:
             self.cluster.by_id.pop(clone.id, None)
             return None
         self._read_clone_options(clone, classes)
-        if child.tag == "primitive" and clone.is_promotable and classes != ["ocf"]:
+        if child.tag == "primitive" and clone.is_promotable and classes != ["ocf"]:  # Only OCF agents can promote.
             self.cluster.by_id.pop(clone.id, None)
             return None
+        # With clone-max=0, one orphan instance remains, to which a history can be matched.
         for number in range(max(clone.clone_max, 1)):
             self.add_instance(clone, number, removed=clone.clone_max == 0)
         return clone
@@ -232,23 +237,25 @@ class ResourceBuilder:
     def _read_clone_options(self, clone: Clone, classes: list[str]) -> None:
         """Unpack a clone's options. `classes` lists the agent classes of its primitives."""
         meta = clone.meta
+        # A little stickiness keeps the instances from trading places.
         meta.setdefault("resource-stickiness", "1")
         clone.is_promotable = is_true(meta.get("promotable"))
         if clone.is_promotable:
             clone.promoted_max = _read_count(meta, "promoted-max", "master-max")
             clone.promoted_node_max = _read_count(meta, "promoted-node-max", "master-node-max")
-        known = max(len(self.cluster.nodes), 1)
-        clone.clone_max = _parse_nonnegative_int(meta.get("clone-max"), known)
+        node_count = max(len(self.cluster.nodes), 1)
+        clone.clone_max = _parse_nonnegative_int(meta.get("clone-max"), node_count)
         if clone.clone_max > MAX_CLONE_INSTANCES:
             raise CibError(f"clone {clone.id}: clone-max is {clone.clone_max}, more than {MAX_CLONE_INSTANCES}")
         clone.clone_node_max = _parse_nonnegative_int(meta.get("clone-node-max"), 1)
         configured = meta.get("globally-unique")
-        several = clone.clone_node_max > 1 and self.cluster.policy.several_on_a_node_are_unique
-        clone.unique = several if configured is None else is_true(configured)
+        unique_by_default = clone.clone_node_max > 1 and self.cluster.policy.several_on_a_node_are_unique
+        clone.unique = unique_by_default if configured is None else is_true(configured)
         if clone.unique and not all(agent_class in _UNIQUE_CLONE_CLASSES for agent_class in classes):
             clone.unique = False
-            clone.clone_max = min(clone.clone_max, known)
+            clone.clone_max = min(clone.clone_max, node_count)
         if not clone.unique:
+            # Two anonymous instances on one node could not be told apart.
             clone.clone_node_max = min(clone.clone_node_max, 1)
         meta["globally-unique"] = "true" if clone.unique else "false"
         clone.interleave = is_true(meta.get("interleave"))
@@ -276,6 +283,7 @@ class ResourceBuilder:
         top = resource.top
         if top is not resource:
             resource.unique = top.unique
+        # In an opt-in cluster, the table stays empty until a location constraint adds a node.
         if cluster.options.symmetric:
             for node in cluster.nodes:
                 if node.default_entry.discovery is not ResourceDiscovery.NEVER:
@@ -335,9 +343,12 @@ def _parse_threshold(text: str, invalid: int) -> int:
 
 
 def _read_management(resource: Resource) -> None:
+    """Apply is-managed, which maintenance mode overrides."""
     text = resource.meta.get("is-managed", "default")
     managed = True if text.lower() == "default" else parse_boolean(text)
-    if not (resource.cluster.policy.invalid_is_managed if managed is None else managed):
+    if managed is None:
+        managed = resource.cluster.policy.invalid_is_managed
+    if not managed:
         resource.managed = False
     if is_true(resource.meta.get("maintenance")) or resource.cluster.options.maintenance_mode:
         resource.managed = False
@@ -354,6 +365,7 @@ def _read_target_role(resource: Resource) -> Role:
 
 
 def _read_requires(resource: Resource) -> Requires:
+    """Return the condition for starting a resource. Unfencing needs fencing, and never applies to a fence device."""
     options = resource.cluster.options
     fence_device = isinstance(resource, Primitive) and resource.is_fence_device
     wanted = _REQUIRES.get(resource.meta.get("requires", "").lower()) or _get_default_requires(resource, fence_device)
@@ -363,6 +375,7 @@ def _read_requires(resource: Resource) -> Requires:
 
 
 def _get_default_requires(resource: Resource, fence_device: bool) -> Requires:
+    """Return the strictest condition that the cluster uses. Fence devices and connections need only quorum."""
     if fence_device or (isinstance(resource, Primitive) and resource.is_remote_connection):
         return Requires.QUORUM
     if resource.cluster.unfencing_used:

@@ -27,13 +27,13 @@ def unpack_ticket(cluster: WorkingSet, element: Element) -> None:
     role = element.get("rsc-role")
     for resource_set in sets:
         for resource in list_members(cluster, resource_set):
-            _constrain(cluster, element, resource, resource_set.get("role"))
+            _add_ticket_constraint(cluster, element, resource, resource_set.get("role"))
     if not sets:
         for resource in resolve(cluster, element.get("rsc") or ""):
-            _constrain(cluster, element, resource, role)
+            _add_ticket_constraint(cluster, element, resource, role)
 
 
-def _constrain(cluster: WorkingSet, element: Element, resource: Resource, role_text: str | None) -> None:
+def _add_ticket_constraint(cluster: WorkingSet, element: Element, resource: Resource, role_text: str | None) -> None:
     role = Role.parse(role_text)
     if role is Role.STARTED:
         role = Role.UNKNOWN
@@ -57,24 +57,27 @@ def _read_loss_policy(cluster: WorkingSet, text: str | None, role: Role) -> str:
 
 
 def _apply_loss_policy(cluster: WorkingSet, leaf: Primitive, constraint: TicketConstraint, ticket: Ticket) -> None:
+    """React to a ticket that is revoked or in standby. The promoted role is withheld later, in `promotable`."""
     policy, role = constraint.loss_policy, constraint.role
+    # A ticket in standby, or an inactive resource, is no reason to fence or freeze.
     if ticket.granted or not leaf.active_on:
         if role is not Role.PROMOTED or policy == "stop":
             _ban(leaf, constraint)
         return
-    concerned = role in (Role.UNKNOWN, leaf.role)
+    has_role = role in (Role.UNKNOWN, leaf.role)
     match policy:
         case "stop":
             _ban(leaf, constraint)
         case "demote" if role is not Role.PROMOTED:
             _ban(leaf, constraint)
-        case "fence" if concerned:
+        case "fence" if has_role:
             _ban(leaf, constraint)
             for node in leaf.active_on:
                 request = request_fencing(cluster, node, Reason(ReasonKind.TICKET))
                 if request is not None:
+                    # Create the action in the order of the constraints, so that its ID matches Pacemaker's.
                     cluster.constraint_log.append(cluster.requested_actions.pop())
-        case "freeze" if concerned:
+        case "freeze" if has_role:
             leaf.managed = False
             leaf.blocked = True
 

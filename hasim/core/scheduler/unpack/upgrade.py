@@ -49,22 +49,19 @@ def upgrade_location(element: Element) -> Iterator[Element]:
 
 def _apply_lifetime(element: Element, lifetime: Element) -> Element:
     """Return `element` with the lifetime rule added to its rule or node condition, so that both must match."""
-    bounds = lifetime.all("rule")
-    if not bounds:
+    lifetime_rules = lifetime.all("rule")
+    if not lifetime_rules:
         return element
-    bound = bounds[0] if len(bounds) == 1 else Element("rule", {"boolean-op": "or"}, tuple(bounds))
+    lifetime_rule = (
+        lifetime_rules[0] if len(lifetime_rules) == 1 else Element("rule", {"boolean-op": "or"}, tuple(lifetime_rules))
+    )
     rule = element.first("rule")
     if rule is None:
         at_node = {"attribute": "#uname", "operation": "eq", "value": element.get("node", "") or ""}
         rule = Element("rule", {"score": element.get("score", "0") or "0"}, (Element("expression", at_node),))
     kept = {name: value for name, value in rule.attributes.items() if name != "boolean-op"}
-    both = Element(
-        "rule",
-        {**kept, "boolean-op": "and"},
-        (
-            replace(rule, attributes={name: value for name, value in rule.attributes.items() if name == "boolean-op"}),
-            bound,
-        ),
-    )
+    operator = {name: value for name, value in rule.attributes.items() if name == "boolean-op"}
+    # The score and role move to the outer rule, because those of a nested rule are ignored.
+    both = Element("rule", {**kept, "boolean-op": "and"}, (replace(rule, attributes=operator), lifetime_rule))
     others = tuple(child for child in element.children if child.tag != "rule")
     return element.with_attributes({"node": None, "score": None}).with_children((*others, both))
