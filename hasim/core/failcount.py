@@ -137,19 +137,21 @@ def get_fail_count(
         return _NO_FAILURES
     with_operation = resource.cluster.policy.failures_name_operation
     pattern = _compile_name_pattern(get_failure_name(resource), resource.unique, with_operation)
-    counts, last = [], 0
+    counts, last_failure_time = [], 0
     for name, value in node.attributes.items():
         if is_fail_count(name):
             if pattern.fullmatch(name, len(FAIL_COUNT_PREFIX)):
                 counts.append(parse_score(value))
         elif name.startswith(LAST_FAILURE_PREFIX) and pattern.fullmatch(name, len(LAST_FAILURE_PREFIX)):
-            last = max(last, parse_integer(value) or 0)
+            last_failure_time = max(last_failure_time, parse_integer(value) or 0)
     count = sum_fail_counts(counts)
     if count > 0 and resource.failure_timeout > 0 and _has_blocking_failure(resource, node, entry):
-        return FailCount(count, last, is_blocking=True)
-    expires = last + resource.failure_timeout if resource.failure_timeout > 0 and last > 0 else 0
+        return FailCount(count, last_failure_time, is_blocking=True)
+    expires = (
+        last_failure_time + resource.failure_timeout if resource.failure_timeout > 0 and last_failure_time > 0 else 0
+    )
     has_expired = effective and 0 < expires < resource.cluster.now
-    return FailCount(0 if has_expired else count, last, expires)
+    return FailCount(0 if has_expired else count, last_failure_time, expires)
 
 
 @lru_cache(maxsize=4096)
@@ -187,6 +189,7 @@ def _list_history(resource: Primitive, node: Node, name: str) -> list[HistoryEnt
 
 
 def _is_failure_of(entry: HistoryEntry, name: str, operation: str, interval: int) -> bool:
+    """Return whether a history entry of the resource `name` records a failure of the given operation."""
     if (entry.operation, entry.interval_ms) != (operation, interval):
         return False
     if entry.id == f"{name}_last_failure_0":

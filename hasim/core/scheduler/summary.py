@@ -107,6 +107,7 @@ class _RowBuilder:
         self.moving = self.current is not None and self.next is not None and self.current is not self.next
 
     def build_rows(self) -> list[ResourceRow]:
+        """Return no row for a resource that does not change, one per node for a stop, and otherwise a single row."""
         resource = self.resource
         if resource.removed and resource.role <= Role.STOPPED and not resource.active_on:
             return []

@@ -20,7 +20,11 @@ from hasim.core.scheduler.actions.unfencing import trigger_unfencing
 from hasim.core.scheduler.configured_operations import find_operation
 from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.history.digest import compute_parameter_digest
-from hasim.core.scheduler.history.parameter_changes import is_addressed_by_host, merge_operation_parameters
+from hasim.core.scheduler.history.parameter_changes import (
+    has_restart_digest_changed,
+    is_addressed_by_host,
+    merge_operation_parameters,
+)
 from hasim.core.scheduler.reason import Reason, ReasonKind
 
 if TYPE_CHECKING:
@@ -185,12 +189,9 @@ def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) ->
     """Compare the parameter digests recorded for an operation with those of the current configuration."""
     values = merge_operation_parameters(resource, node, operation.operation, operation.interval_ms)
     recurring = operation.interval_ms > 0
-    restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
-    if restart_digest is not None:
-        restart_parameters = operation.other.get("op-force-restart")
-        only = restart_parameters.split() if restart_parameters is not None else None
-        if compute_parameter_digest(values, recurring=recurring, only=only) != restart_digest:
-            return DigestComparison.RESTART
+    if has_restart_digest_changed(operation, values):
+        return DigestComparison.RESTART
+    digest = operation.other.get("op-digest")
     if digest is None:
         return DigestComparison.ALL
     if compute_parameter_digest(values, recurring=recurring) == digest:

@@ -150,16 +150,16 @@ def _restart(plan: ActionPlan, resource: Primitive, current: Node | None, need: 
     role = resource.role
     # Step down to Stopped on the current node.
     while role is not Role.STOPPED:
-        next_role = _get_next_role(role, Role.STOPPED)
-        _schedule_role_change(plan, resource, role, next_role, current, optional=not need.stop)
-        role = next_role
+        new_role = _get_next_role(role, Role.STOPPED)
+        _schedule_role_change(plan, resource, role, new_role, current, optional=not need.stop)
+        role = new_role
     # Step back up on the assigned node, unless the resource is headed for a lower role anyway.
     while resource.role <= resource.next_role and role is not resource.role and not resource.blocked:
-        next_role = _get_next_role(role, resource.role)
-        required = need.stop or (next_role is Role.PROMOTED and need.promote)
-        if not _schedule_role_change(plan, resource, role, next_role, resource.assigned, optional=not required):
+        new_role = _get_next_role(role, resource.role)
+        required = need.stop or (new_role is Role.PROMOTED and need.promote)
+        if not _schedule_role_change(plan, resource, role, new_role, resource.assigned, optional=not required):
             break
-        role = next_role
+        role = new_role
     plan.restarting.discard(resource)
 
 
@@ -168,10 +168,10 @@ def _schedule_role_changes(
 ) -> None:
     """Create the actions from `role` to `goal`, such as a start and a promote from Stopped to Promoted."""
     while role is not goal:
-        next_role = _get_next_role(role, goal)
-        if not _schedule_role_change(plan, resource, role, next_role, node, optional=optional):
+        new_role = _get_next_role(role, goal)
+        if not _schedule_role_change(plan, resource, role, new_role, node, optional=optional):
             break
-        role = next_role
+        role = new_role
 
 
 def _get_next_role(role: Role, goal: Role) -> Role:
@@ -179,14 +179,14 @@ def _get_next_role(role: Role, goal: Role) -> Role:
 
 
 def _schedule_role_change(
-    plan: ActionPlan, resource: Primitive, role: Role, next_role: Role, node: Node | None, *, optional: bool
+    plan: ActionPlan, resource: Primitive, role: Role, new_role: Role, node: Node | None, *, optional: bool
 ) -> bool:
     """Create the action for one role change. Return False if there is no such action."""
     if role is Role.PROMOTED:
         _demote(plan, resource, optional=optional)
-    elif next_role is Role.STOPPED:
+    elif new_role is Role.STOPPED:
         _stop(plan, resource, optional=optional)
-    elif next_role is Role.PROMOTED:
+    elif new_role is Role.PROMOTED:
         _promote(plan, resource, node, optional=optional)
     elif role is Role.STOPPED:
         _start(plan, resource, node, optional=optional)

@@ -112,26 +112,30 @@ def _check_expiry(state: HistoryState, operation: HistoryEntry) -> bool:
     resource, node = state.resource, state.history.node
     expired = _is_past_failure_timeout(resource, operation) and not _is_exempt_from_expiry(resource, operation)
     is_last_failure = operation.id.endswith("_last_failure_0")
-    clear_reason: ReasonKind | None = None
     if expired:
-        if apply_failure_timeout(resource, node, effective=False, entry=operation).count:
-            if apply_failure_timeout(resource, node, entry=operation).count:
-                expired = False  # Failures expire together, and a later one is still in effect.
-            else:
-                clear_reason = ReasonKind.EXPIRED
+        has_stored_count = apply_failure_timeout(resource, node, effective=False, entry=operation).count != 0
+        if has_stored_count:
+            # Failures expire together, so a later or blocking failure keeps this one in effect.
+            expired = apply_failure_timeout(resource, node, entry=operation).count == 0
+            if expired:
+                _request_clearing(resource, node, ReasonKind.EXPIRED)
         elif resource.reconnect_interval and is_last_failure:
-            clear_reason = ReasonKind.RECONNECT
+            _request_clearing(resource, node, ReasonKind.RECONNECT)
     if not expired and is_last_failure and operation.operation in ("start", "monitor"):
         # New parameters may have fixed the problem, so the resource gets another chance.
         if has_definition_changed(resource, node, operation):
-            clear_reason = ReasonKind.PARAMETERS
-    if clear_reason is not None and (resource, node) not in state.cluster.clearing:
-        state.cluster.clearing.add((resource, node))
-        state.cluster.requested_actions.append(
-            RequestedAction(RequestedActionKind.CLEAR_FAILCOUNT, resource, node, reason=Reason(clear_reason))
-        )
+            _request_clearing(resource, node, ReasonKind.PARAMETERS)
     # A probe that merely reported the resource's state is no failure, so it never expires.
     return expired and not (operation.is_probe and operation.rc in _EXPECTED_PROBE_RESULTS)
+
+
+def _request_clearing(resource: Primitive, node: Node, reason: ReasonKind) -> None:
+    """Request that a resource's fail count on a node be cleared, unless that has already been requested."""
+    cluster = resource.cluster
+    if (resource, node) not in cluster.clearing:
+        cluster.clearing.add((resource, node))
+        request = RequestedAction(RequestedActionKind.CLEAR_FAILCOUNT, resource, node, reason=Reason(reason))
+        cluster.requested_actions.append(request)
 
 
 def _is_past_failure_timeout(resource: Primitive, operation: HistoryEntry) -> bool:
@@ -159,6 +163,7 @@ def _is_ignored(state: HistoryState, result: RecordedResult) -> bool:
         return False
     if operation.interval_ms == 0:
         return True
+    # The failed monitor is still running and reports only changes, so it must be restarted to report again.
     if state.node.online and not state.node.unclean:
         _force_reschedule(state.history, operation)
         return True

@@ -58,20 +58,25 @@ def get_container_host(connection: Primitive) -> Node | None:
     return container.assigned or container.current_node
 
 
+def has_restart_digest_changed(operation: HistoryEntry, values: dict[str, str]) -> bool:
+    """Return whether `values` differs from what was recorded in a parameter that a reload cannot change."""
+    recorded = operation.other.get("op-restart-digest")
+    if recorded is None:
+        return False
+    names = operation.other.get("op-force-restart")
+    only = names.split() if names is not None else None
+    return compute_parameter_digest(values, recurring=operation.interval_ms > 0, only=only) != recorded
+
+
 def has_definition_changed(resource: Primitive, node: Node, operation: HistoryEntry) -> bool:
     """Return whether a digest recorded for `operation` differs from the digest of the current parameters."""
     restart_digest, digest = operation.other.get("op-restart-digest"), operation.other.get("op-digest")
     if (restart_digest is None and digest is None) or is_addressed_by_host(resource):
         return False
     values = merge_operation_parameters(resource, node, operation.operation, operation.interval_ms)
-    recurring = operation.interval_ms > 0
-    # This digest covers only the parameters that cannot be changed by a reload.
-    if restart_digest is not None:
-        restart_parameters = operation.other.get("op-force-restart")
-        only = restart_parameters.split() if restart_parameters is not None else None
-        if compute_parameter_digest(values, recurring=recurring, only=only) != restart_digest:
-            return True
-    return digest is not None and compute_parameter_digest(values, recurring=recurring) != digest
+    if has_restart_digest_changed(operation, values):
+        return True
+    return digest is not None and compute_parameter_digest(values, recurring=operation.interval_ms > 0) != digest
 
 
 _NODE_ALL, _NODE_SECURE = "#digests-all", "#digests-secure"

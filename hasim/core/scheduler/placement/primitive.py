@@ -111,7 +111,7 @@ def _assign_unmanaged(resource: Primitive, stop_if_fail: bool) -> None:
 
 
 def _choose_best_entry(resource: Primitive, prefer: Node | None) -> ScoreEntry | None:
-    """Return the best entry in the resource's score table, or None."""
+    """Return the entry of the best node, or None. `prefer` wins if it is usable and no node has a higher score."""
     freest = ban_insufficient_capacity(resource)
     prefer = prefer or freest
     current = resource.current_node
@@ -127,6 +127,7 @@ def _choose_best_entry(resource: Primitive, prefer: Node | None) -> ScoreEntry |
     if not is_unique_instance and best.score > 0 and best.node.available:
         best = _keep_current(best, ranked, current)
         if best.score >= INFINITY and current is not None and current.available:
+            # INFINITY absorbs stickiness and all other preferences, so such a tie is worth a log message.
             count = sum(entry.score == best.score and entry.node.available for entry in ranked)
             if count > 1:
                 resource.cluster.diagnostics.append(TieDiagnostic(resource, best.node, count))

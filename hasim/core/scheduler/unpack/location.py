@@ -57,6 +57,7 @@ def add_location(cluster: WorkingSet, location: Location) -> None:
 
 
 def _iter_targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
+    """Yield the resources that a constraint names by ID, by pattern, or in resource sets."""
     name, pattern = element.get("rsc"), element.get("rsc-pattern")
     if name is not None:
         for resource in resolve(cluster, name):
@@ -119,17 +120,19 @@ def _score_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterato
     context = replace(cluster.rules, groups=target.groups, meta=target.resource.meta)
     uses_parameters = _uses_parameters(rule)
     for node in cluster.nodes:
-        on_node = context.for_node(node.attributes)
+        node_context = context.for_node(node.attributes)
         if uses_parameters:
-            on_node = _add_parameters(on_node, target.resource, node.name)
-        if not evaluate_rule(rule, on_node):
+            node_context = _add_parameters(node_context, target.resource, node.name)
+        if not evaluate_rule(rule, node_context):
             continue
         if attribute is not None:
             text = node.attributes.get(attribute)
             score = _read_attribute_score(text, always=cluster.policy.scores_without_value)
-        if score is not None and cluster.policy.or_rules_add_to_node and rule.get("boolean-op") == "or":
+        if score is None:
+            continue
+        if cluster.policy.or_rules_add_to_node and rule.get("boolean-op") == "or":
             yield NodeScore(node, add(node.default_entry.score, score), rule.id)
-        elif score is not None:
+        else:
             yield NodeScore(node, score, rule.id)
 
 
