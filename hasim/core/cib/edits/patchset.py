@@ -29,11 +29,11 @@ def create_patchset(old: Element, new: Element, *, versions: bool = True) -> Ele
     changes = [*_iter_deletions(old, new, f"/{new.tag}"), *_iter_changes(old, new, f"/{new.tag}")]
     if not changes:
         return None
-    head = (Element("version", {}, (_build_version("source", old), _build_version("target", new))),) if versions else ()
+    head = (Element("version", {}, (_version("source", old), _version("target", new))),) if versions else ()
     return Element("diff", {"format": "2"}, (*head, *changes))
 
 
-def _build_version(tag: str, root: Element) -> Element:
+def _version(tag: str, root: Element) -> Element:
     return Element(tag, {name: root.get(name) or "0" for name in _VERSION})
 
 

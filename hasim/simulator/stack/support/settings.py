@@ -52,7 +52,7 @@ WARNED: Final = (SettingSupport.IGNORED, SettingSupport.MINOR, SettingSupport.UN
 
 
 @dataclass(frozen=True, slots=True)
-class SupportEntry:
+class Setting:
     """A row in the settings table.
 
     Attributes
@@ -78,7 +78,7 @@ class SupportEntry:
 
 SETTINGS: Final = {
     scope: {
-        name: SupportEntry(name, **row | {"support": SettingSupport(row["support"])})
+        name: Setting(name, **row | {"support": SettingSupport(row["support"])})
         for name, row in load_toml("settings")[scope.name.lower()].items()
     }
     for scope in SettingScope
@@ -104,7 +104,7 @@ class SettingUse:
     def __str__(self) -> str:
         return f"{self.name}={self.value}"
 
-    def find_setting(self) -> SupportEntry | None:
+    def find_setting(self) -> Setting | None:
         """Return the row of the table that applies, or None if Pacemaker does not know the name."""
         table, name = SETTINGS[self.scope], _OLDER_NAMES.get(self.name, self.name)
         setting = table.get(f"{name}={self.value.lower()}") or table.get(name)
@@ -115,7 +115,7 @@ class SettingUse:
             and name.replace("_", "-") in table
         ):
             # Pacemaker 1.1 also accepts many properties with underscores.
-            return SupportEntry(name, SettingSupport.IGNORED, default=table[name.replace("_", "-")].default)
+            return Setting(name, SettingSupport.IGNORED, default=table[name.replace("_", "-")].default)
         return setting
 
 
