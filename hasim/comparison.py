@@ -10,7 +10,7 @@ from hasim.replay.dataframes import build_frame
 from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.serialization import ReplayT
 from hasim.views import comparison
-from hasim.views.differences import ResourceSummary
+from hasim.views.differences import ResourceOutcome
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -164,5 +164,5 @@ class Comparison(Generic[ReplayT]):
         alternative  (node2,)        1
         """
         dtypes = str, str, object, object, "int64", "int64", float, float, object, "int64"
-        frame = build_frame(self._summaries, dict(zip(ResourceSummary._fields, dtypes, strict=True)))
+        frame = build_frame(self._summaries, dict(zip(ResourceOutcome._fields, dtypes, strict=True)))
         return frame.set_axis(["original", "alternative"])

@@ -36,22 +36,22 @@ EVICTING_FAULTS: Final = {"kill-repeatedly": "fails", "standby": "standby", "gat
 
 
 @dataclass(frozen=True, slots=True)
-class TrialStep:
+class TrialState:
     """A state of the cluster during a trial, with the events and inputs that led to it."""
 
     world: World = field(repr=False)
     events: tuple[Disturbance, ...] = ()
     inputs: tuple[SessionInput, ...] = ()
 
-    def advance(self, world: World, inputs: Sequence[SessionInput], *events: Disturbance) -> TrialStep:
+    def advance(self, world: World, inputs: Sequence[SessionInput], *events: Disturbance) -> TrialState:
         """Return the following step."""
-        return TrialStep(world, (*self.events, *events), (*self.inputs, *inputs))
+        return TrialState(world, (*self.events, *events), (*self.inputs, *inputs))
 
 
 class TrialError(Exception):
     """The reason why a service failed a `FailoverTrial`. `key` names the observation, and `step` is its state."""
 
-    def __init__(self, key: str, step: TrialStep, cause: tuple[World, InjectionResult] | None = None, **fields: str):
+    def __init__(self, key: str, step: TrialState, cause: tuple[World, InjectionResult] | None = None, **fields: str):
         super().__init__(key)
         self.key, self.step, self._cause, self._fields = key, step, cause, fields
 
@@ -85,8 +85,8 @@ class Injection(NamedTuple):
     """A fault of a trial, with the states before it and after the cluster has reacted."""
 
     event: Disturbance
-    before: TrialStep
-    after: TrialStep
+    before: TrialState
+    after: TrialState
 
 
 class TrialOutcome(NamedTuple):
@@ -164,7 +164,7 @@ class _TrialRun:
     def __init__(self, trial: FailoverTrial, world: World, injections: list[Injection]) -> None:
         self._injections = injections
         self._trial, self._killed_on = trial, set[str]()
-        self._start = TrialStep(world)
+        self._start = TrialState(world)
         names = [*trial.resources, *filter(None, [trial.promoted])]
         self._check_cluster(names)
         if (commands := _list_preparations(trial, world)) or is_busy(Simulation(world)):
@@ -209,7 +209,7 @@ class _TrialRun:
                 raise TrialError("unmanaged", step, resource=leaf.configured_id)
         self._has_fencing = cluster.options.fencing_enabled
 
-    def _locate(self, step: TrialStep) -> str:
+    def _locate(self, step: TrialState) -> str:
         """Return the node that provides the service."""
         world, trial = step.world, self._trial
         needed = set(self._members if trial.together else self._members[:1])
@@ -236,7 +236,7 @@ class _TrialRun:
         killable = [name for name in names if build_inputs(world, Disturbance("fails", node, name))]
         return self._trial.kill or killable or names
 
-    def _kill(self, step: TrialStep) -> None:
+    def _kill(self, step: TrialState) -> None:
         """Kill each resource separately, unless that has been tested on the active node."""
         node = self._locate(step)
         if "kill" in self._trial.faults and node not in self._killed_on:
@@ -273,7 +273,7 @@ class _TrialRun:
             return next((each for each in iter_major_faults(world) if replace(each, times=1) == event), event)
         return Disturbance((NODE_FAULTS | EVICTING_FAULTS)[fault], node, world.network.gateway * (fault == "gateway"))
 
-    def _inject(self, before: TrialStep, event: Disturbance) -> TrialStep:
+    def _inject(self, before: TrialState, event: Disturbance) -> TrialState:
         """Inject an event, and check that it took effect and that the service survived."""
         # Without fencing, nothing can prevent a brief overlap while an isolated node stops its resources.
         services = self._exclusive if self._has_fencing else self._services
@@ -302,7 +302,7 @@ class _TrialRun:
         return step
 
     def _check_exclusive(
-        self, step: TrialStep, cause: tuple[World, InjectionResult], services: Sequence[Service]
+        self, step: TrialState, cause: tuple[World, InjectionResult], services: Sequence[Service]
     ) -> None:
         """Report a service that ran twice during the cluster's reaction, or that still does."""
         _, result = cause
@@ -323,7 +323,7 @@ class _TrialRun:
             return "down-after-failure"  # The cause may be fixed already, but its record still blocks the node.
         return "down"
 
-    def _check_client(self, step: TrialStep, cause: tuple[World, InjectionResult]) -> None:
+    def _check_client(self, step: TrialState, cause: tuple[World, InjectionResult]) -> None:
         """Report a service that runs but does not answer the client, which needs other advice than a stopped one."""
         try:
             self._locate(step)
@@ -331,7 +331,7 @@ class _TrialRun:
             if error.key == "unserved":
                 raise TrialError(error.key, step, cause, **error._fields) from None
 
-    def _recover(self, step: TrialStep, node: str) -> TrialStep:
+    def _recover(self, step: TrialState, node: str) -> TrialState:
         """Repair the last fault as an administrator would, and bring the cluster back to full strength."""
         sandbox = Sandbox(step.world)
         repairs = list(iter_repairs(step.world))
@@ -384,7 +384,7 @@ def _iter_reset_nodes(before: World, after: World) -> Iterator[str]:
             yield name
 
 
-def _build_fencing_error(step: TrialStep, node: str) -> TrialError:
+def _build_fencing_error(step: TrialState, node: str) -> TrialError:
     if seconds := find_long_fence_delay(step.world, node):
         return TrialError("fenced-late", step, node=node, seconds=str(seconds))
     return TrialError("unfenced", step, node=node)

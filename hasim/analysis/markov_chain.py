@@ -44,7 +44,7 @@ _UNKNOWN: Final = -1
 
 
 @dataclass(slots=True)
-class Edge:
+class ChainEdge:
     """An event in a state. `target` is negative until the event has been simulated, and if its result is unknown."""
 
     source: int
@@ -61,7 +61,7 @@ class CauseTotal(NamedTuple):
     services: tuple[str, ...]
     frequency: float
     downtime: float
-    route: tuple[Edge, ...]
+    route: tuple[ChainEdge, ...]
 
 
 class Solution(NamedTuple):
@@ -96,9 +96,9 @@ class MarkovChain:
         self.services = tuple(services)
         self.runner = TaskRunner(RestingStateSpace, session)
         self.states: list[RestingState] = []
-        self.edges: list[Edge] = []
+        self.edges: list[ChainEdge] = []
         self.work = 0.0
-        self._routes: list[tuple[Edge, ...]] = []
+        self._routes: list[tuple[ChainEdge, ...]] = []
         self._numbers: dict[tuple[str, ...], int] = {}
         # Each simulated event takes longer in a large cluster.
         size = len(session.nodes) * len(StateSampler().sample(session.world).catalog.primitives)
@@ -120,7 +120,7 @@ class MarkovChain:
     def _is_at_limit(self, max_work: float) -> bool:
         return self.work >= max_work or len(self.states) >= _MAX_STATES
 
-    def _choose_batch(self, model: FailureModel, duration: float) -> list[Edge]:
+    def _choose_batch(self, model: FailureModel, duration: float) -> list[ChainEdge]:
         """Return the unexplored events that are expected to happen most often, or none if the bounds are close."""
         rates = self._compute_rates(model)
         occupancy = self._compute_occupancy(rates, duration, unknown=len(self.states))
@@ -134,10 +134,10 @@ class MarkovChain:
         # A large chain is expensive to solve, so it needs large batches.
         return [self.edges[number] for number in candidates[: max(len(likely), len(self.states) // 8)]]
 
-    def _get_path(self, edge: Edge) -> FailurePath:
+    def _get_path(self, edge: ChainEdge) -> FailurePath:
         return tuple(each.event for each in (*self._routes[edge.source], edge))
 
-    def _add_result(self, edge: Edge, result: EventResult) -> None:
+    def _add_result(self, edge: ChainEdge, result: EventResult) -> None:
         if result.state is not None:
             if result.state.key not in self._numbers:
                 self._add_state(result.state, (*self._routes[edge.source], edge))
@@ -145,12 +145,12 @@ class MarkovChain:
         edge.result = result._replace(state=None)  # The first equivalent state stands for it.
         self.work += result.work * self._work_per_event
 
-    def _add_state(self, state: RestingState, route: tuple[Edge, ...]) -> None:
+    def _add_state(self, state: RestingState, route: tuple[ChainEdge, ...]) -> None:
         number = len(self.states)
         self.states.append(state)
         self._routes.append(route)
         self._numbers[state.key] = number
-        self.edges += [Edge(number, event, factor) for event, factor in state.events.items()]
+        self.edges += [ChainEdge(number, event, factor) for event, factor in state.events.items()]
 
     # Solution
 
@@ -175,7 +175,7 @@ class MarkovChain:
     def _compute_rates(self, model: FailureModel) -> Vector:
         return np.array([self.compute_rate(edge, model) for edge in self.edges])
 
-    def compute_rate(self, edge: Edge, model: FailureModel) -> float:
+    def compute_rate(self, edge: ChainEdge, model: FailureModel) -> float:
         """Return how often per second an event happens while the cluster is in its source state."""
         if edge.event.kind is not EventKind.EXPIRE:
             mean = model.get_mean_seconds(edge.event.kind)
@@ -213,7 +213,7 @@ class MarkovChain:
             low += occupancy[edge.source] * rate * sum(self.get_recovery_seconds(edge).values())
         return float(min(low, duration)), float(min(low + occupancy[-1], duration))
 
-    def get_recovery_seconds(self, edge: Edge) -> dict[tuple[str, ...], float]:
+    def get_recovery_seconds(self, edge: ChainEdge) -> dict[tuple[str, ...], float]:
         """Return the downtime of an event by services. If it ends in an outage, the time in that state includes it."""
         if edge.result is None or edge.target == _UNKNOWN or self.states[edge.target].down:
             return {}
@@ -240,7 +240,7 @@ class MarkovChain:
     ) -> list[CauseTotal]:
         rows = [(cause, state.down) if cause else None for cause, state in zip(causes, self.states, strict=True)]
         frequencies: dict[tuple[OutageCause, tuple[str, ...]], float] = defaultdict(float)
-        parts: dict[tuple[OutageCause, tuple[str, ...]], list[tuple[float, tuple[Edge, ...]]]] = defaultdict(list)
+        parts: dict[tuple[OutageCause, tuple[str, ...]], list[tuple[float, tuple[ChainEdge, ...]]]] = defaultdict(list)
         for number, row in enumerate(rows):
             if row:
                 parts[row].append((occupancy[number] * self.states[number].down_fraction, self._routes[number]))
@@ -296,7 +296,7 @@ def _name_recovery(kind: EventKind) -> OutageCause:
     return OutageCause.FAILOVER if kind.is_failure else OutageCause.FAILBACK
 
 
-def _choose_route(parts: Sequence[tuple[float, tuple[Edge, ...]]]) -> tuple[Edge, ...]:
+def _choose_route(parts: Sequence[tuple[float, tuple[ChainEdge, ...]]]) -> tuple[ChainEdge, ...]:
     """Return the shortest route to any of the parts that contribute much to a cause."""
     largest = max(seconds for seconds, _ in parts)
     return min((route for seconds, route in parts if seconds >= largest / 4), key=len)

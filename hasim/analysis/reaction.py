@@ -35,7 +35,7 @@ class FailureTimer(NamedTuple):
     remaining: float
 
 
-class Reaction(NamedTuple):
+class SimulatedReaction(NamedTuple):
     """The result of an event.
 
     Attributes
@@ -100,7 +100,9 @@ class ReactionSimulator:
         self.sampler = StateSampler()
         self._service_sampler = StateSampler(services_only=True)
 
-    def simulate(self, world: World, pause: float, inputs: Sequence[InputData], services: Sequence[str]) -> Reaction:
+    def simulate(
+        self, world: World, pause: float, inputs: Sequence[InputData], services: Sequence[str]
+    ) -> SimulatedReaction:
         """Apply inputs, and wait until the cluster rests or is known to repeat itself forever.
 
         The `pause` before them, in seconds, is not measured, because it is a part of the time in the previous state.
@@ -129,7 +131,7 @@ class ReactionSimulator:
             cycle = {
                 down: 1000 * total / (end_ms - start_ms) for down, total in observer.measure(start_ms, end_ms).items()
             }
-        return Reaction(
+        return SimulatedReaction(
             world=sandbox.world,
             sample=self.sampler.sample(sandbox.world),
             inputs=tuple(each.to_json() for each in (*before.inputs, *sandbox.inputs)),

@@ -17,7 +17,7 @@ from hasim.analysis.failure_model import (
     list_failing_primitives,
 )
 from hasim.analysis.node_signatures import SignatureReader
-from hasim.analysis.reaction import SHORT_TIMEOUT_SECONDS, Reaction, ReactionSimulator, list_failure_timers
+from hasim.analysis.reaction import SHORT_TIMEOUT_SECONDS, ReactionSimulator, SimulatedReaction, list_failure_timers
 from hasim.analysis.workers import WorldCache
 from hasim.core.cib import Cib
 from hasim.core.scheduler import schedule
@@ -89,7 +89,7 @@ class RestingState(NamedTuple):
 
 
 class EventResult(NamedTuple):
-    """The state after an event, or None if it is unknown, and the `Reaction` that led there.
+    """The state after an event, or None if it is unknown, and the `SimulatedReaction` that led there.
 
     `work` is the number of simulated events, which does not depend on the computer.
     """
@@ -113,7 +113,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
     def describe_start(self, services: Sequence[str]) -> RestingState:
         """Return the initial state."""
         sample = self._simulator.sampler.sample(self.start)
-        return self._describe(Reaction(self.start, sample, (), {}, None, True), (), services)
+        return self._describe(SimulatedReaction(self.start, sample, (), {}, None, True), (), services)
 
     def simulate(self, task: tuple[FailurePath, Sequence[str]]) -> EventResult:
         """Simulate the last event of a path, and measure the given services."""
@@ -137,7 +137,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         assert world is not None
         return world
 
-    def _react(self, path: FailurePath, services: Sequence[str]) -> Reaction:
+    def _react(self, path: FailurePath, services: Sequence[str]) -> SimulatedReaction:
         world, event = self._get_known_world(path[:-1]), path[-1]
         sample = self._simulator.sampler.sample(world)
         if event.kind is EventKind.EXPIRE:
@@ -148,7 +148,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
             inputs = build_event_inputs(world, event, self.nodes, _find_isolated(path[:-1]))
         return self._simulator.simulate(world, _choose_pause(world, sample, event), inputs, services)
 
-    def _describe(self, reaction: Reaction, path: FailurePath, services: Sequence[str]) -> RestingState:
+    def _describe(self, reaction: SimulatedReaction, path: FailurePath, services: Sequence[str]) -> RestingState:
         world, sample, cycle = reaction.world, reaction.sample, reaction.cycle
         isolated = _find_isolated(path)
         signatures = self._signatures.read(world, sample, isolated)

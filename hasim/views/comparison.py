@@ -17,7 +17,7 @@ from hasim.replay.serialization import ReplayT
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
     TOLERANCE_SECONDS,
-    ResourceSummary,
+    ResourceOutcome,
     choose_member,
     choose_subject,
     compare_phases,
@@ -104,7 +104,7 @@ class ComparisonWriter:
     ----------
     resource, primitive : str
         The resource that differs most, and the primitive that represents it.
-    before, after : ResourceSummary
+    before, after : ResourceOutcome
         What became of `resource` in the original and in the alternative.
     """
 
@@ -144,7 +144,7 @@ class ComparisonWriter:
         """Return a line for each session, such as "httpd runs on node2, down for 19.1 s (3 outages)"."""
         return self._describe_outcome(self.before, self._first), self._describe_outcome(self.after, self._second)
 
-    def _describe_outcome(self, summary: ResourceSummary, timeline: Timeline) -> str:
+    def _describe_outcome(self, summary: ResourceOutcome, timeline: Timeline) -> str:
         """Return a resource's final state, followed by its duplication, its downtime and the fenced nodes."""
         if not summary.resource:
             return self._say("outcome.empty")
@@ -163,7 +163,7 @@ class ComparisonWriter:
             parts.append(self._say("outcome.fenced", nodes=format_list(summary.fenced, lang)))
         return translate("list.separator", lang).join(parts)
 
-    def _describe_state(self, prefix: str, summary: ResourceSummary, timeline: Timeline) -> str:
+    def _describe_state(self, prefix: str, summary: ResourceOutcome, timeline: Timeline) -> str:
         """Return where and how a resource ends up running. `prefix` selects the group of messages."""
         state = summary.state
         is_partitioned = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)

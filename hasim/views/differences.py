@@ -22,7 +22,7 @@ _UNCERTAIN, _ORDINARY, _DUPLICATED_IN_ONE, _OTHER_STATE, _ENDS_DUPLICATED = rang
 """The values of `Difference.severity`, from the least to the most severe."""
 
 
-class ResourceSummary(NamedTuple):
+class ResourceOutcome(NamedTuple):
     """What became of a primitive, group, or clone. `Comparison.summary` describes the fields."""
 
     resource: str
@@ -50,7 +50,7 @@ class Difference(NamedTuple):
     kind: Literal["duplicated", "placement", "downtime", "outages"]
 
 
-SummaryPair = tuple[ResourceSummary, ResourceSummary]
+SummaryPair = tuple[ResourceOutcome, ResourceOutcome]
 
 
 def summarize_resources(first: Replay, second: Replay, preferred: str) -> dict[str, SummaryPair]:
@@ -63,7 +63,7 @@ def summarize_resources(first: Replay, second: Replay, preferred: str) -> dict[s
     return {name: (_summarize(first, name, before), _summarize(second, name, after)) for name in dict.fromkeys(names)}
 
 
-def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[PlacementSegment]]) -> ResourceSummary:
+def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[PlacementSegment]]) -> ResourceOutcome:
     """Return what became of a primitive, group, or clone in one session."""
     timeline = session.replay.timeline()
     members = timeline.configuration.members.get(name, (name,))
@@ -82,7 +82,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     is_duplicated = any(end is None for _, end in duplications)
 
     state = _classify_end(session, name, final, is_duplicated=is_duplicated, is_down=is_down, has_failed=bool(counts))
-    return ResourceSummary(
+    return ResourceOutcome(
         resource=name,
         state=state,
         nodes=final.nodes,
@@ -99,7 +99,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
 def _classify_end(
     session: Replay, name: str, final: PlacementSegment, *, is_duplicated: bool, is_down: bool, has_failed: bool
 ) -> str:
-    """Return the `ResourceSummary.state` of a resource that ends with the placement `final`."""
+    """Return the `ResourceOutcome.state` of a resource that ends with the placement `final`."""
     configuration = session.replay.timeline().configuration
     if name not in configuration.members:
         return "absent"
@@ -125,7 +125,7 @@ def _is_blocked(session: Replay, name: str) -> bool:
     return resource is not None and resource.failed and resource.blocked
 
 
-def list_differences(before: ResourceSummary, after: ResourceSummary) -> list[Difference]:
+def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Difference]:
     """Return the ways in which a resource fares differently, starting with the largest."""
     if before.state != after.state:
         # A problem that has not ended can look shorter than one that has, so the durations are not compared.

@@ -15,7 +15,7 @@ import pytest
 from hasim.core.cib import Cib
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from hasim.course.lessons.project import PROJECT, build_sample_project
-from hasim.export.script import ClusterScript, NoClusterError, export_script
+from hasim.export.script import ClusterScript, NothingToExportError, export_script
 from hasim.export.script.configuration import find_idle_primitives
 from hasim.importers import parse_config
 from hasim.lab import export_project
@@ -253,7 +253,7 @@ def test_script_runs_only_on_the_named_nodes() -> None:
 
 
 def test_servers_without_a_cluster_are_rejected() -> None:
-    with pytest.raises(NoClusterError):
+    with pytest.raises(NothingToExportError):
         export_script(Session("bare", os="el9").world, "pcs", "en")
 
 

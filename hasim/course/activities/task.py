@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Final
 from hasim.course.activities.incidents import Incident
 from hasim.course.activities.revisions import GOAL_TEXT_KEYS
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
-from hasim.course.goals.conditions import ConditionChecker, FaultTrial, Finding
+from hasim.course.goals.conditions import ConditionChecker, ConditionResult, FaultTrial
 from hasim.course.goals.log_answers import format_command
 from hasim.course.goals.queries import run_trial
 from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
@@ -47,7 +47,9 @@ class Goal:
     trial_names: tuple[Text, ...] = ()
     """The name of each ``after`` trial in an acceptance test."""
     _trials: Sequence[FaultTrial] = field(default=(), init=False, repr=False, compare=False)
-    _last: tuple[World, tuple[str, int], Finding] | None = field(default=None, init=False, repr=False, compare=False)
+    _last: tuple[World, tuple[str, int], ConditionResult] | None = field(
+        default=None, init=False, repr=False, compare=False
+    )
 
     @classmethod
     def from_table(cls, table: Table, tools: str = "crm") -> Goal:
@@ -57,7 +59,7 @@ class Goal:
         names = tuple(Text(name, tools) for name in table.get("trial_names", ()))
         return cls(text, condition, hint, hint_if=table.get("hint_if", {}), trial_names=names)
 
-    def examine(self, session: Session, lang: str) -> Finding:
+    def examine(self, session: Session, lang: str) -> ConditionResult:
         """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
         # The explanation is requested right after the result, and a trial on a copy is too slow to repeat.
         key = lang, len(session.history)
@@ -70,9 +72,9 @@ class Goal:
         try:
             finding = checker.evaluate(self.condition)
         except _LEARNER_ERRORS:
-            finding = Finding(False)
+            finding = ConditionResult(False)
         if self.is_opaque:
-            finding = Finding(finding.met)
+            finding = ConditionResult(finding.met)
         self._last = session.world, key, finding
         return finding
 

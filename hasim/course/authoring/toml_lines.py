@@ -32,7 +32,7 @@ _ADVICE = {
 """The rule behind each message of `tomllib`, by the start of the message."""
 
 
-class Statement(NamedTuple):
+class TomlStatement(NamedTuple):
     """A table header, an assignment, or a line with neither. Only an assignment has a `key`, which is as written."""
 
     line_index: int
@@ -41,7 +41,7 @@ class Statement(NamedTuple):
     key: str = ""
 
 
-def split_statements(document: str) -> Iterator[Statement]:
+def split_statements(document: str) -> Iterator[TomlStatement]:
     r"""Yield the statements of a document, with their full key paths.
 
     >>> [statement.path for statement in split_statements("[[a]]\n[[a]]\nb.c = [\n]")]
@@ -67,12 +67,12 @@ def split_statements(document: str) -> Iterator[Statement]:
                     lengths[table] += 1
                 if lengths[table]:  # The name of an array stands for its latest item.
                     table += (lengths[table] - 1,)
-            yield Statement(start, text, table)
+            yield TomlStatement(start, text, table)
         elif value and (match := _KEY.match(text)):  # An assignment.
             keys = _list_keys(tomllib.loads(f"{match[0]}= 0"))  # A dummy value keeps out the keys of an inline table.
-            yield Statement(start, text, table + keys, match[0].rstrip())
+            yield TomlStatement(start, text, table + keys, match[0].rstrip())
         else:  # A comment or a blank line.
-            yield Statement(start, text)
+            yield TomlStatement(start, text)
         start = end
 
 
@@ -113,7 +113,7 @@ def find_line_index(document: str, path: Sequence[str | int], quote: str = "", n
     (2, 2)
     """
 
-    def count_shared_keys(statement: Statement) -> int:
+    def count_shared_keys(statement: TomlStatement) -> int:
         # A single table can stand for an array of one, so the index 0 is left out.
         count = 0
         for wanted, actual in zip(filter(None, path), filter(None, statement.path), strict=False):
@@ -122,7 +122,7 @@ def find_line_index(document: str, path: Sequence[str | int], quote: str = "", n
             count += 1
         return count
 
-    closest = max(split_statements(document), key=count_shared_keys, default=Statement(0, ""))
+    closest = max(split_statements(document), key=count_shared_keys, default=TomlStatement(0, ""))
     if not count_shared_keys(closest):
         return None
     lines = closest.text.split("\n")

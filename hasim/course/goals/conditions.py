@@ -65,7 +65,7 @@ class FaultTrial(NamedTuple):
     preparation: Inputs = ()
 
 
-class Finding(NamedTuple):
+class ConditionResult(NamedTuple):
     """Whether a condition is met, a sentence that says what was observed, and the inputs of a trial on a copy."""
 
     met: bool
@@ -154,16 +154,16 @@ def unpack_with_constraints(cib: Cib, world: World) -> WorkingSet:
     return cluster
 
 
-def _combine(findings: Iterable[Finding]) -> Finding:
+def _combine(findings: Iterable[ConditionResult]) -> ConditionResult:
     """Return the first unmet finding without computing the later ones, or else the last one."""
-    finding = Finding(True)
+    finding = ConditionResult(True)
     for finding in findings:
         if not finding.met:
             break
     return finding
 
 
-def _choose(findings: Iterable[Finding], default: Finding) -> Finding:
+def _choose(findings: Iterable[ConditionResult], default: ConditionResult) -> ConditionResult:
     """Return the first finding that is met, or else the first one, or `default` if there are none."""
     return max(findings, key=lambda finding: finding.met, default=default)
 
@@ -176,7 +176,7 @@ class ConditionChecker:
         self.trials: list[FaultTrial] = []
         """The trials that the evaluated conditions have run. Those of ``after`` have no name."""
 
-    def evaluate(self, condition: Table) -> Finding:
+    def evaluate(self, condition: Table) -> ConditionResult:
         """Return whether a condition is met, and what was observed."""
         try:
             return self._evaluate(condition)
@@ -185,10 +185,10 @@ class ConditionChecker:
         except _MissingError as error:
             return self._report(False, "missing", resource=error.args[0])
 
-    def _evaluate(self, condition: Table) -> Finding:
+    def _evaluate(self, condition: Table) -> ConditionResult:
         return _combine(self._iter_findings(condition))
 
-    def _iter_findings(self, condition: Table) -> Iterator[Finding]:
+    def _iter_findings(self, condition: Table) -> Iterator[ConditionResult]:
         """Call the method for each key. Its value is a table of keyword arguments, or else the only argument."""
         for name, value in condition.items():
             check = getattr(self, f"check_{name}")
@@ -197,12 +197,12 @@ class ConditionChecker:
             else:
                 yield from check(value)
 
-    def _report(self, met: object, key: str, **fields: object) -> Finding:
-        return Finding(bool(met), translate(f"condition.{key}", self._lang, **fields))
+    def _report(self, met: object, key: str, **fields: object) -> ConditionResult:
+        return ConditionResult(bool(met), translate(f"condition.{key}", self._lang, **fields))
 
     def _compare(
         self, values: Table, expected: Table, owner: str = "", kind: str = "", misplaced: Table = _EMPTY
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Compare values by name, skipping those expected to be None. `kind` selects Pacemaker's default values.
 
         `misplaced` holds a resource's parameters if `values` are its meta-attributes, and vice versa.
@@ -254,20 +254,20 @@ class ConditionChecker:
 
     # Logic
 
-    def check_all(self, conditions: list[Table], /) -> Iterator[Finding]:
+    def check_all(self, conditions: list[Table], /) -> Iterator[ConditionResult]:
         """Check that every condition is met."""
         yield from map(self._evaluate, conditions)
 
-    def check_any(self, conditions: list[Table], /) -> Iterator[Finding]:
+    def check_any(self, conditions: list[Table], /) -> Iterator[ConditionResult]:
         """Check that at least one condition is met."""
-        yield _choose(map(self.evaluate, conditions), Finding(False))
+        yield _choose(map(self.evaluate, conditions), ConditionResult(False))
 
-    def check_not(self, /, **condition: Any) -> Iterator[Finding]:
+    def check_not(self, /, **condition: Any) -> Iterator[ConditionResult]:
         """Check that a condition is not met."""
         finding = self._evaluate(condition)
         yield finding._replace(met=not finding.met)
 
-    def check_after(self, inputs: Any, settle: bool = True, **condition: Any) -> Iterator[Finding]:
+    def check_after(self, inputs: Any, settle: bool = True, **condition: Any) -> Iterator[ConditionResult]:
         """Check a condition on a copy of the cluster after some inputs. By default, it settles after each one."""
         start = hide_history(self._session, len(self._session.history))
         trial = simulate(start, *parse_solution(inputs, start.nodes), settle=settle)
@@ -284,7 +284,7 @@ class ConditionChecker:
 
     def check_runs(
         self, resource: str, on: Nodes = "anywhere", role: str = "", same_node_as: str = "", apart_from: str = ""
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Check where each primitive of a resource actually runs, optionally in a role."""
         other = same_node_as or apart_from
         other_nodes = {node for name in self._list_primitives(other or resource) for node in self._locate(name)}
@@ -318,10 +318,10 @@ class ConditionChecker:
         utilization: Table = _EMPTY,
         clone: bool | None = None,
         promotable: bool | None = None,
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Check the configuration of each primitive of a resource. Without `id`, any resource with the agent counts."""
 
-        def compare(leaf: Primitive) -> Iterator[Finding]:
+        def compare(leaf: Primitive) -> Iterator[ConditionResult]:
             name = leaf.configured_id
             yield self._report(True, "exists", resource=name)
             yield from self._compare({"agent": _format_agent(leaf)}, {"agent": agent}, name)
@@ -334,7 +334,7 @@ class ConditionChecker:
             for task, options in operations.items():
                 yield self._compare_operation(leaf, task, options)
 
-        def compare_leaves(resource: Resource) -> Finding:
+        def compare_leaves(resource: Resource) -> ConditionResult:
             return _combine(finding for leaf in resource.leaves() for finding in compare(leaf))
 
         resources = self._list_resources(id)
@@ -348,7 +348,7 @@ class ConditionChecker:
             missing = self._report(False, "missing_agent", resource=first_agent)
         yield _choose(map(compare_leaves, resources), missing)
 
-    def _compare_operation(self, leaf: Primitive, task: str, expected: Table) -> Finding:
+    def _compare_operation(self, leaf: Primitive, task: str, expected: Table) -> ConditionResult:
         """Return whether one of a primitive's enabled operations named `task` has the expected options."""
         if task == "monitor":
             intervals = [interval for name, interval in leaf.operation_by_key if name == task and interval]
@@ -363,7 +363,7 @@ class ConditionChecker:
                 findings.append(_combine([exists, *self._compare(options, expected, owner)]))
         return _choose(findings, self._report(False, "no_monitor", resource=leaf.configured_id))
 
-    def check_group(self, members: list[str], id: str = "") -> Iterator[Finding]:
+    def check_group(self, members: list[str], id: str = "") -> Iterator[ConditionResult]:
         """Check that a group has exactly these members, in this order."""
         groups = [group for group in self._list_resources(id) if isinstance(group, Group)]
         actual = {group.configured_id: [member.configured_id for member in group.children] for group in groups}
@@ -374,7 +374,7 @@ class ConditionChecker:
         )
         yield _choose(findings, self._report(False, "no_group" if id else "ungrouped", name=id or members[0]))
 
-    def check_fail_count(self, resource: str, count: Any, on: Nodes = "all") -> Iterator[Finding]:
+    def check_fail_count(self, resource: str, count: Any, on: Nodes = "all") -> Iterator[ConditionResult]:
         """Check the fail count of each primitive of a resource on each node."""
         for name in self._list_primitives(resource):
             for node in self._list_nodes(on):
@@ -383,7 +383,7 @@ class ConditionChecker:
 
     # Constraints and options
 
-    def check_location(self, resource: str, on: Nodes = "all", score: Any = _EMPTY) -> Iterator[Finding]:
+    def check_location(self, resource: str, on: Nodes = "all", score: Any = _EMPTY) -> Iterator[ConditionResult]:
         """Check the total score of a resource's location constraints on one of the nodes, except those of moves."""
         permanent = [item for item in self._cluster.locations if not is_from_move(item.id)]
         related = [item for item in permanent if self._is_related(item.resource, resource)]
@@ -398,7 +398,7 @@ class ConditionChecker:
 
     def check_colocation(
         self, resource: str, primary: str, score: Any = "INFINITY", primary_role: str | None = None
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Check that a colocation constraint or a group places a resource relative to a primary resource."""
         findings = []
         expected = {"score": score, "with-rsc-role": primary_role}
@@ -430,7 +430,7 @@ class ConditionChecker:
 
     def check_order(
         self, first: str, then: str, kind: Any = "Mandatory", first_action: Any = "start", then_action: Any = "start"
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Check that an ordering constraint, a resource set, or a group orders two resources."""
         findings = []
         expected = {"first-action": first_action, "then-action": then_action, "kind": kind}
@@ -496,7 +496,7 @@ class ConditionChecker:
 
     def check_constraints(
         self, type: str, ids: Iterable[str] = (), attributes: Table = _EMPTY, count: Any = None
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Count the constraints of a type that mention all `ids` and have the attributes, possibly in a rule."""
         names = [
             constraint.id
@@ -506,25 +506,25 @@ class ConditionChecker:
         met = names if count is None else matches_value(str(len(names)), count)
         yield self._report(met, "constraints" if names else "no_constraints", type=type, names=", ".join(names))
 
-    def check_cli_constraint(self, kind: str, /) -> Iterator[Finding]:
+    def check_cli_constraint(self, kind: str, /) -> Iterator[ConditionResult]:
         """Check that a move has left a constraint of the kind "ban", "prefer", or "any"."""
         prefix = {"any": "cli-", "ban": BAN_PREFIX, "prefer": PREFERENCE_PREFIX}[kind]
         locations = queries.list_constraints(self._session, "rsc_location")
         names = [each.id for each in locations if is_from_move(each.id) and each.id.startswith(prefix)]
         yield self._report(names, "constraint" if names else "no_constraint", name=names[0] if names else prefix)
 
-    def check_property(self, /, **values: Any) -> Iterator[Finding]:
+    def check_property(self, /, **values: Any) -> Iterator[ConditionResult]:
         """Check cluster properties."""
         actual = self._cluster.options.values
         expected = {properties.find_effective_name(actual, name): wanted for name, wanted in values.items()}
         yield from self._compare(actual, expected, kind="cluster")
 
-    def check_resource_defaults(self, /, **values: Any) -> Iterator[Finding]:
+    def check_resource_defaults(self, /, **values: Any) -> Iterator[ConditionResult]:
         """Check resource defaults."""
         actual = unpack_nvpairs(self._cluster.cib.rsc_defaults, "meta_attributes", self._cluster.rules)
         yield from self._compare(actual, values, "rsc_defaults", "meta")
 
-    def check_operation_defaults(self, /, **values: Any) -> Iterator[Finding]:
+    def check_operation_defaults(self, /, **values: Any) -> Iterator[ConditionResult]:
         """Check operation defaults."""
         actual = unpack_nvpairs(self._cluster.cib.op_defaults, "meta_attributes", self._cluster.rules)
         yield from self._compare(actual, values, "op_defaults")
@@ -533,7 +533,7 @@ class ConditionChecker:
 
     def check_node(
         self, name: Nodes = "all", state: Any = None, attributes: Table = _EMPTY, utilization: Table = _EMPTY
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Check the state, the permanent or transient attributes, and the capacity of nodes."""
         for node in self._list_nodes(name):
             if state is not None:
@@ -550,7 +550,7 @@ class ConditionChecker:
 
     def check_quorum(
         self, on: Nodes = "all", quorate: bool = True, expected_votes: Any = None, total_votes: Any = None
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Check the quorum and the votes that Corosync reports on nodes."""
         for node in self._list_nodes(on):
             world = self._session.world
@@ -563,7 +563,7 @@ class ConditionChecker:
             yield from self._compare(actual, {"Expected votes": expected_votes, "Total votes": total_votes}, node)
             yield self._report(state.quorate == quorate, "quorate" if state.quorate else "inquorate", node=node)
 
-    def check_powered(self, on: Nodes, /) -> Iterator[Finding]:
+    def check_powered(self, on: Nodes, /) -> Iterator[ConditionResult]:
         """Check that machines are powered on."""
         for node in self._list_nodes(on):
             is_on = self._session.world.machines[node].on
@@ -571,7 +571,7 @@ class ConditionChecker:
 
     def check_unit(
         self, name: str, on: Nodes = "all", active: bool | None = None, enabled: bool | None = None
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Check whether a systemd unit is active or starts at boot. By default, it must be active."""
         if active is None and enabled is None:
             active = True
@@ -582,20 +582,20 @@ class ConditionChecker:
                     actual = not Sandbox(self._session.world).run(node, f"systemctl is-{state} {name}").exit
                     yield self._report(actual == wanted, state if actual else negation, name=name, node=node)
 
-    def check_package(self, name: str, on: Nodes = "all") -> Iterator[Finding]:
+    def check_package(self, name: str, on: Nodes = "all") -> Iterator[ConditionResult]:
         """Check that a package is installed."""
         for node in self._list_nodes(on):
             met = name in self._session.world.machines[node].packages
             yield self._report(met, "installed" if met else "not_installed", name=name, node=node)
 
-    def check_blocked(self, ports: list[str], on: Nodes = "all", peer: str = "") -> Iterator[Finding]:
+    def check_blocked(self, ports: list[str], on: Nodes = "all", peer: str = "") -> Iterator[ConditionResult]:
         """Check that the firewall rejects ports, such as ``80/tcp``, from the node `peer` or from a local client."""
         source = self._session.world.network.links[0].addresses[peer] if peer else http_client.ADDRESS
         for node, port in product(self._list_nodes(on), ports):
             met = self._session.world.machines[node].is_blocking(port, source)
             yield self._report(met, "blocked" if met else "not_blocked", port=port, node=node)
 
-    def check_probe(self, run: str, on: Nodes = "all", status: Any = 0, output: str = "") -> Iterator[Finding]:
+    def check_probe(self, run: str, on: Nodes = "all", status: Any = 0, output: str = "") -> Iterator[ConditionResult]:
         """Check the exit status and the output of a command, which runs on a copy of each node."""
         for node in self._list_nodes(on):
             result = Sandbox(self._session.world).run(node, run)
@@ -607,12 +607,14 @@ class ConditionChecker:
 
     # Behavior
 
-    def check_served(self, address: str = VIRTUAL_ADDRESS, by: Nodes = "all", client: str = "") -> Iterator[Finding]:
+    def check_served(
+        self, address: str = VIRTUAL_ADDRESS, by: Nodes = "all", client: str = ""
+    ) -> Iterator[ConditionResult]:
         """Check that a client gets the web page at an address from one of the nodes."""
         node = queries.get_serving_node(self._session, address, client)
         yield self._report(node in self._list_nodes(by), "served" if node else "not_served", address=address, node=node)
 
-    def check_can_be_fenced(self, on: Nodes, /) -> Iterator[Finding]:
+    def check_can_be_fenced(self, on: Nodes, /) -> Iterator[ConditionResult]:
         """Check on a copy that isolating each node gets it fenced."""
         for node in self._list_nodes(on):
             met = queries.can_be_fenced(self._session.world, node)
@@ -625,7 +627,7 @@ class ConditionChecker:
                 key = "not_fenceable"
             yield self._report(met, key, node=node, seconds=seconds)._replace(is_from_copy=True)
 
-    def check_failover(self, /, **options: Any) -> Iterator[Finding]:
+    def check_failover(self, /, **options: Any) -> Iterator[ConditionResult]:
         """Check on a copy that a service survives faults. See `FailoverTrial` for the options."""
         injections, error = run_trial(self._session, **options)
         for event, before, after in injections:
@@ -635,19 +637,19 @@ class ConditionChecker:
             is_survived = error is None or error.step is not after
             self.trials.append(FaultTrial(event.describe(self._lang), inputs[start:], is_survived, inputs[:start]))
         if error:
-            yield Finding(False, error.describe(self._lang), error.list_inputs())
+            yield ConditionResult(False, error.describe(self._lang), error.list_inputs())
         else:
-            yield Finding(True)
+            yield ConditionResult(True)
 
-    def check_check(self, name: str, **arguments: Any) -> Iterator[Finding]:
+    def check_check(self, name: str, **arguments: Any) -> Iterator[ConditionResult]:
         """Run one of the named checks, which are written in Python."""
-        yield Finding(CHECKS[name](self._session, **arguments))
+        yield ConditionResult(CHECKS[name](self._session, **arguments))
 
     # History since the step or task began
 
     def check_ran(
         self, pattern: str = "", on: Nodes = "", status: Any = 0, output: str = "", before: str = ""
-    ) -> Iterator[Finding]:
+    ) -> Iterator[ConditionResult]:
         """Check that the learner ran a matching command, optionally before the primitive `before` first started."""
 
         def is_match(step: Step) -> bool:
@@ -671,7 +673,7 @@ class ConditionChecker:
         met = any(map(is_match, steps))
         yield self._report(met, "ran" if met else "not_run")
 
-    def check_answer(self, match: str | list[str], last: bool = False) -> Iterator[Finding]:
+    def check_answer(self, match: str | list[str], last: bool = False) -> Iterator[ConditionResult]:
         """Check that the answer has the time and the groups of a match in the journals of the initial cluster."""
         expected = log_answers.find_answer(self._session.replay.initial_world, match, last)
         given = log_answers.read_answer(self._session.history)
@@ -682,7 +684,7 @@ class ConditionChecker:
         else:
             yield self._report(False, "wrong_answer")
 
-    def check_event(self, kind: str, **details: Any) -> Iterator[Finding]:
+    def check_event(self, kind: str, **details: Any) -> Iterator[ConditionResult]:
         """Check that an event of a kind, such as "monitor-failed", has occurred with these attributes.
 
         A kernel crash or a hardware failure also counts as a power loss, because the cluster cannot tell them apart.
@@ -692,30 +694,30 @@ class ConditionChecker:
         records += [replace(record, fault="power-off") for record in faults if record.fault in ("crash", "broken")]
         met = any(all(getattr(record, name) == value for name, value in details.items()) for record in records)
         if met:
-            yield Finding(True)
+            yield ConditionResult(True)
         elif details.get("node"):
             yield self._report(False, "no_event_on", node=details["node"])
         else:
             yield self._report(False, "no_event")
 
-    def check_fenced(self, on: Nodes, /) -> Iterator[Finding]:
+    def check_fenced(self, on: Nodes, /) -> Iterator[ConditionResult]:
         """Check that the cluster has fenced nodes."""
         for node in self._list_nodes(on):
             met = queries.has_event(self._session, FenceSuccessRecord, target=node)
             yield self._report(met, "fenced" if met else "not_fenced", node=node)
 
-    def check_rebooted(self, on: Nodes, /) -> Iterator[Finding]:
+    def check_rebooted(self, on: Nodes, /) -> Iterator[ConditionResult]:
         """Check that machines have booted again."""
         for node in self._list_nodes(on):
             met = queries.has_rebooted(self._session, node)
             yield self._report(met, "rebooted" if met else "not_rebooted", node=node)
 
-    def check_duplicated(self, resource: str) -> Iterator[Finding]:
+    def check_duplicated(self, resource: str) -> Iterator[ConditionResult]:
         """Check that a primitive was active on several nodes at once after any input."""
         met = queries.was_multiple_active(self._session, resource)
         yield self._report(met, "duplicated" if met else "not_duplicated", resource=resource)
 
-    def check_interrupted(self, resources: list[str], /) -> Iterator[Finding]:
+    def check_interrupted(self, resources: list[str], /) -> Iterator[ConditionResult]:
         """Check that the cluster has stopped one of the primitives."""
         records = (record for step in self._session.history for record in step.records)
         for record in records:
@@ -724,7 +726,7 @@ class ConditionChecker:
                 return
         yield self._report(False, "not_interrupted")
 
-    def check_downtime(self, max: float) -> Iterator[Finding]:
+    def check_downtime(self, max: float) -> Iterator[ConditionResult]:
         """Check that the website was down for at most `max` seconds."""
         seconds = queries.measure_downtime(self._session)
         yield self._report(float(format_seconds(seconds)) <= max, "downtime", seconds=format_seconds(seconds))

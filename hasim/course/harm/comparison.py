@@ -27,7 +27,7 @@ _MACHINE_KINDS: Final = ("apache", "page", "unit", "selinux", "disk_name")
 
 
 @dataclass(frozen=True)
-class Comparison:
+class SurveyComparison:
     """The arguments of `find_harm`. After a reboot, `original` is the comparison before it."""
 
     start: Survey
@@ -36,9 +36,9 @@ class Comparison:
     healthy: Survey | None = None
     removable: Collection[str] = ()
     is_step: bool = False
-    original: Comparison | None = None
+    original: SurveyComparison | None = None
 
-    def reboot(self) -> Comparison:
+    def reboot(self) -> SurveyComparison:
         """Return the comparison after a reboot of all nodes in each cluster."""
         return replace(
             self,

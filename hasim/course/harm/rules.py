@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 
 from hasim.course.exercise import Inputs
 from hasim.course.goals.queries import can_be_fenced
-from hasim.course.harm.comparison import Comparison
+from hasim.course.harm.comparison import SurveyComparison
 from hasim.course.harm.damage import compare_files, compare_firewalls
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs, list_reboot_inputs, read_corosync
 from hasim.explain.mistakes.checks import Mistake
@@ -47,7 +47,7 @@ class Harm(NamedTuple):
         return join_sentences([part.describe_briefly(lang) for part in parts if part], lang)
 
 
-Rule = Callable[[Comparison], Iterator[Harm]]
+Rule = Callable[[SurveyComparison], Iterator[Harm]]
 
 
 def find_harm(
@@ -80,12 +80,12 @@ def find_harm(
     Harm
         Causes come before their likely consequences, and trials on a copy run last.
     """
-    case = Comparison(start, solved, attempt, healthy, removable, is_step)
+    case = SurveyComparison(start, solved, attempt, healthy, removable, is_step)
     for rule in rules or (STEP_RULES if is_step else GRADED_RULES):
         yield from rule(case)
 
 
-def find_leftovers(case: Comparison) -> Iterator[Harm]:
+def find_leftovers(case: SurveyComparison) -> Iterator[Harm]:
     """Find temporary states, such as maintenance mode, because they prevent the next recovery."""
     accepted = {aspect for survey in case.sound for aspect in survey.leftovers}
     asks_for_move = case.is_step and any(each.kind == "moved" for each in accepted - set(case.start.leftovers))
@@ -94,7 +94,7 @@ def find_leftovers(case: Comparison) -> Iterator[Harm]:
             yield Harm(aspect)
 
 
-def find_new_hazards(case: Comparison) -> Iterator[Harm]:
+def find_new_hazards(case: SurveyComparison) -> Iterator[Harm]:
     """Find settings from the catalog of hazards, which remove a protection even if everything runs."""
     known = {hazard.key for survey in case.sound for hazard in survey.hazards}
     if case.is_step:  # Only graded work must also remove the hazards that it started with.
@@ -103,7 +103,7 @@ def find_new_hazards(case: Comparison) -> Iterator[Harm]:
     yield from (Harm(hazard) for hazard in case.attempt.hazards if hazard.key not in known)
 
 
-def find_firewall_changes(case: Comparison) -> Iterator[Harm]:
+def find_firewall_changes(case: SurveyComparison) -> Iterator[Harm]:
     """Find ports that were opened or closed needlessly, because removing the firewall also meets a network goal."""
     original = case.original or case
     references = [case.start.world, original.solved.world, original.start.world]
@@ -114,14 +114,14 @@ def find_firewall_changes(case: Comparison) -> Iterator[Harm]:
                 yield Harm(Aspect("firewall_closed", "80", node))
 
 
-def find_lost_qualities(case: Comparison) -> Iterator[Harm]:
+def find_lost_qualities(case: SurveyComparison) -> Iterator[Harm]:
     """Find what no longer works although the solution keeps it, which shows that the loss is avoidable."""
     for aspect in case.solved.qualities:
         if case.is_required(aspect) and not case.is_kept(aspect):
             yield Harm(aspect)
 
 
-def find_damaged_files(case: Comparison) -> Iterator[Harm]:
+def find_damaged_files(case: SurveyComparison) -> Iterator[Harm]:
     """Find removed or exposed files and packages, which the cluster status does not show."""
     healthy = case.healthy or case.start
     for aspect in compare_files(case.attempt.world, case.solved.world, case.start.world, healthy.world):
@@ -131,7 +131,7 @@ def find_damaged_files(case: Comparison) -> Iterator[Harm]:
         yield Harm(Aspect("configuration"))
 
 
-def find_harm_after_reboot(case: Comparison) -> Iterator[Harm]:
+def find_harm_after_reboot(case: SurveyComparison) -> Iterator[Harm]:
     """Repeat the comparison after a reboot of all nodes, because a saved setting takes effect only then."""
     rebooted = case.reboot()
     trial = list_reboot_inputs(case.attempt.world)
@@ -141,7 +141,7 @@ def find_harm_after_reboot(case: Comparison) -> Iterator[Harm]:
             yield Harm(harm.subject, Aspect("rebooted"), cause, trial)
 
 
-def find_needless_faults(case: Comparison) -> Iterator[Harm]:
+def find_needless_faults(case: SurveyComparison) -> Iterator[Harm]:
     """Find network faults and fail counts that rule out a node, unless the step is about them."""
     if case.attempt.faults - case.start.faults and not case.injects_fault:
         yield Harm(Aspect("fault"))
@@ -149,7 +149,7 @@ def find_needless_faults(case: Comparison) -> Iterator[Harm]:
         yield from map(Harm, sorted(case.attempt.exhausted - case.start.exhausted))
 
 
-def find_needless_restrictions(case: Comparison) -> Iterator[Harm]:
+def find_needless_restrictions(case: SurveyComparison) -> Iterator[Harm]:
     """Find settings, such as an infinite preference, that are right only if something calls for them."""
     for aspect in sorted(case.attempt.restrictions - case.solved.restrictions):
         if aspect.kind == "stickiness":  # A new resource has none by default.
@@ -165,7 +165,7 @@ def find_needless_restrictions(case: Comparison) -> Iterator[Harm]:
             yield Harm(Aspect("stickiness", name))
 
 
-def find_needless_ties(case: Comparison) -> Iterator[Harm]:
+def find_needless_ties(case: SurveyComparison) -> Iterator[Harm]:
     """Find mandatory constraints between independent resources, with which one failure stops both."""
 
     def classify(tie: Aspect) -> tuple[bool, frozenset[str]]:
@@ -181,7 +181,7 @@ def find_needless_ties(case: Comparison) -> Iterator[Harm]:
             yield Harm(tie)
 
 
-def find_broken_fencing(case: Comparison) -> Iterator[Harm]:
+def find_broken_fencing(case: SurveyComparison) -> Iterator[Harm]:
     """Fence each node on a copy if the devices were changed, because a wrong host map shows only then."""
     # There is nothing to test if the solution has no fencing, or if the setup is that of a reference.
     if not case.solved.fence_setup or case.attempt.fence_setup in (case.start.fence_setup, case.solved.fence_setup):
@@ -193,7 +193,7 @@ def find_broken_fencing(case: Comparison) -> Iterator[Harm]:
             yield Harm(Aspect("wrong_target", node=node))
 
 
-def find_boot_harm(case: Comparison) -> Iterator[Harm]:
+def find_boot_harm(case: SurveyComparison) -> Iterator[Harm]:
     """Find what edited files would do at the next boot. Without any, a step does not wait for this trial."""
     if not _has_own_files(case.attempt.world, case.solved.world):
         return
@@ -209,7 +209,7 @@ def find_boot_harm(case: Comparison) -> Iterator[Harm]:
         yield from _compare_saved_confs(case, node)
 
 
-def find_invalid_options(case: Comparison) -> Iterator[Harm]:
+def find_invalid_options(case: SurveyComparison) -> Iterator[Harm]:
     """Find misspelled options and invalid values, because the learner believes that they are in effect."""
     known = {mistake.key for mistake in (*case.start.invalid_options, *case.solved.invalid_options)}
     yield from (Harm(mistake) for mistake in case.attempt.invalid_options if mistake.key not in known)
@@ -238,7 +238,7 @@ STEP_RULES: Final[Sequence[Rule]] = (
 )
 
 
-def _is_own_file(aspect: Aspect, case: Comparison) -> bool:
+def _is_own_file(aspect: Aspect, case: SurveyComparison) -> bool:
     """Return whether a file is the learner's agent, a scratch file, or the unit of a resource that the step deletes."""
     if aspect.kind == "program":
         return aspect.name.startswith(_OWN_AGENTS)
@@ -260,7 +260,7 @@ def _find_disabled_unit(subject: Aspect | Mistake, rebooted: World) -> Aspect | 
     return Aspect("not_enabled", unit, subject.node)
 
 
-def _compare_saved_confs(case: Comparison, node: str) -> Iterator[Harm]:
+def _compare_saved_confs(case: SurveyComparison, node: str) -> Iterator[Harm]:
     """Yield the ways in which a node's saved corosync.conf is worse than the initial and the solved one."""
     own = _read_saved_conf(case.attempt.world, node)
     initial = _read_saved_conf(case.start.world, node)

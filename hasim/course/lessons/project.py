@@ -9,7 +9,7 @@ from typing import Final
 from hasim.course.learner.record import NotebookRecord
 from hasim.course.lessons.checkpoints import parse_cells
 from hasim.course.lessons.compiled import get_lesson
-from hasim.export.script import ClusterScript, NoClusterError, export_script
+from hasim.export.script import ClusterScript, NothingToExportError, export_script
 from hasim.replay.files.autosave_journal import has_same_start, parse_journal
 from hasim.session import Session, SessionError
 
@@ -22,7 +22,7 @@ def export_own_project(record: NotebookRecord, tools: str, lang: str) -> Cluster
     If the latest state cannot be exported, for example because the cluster is stopped, the passed attempt is used.
     """
     for session in _iter_sessions(record, tools):
-        with suppress(NoClusterError):
+        with suppress(NothingToExportError):
             return export_script(session.world, tools, lang)
     return None
 

@@ -54,7 +54,7 @@ class PastCommand:
 
 
 @dataclass(frozen=True, slots=True)
-class _Change:
+class _CommandEffect:
     """What a simple command sets. `topic` is a table of ``changing_commands.toml``."""
 
     topic: str
@@ -344,7 +344,7 @@ def _is_repetition(command: PastCommand, succeeded: Sequence[PastCommand]) -> bo
     return False
 
 
-def _is_local(change: _Change) -> bool:
+def _is_local(change: _CommandEffect) -> bool:
     """Return whether a change affects only the node on which it is made."""
     return change.has_flag("is_local") or change.edits_file
 
@@ -368,12 +368,14 @@ def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[
     return False
 
 
-def _deletes_subject(new: _Change, old: _Change) -> bool:
+def _deletes_subject(new: _CommandEffect, old: _CommandEffect) -> bool:
     """Return whether a change deletes the first operand of an earlier one."""
     return new.topic == "deletion" and bool(old.operands) and old.operands[0] in new.operands
 
 
-def _makes_same_change(new: _Change, old: _Change, new_line: str, old_line: str, names: Collection[str]) -> bool:
+def _makes_same_change(
+    new: _CommandEffect, old: _CommandEffect, new_line: str, old_line: str, names: Collection[str]
+) -> bool:
     """Return whether a change stands in for an earlier one on the same topic. `names` are the existing names."""
     has_operands = bool(old.operands or new.operands)
     if new_line == old_line or old.topic == "signal" or not has_operands:
@@ -390,7 +392,7 @@ def _read_arguments(line: str) -> set[str]:
     return set(re.findall(r"[\w./-]+", line)[3:])
 
 
-def _has_same_target(new: _Change, old: _Change, names: Collection[str]) -> bool:
+def _has_same_target(new: _CommandEffect, old: _CommandEffect, names: Collection[str]) -> bool:
     """Return whether a change repeats enough operands of an earlier one to be about the same thing.
 
     Usually the first operand must recur. Resources, new elements, and units have their own rules.
@@ -432,7 +434,7 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
     return _is_in_cluster(command, change, world)
 
 
-def _is_in_cluster(command: PastCommand, change: _Change, world: World) -> bool:
+def _is_in_cluster(command: PastCommand, change: _CommandEffect, world: World) -> bool:
     """Return whether the running cluster already has the members or the configuration that a command asked for."""
     viewpoint = find_viewpoint(world)
     if viewpoint is None or change.edits_file:
@@ -452,7 +454,7 @@ def _is_in_cluster(command: PastCommand, change: _Change, world: World) -> bool:
     return change.topic != "resource" and bool(re.search(r"already|[Dd]uplicate", command.result.stderr))
 
 
-def _matches_element(line: str, change: _Change, cib: Cib) -> bool:
+def _matches_element(line: str, change: _CommandEffect, cib: Cib) -> bool:
     """Return whether the element that a command defines exists and has all of the command's names and values."""
     name = change.operands[0]
     element = cib.by_id(name)
@@ -533,7 +535,7 @@ def _list_pattern_words() -> frozenset[str]:
 
 
 @lru_cache(maxsize=1024)
-def _parse_line(line: str) -> tuple[_Change, ...]:
+def _parse_line(line: str) -> tuple[_CommandEffect, ...]:
     """Return the change of each pipeline, or nothing if a failure could come from a command that only reads."""
     found = []
     for pipeline in list_pipelines(line):
@@ -544,7 +546,7 @@ def _parse_line(line: str) -> tuple[_Change, ...]:
     return tuple(found)
 
 
-def _parse_command(words: Sequence[str]) -> _Change | None:
+def _parse_command(words: Sequence[str]) -> _CommandEffect | None:
     """Return the change that a simple command is meant to make, or None if it matches no pattern."""
     edits_file = words[0].startswith("CIB_file=") or list(words[:2]) == ["pcs", "-f"]
     # Skip sudo and the assignments of environment variables.
@@ -578,7 +580,7 @@ def _drop_options(words: Sequence[str]) -> list[str]:
     return kept
 
 
-def _match_patterns(words: Sequence[str], *, edits_file: bool) -> _Change | None:
+def _match_patterns(words: Sequence[str], *, edits_file: bool) -> _CommandEffect | None:
     """Return the change of the longest pattern that the words start with, exactly or else with one typo."""
     for allowed_typos in (0, 1):
         for topic, pattern in _list_patterns():
@@ -599,5 +601,5 @@ def _match_patterns(words: Sequence[str], *, edits_file: bool) -> _Change | None
             has_matched = len(verbs) == len(pattern)
             if has_matched and typos == allowed_typos:
                 operands += words[len(pattern) :]
-                return _Change(topic, tuple(verbs), tuple(operands), edits_file)
+                return _CommandEffect(topic, tuple(verbs), tuple(operands), edits_file)
     return None

@@ -4,6 +4,6 @@ The script is computed from the final state of the cluster, not from the command
 machines with newly installed ones, `configuration` translates the CIB, and `layout` puts the parts together.
 """
 
-from hasim.export.script.layout import FILE_NAME, ClusterScript, NoClusterError, export_script
+from hasim.export.script.layout import FILE_NAME, ClusterScript, NothingToExportError, export_script
 
-__all__ = ["FILE_NAME", "ClusterScript", "NoClusterError", "export_script"]
+__all__ = ["FILE_NAME", "ClusterScript", "NothingToExportError", "export_script"]

@@ -44,7 +44,7 @@ _IS_CONFIGURED: Final = f'grep -qsw "ring0_addr:.$NODE1_ADDRESS" {COROSYNC_CONF}
 _IF_VIRSH: Final = 'if [ "$FENCING" = virsh ]; then'
 
 
-class NoClusterError(ValueError):
+class NothingToExportError(ValueError):
     """Raised if Pacemaker is not running, or has no resources."""
 
 
@@ -70,7 +70,7 @@ def export_script(world: World, tools: str, lang: str) -> ClusterScript:
 
     Raises
     ------
-    NoClusterError
+    NothingToExportError
         If there is nothing to export.
     """
     return _ScriptLayout(world, tools, lang).build()
@@ -80,12 +80,12 @@ class _ScriptLayout:
     def __init__(self, world: World, tools: str, lang: str) -> None:
         viewpoint = find_viewpoint(world)
         if viewpoint is None or not viewpoint.cib.resources.children:
-            raise NoClusterError("Pacemaker is not running, or has no resources")
+            raise NothingToExportError("Pacemaker is not running, or has no resources")
         machine = world.machines[viewpoint.node]
         try:
             self._conf = parse(machine.files.read(COROSYNC_CONF))
         except (OSError, ConfError) as error:
-            raise NoClusterError(f"{COROSYNC_CONF} is missing or invalid") from error
+            raise NothingToExportError(f"{COROSYNC_CONF} is missing or invalid") from error
         self._world, self._tools, self._os = world, tools, machine.os
         self._nodes = {f"NODE{number}": node for number, node in enumerate(world.nodes, 1)}
         addresses = {f"{variable}_ADDRESS": world.network.addresses[node] for variable, node in self._nodes.items()}

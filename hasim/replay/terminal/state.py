@@ -51,7 +51,7 @@ class ForegroundJob:
 
 
 @dataclass(frozen=True, slots=True)
-class TerminalState:
+class TerminalSnapshot:
     """The terminal state that undo restores. The connection is closed if `logins` is empty."""
 
     logins: tuple[NodeLogin, ...]
@@ -59,7 +59,7 @@ class TerminalState:
     unfinished: tuple[str, ...] = ()
     """The lines of a shell command that is not complete yet."""
     job: ForegroundJob | None = None
-    before_drop: tuple[int, TerminalState] | None = None
+    before_drop: tuple[int, TerminalSnapshot] | None = None
     """The history length at the most recent connection loss, and the terminal state just before it."""
 
     @property
@@ -69,7 +69,7 @@ class TerminalState:
             return True
         return self.job is not None and not self.job.checkpoint and not self.job.is_following
 
-    def with_output(self, text: str) -> TerminalState:
+    def with_output(self, text: str) -> TerminalSnapshot:
         """Return a copy with text appended to the scrollback."""
         if not text:
             return self

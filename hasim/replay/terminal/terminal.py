@@ -27,7 +27,7 @@ from hasim.replay.terminal.state import (
     SCROLLBACK_LENGTH,
     ForegroundJob,
     NodeLogin,
-    TerminalState,
+    TerminalSnapshot,
     is_up,
     to_plain_text,
 )
@@ -72,7 +72,7 @@ class _SavedState(NamedTuple):
     """
 
     step: Step | None
-    state: TerminalState
+    state: TerminalSnapshot
 
 
 class Terminal:
@@ -109,14 +109,14 @@ class Terminal:
         self._typeahead: deque[str] = deque()
         self._recall: dict[str, list[str]] = {"": []}
         self._live: _LiveOutput | None = None
-        self._state = TerminalState(self._log_in(session.replay.initial_world))
+        self._state = TerminalSnapshot(self._log_in(session.replay.initial_world))
         self._last_step: Step | None = None
         self._saved: dict[int, _SavedState] = {}
         self._remember(None, self._state)
         self._remember_past_commands()
         self.sync()  # This restores the state for the current position in the history.
 
-    def _remember(self, step: Step | None, state: TerminalState) -> None:
+    def _remember(self, step: Step | None, state: TerminalSnapshot) -> None:
         """Save the state to restore when undo or redo returns to a step."""
         self._saved[id(step)] = _SavedState(step, state)
 
@@ -131,7 +131,7 @@ class Terminal:
                 self._remember(step, replace(state, logins=self._log_in(step.world)))
             world = step.world
 
-    def _echo(self, state: TerminalState, before: World, line: str, step: Step) -> TerminalState:
+    def _echo(self, state: TerminalSnapshot, before: World, line: str, step: Step) -> TerminalSnapshot:
         """Append a command that was run elsewhere, and its output."""
         self._recall[""].append(line)
         state = state.with_output(format_prompt(before, self.node) + line)
@@ -355,7 +355,7 @@ class Terminal:
                 self._remember(step, replace(state, job=None))
         self._update(self._check_connections(state))
 
-    def _update(self, state: TerminalState) -> None:
+    def _update(self, state: TerminalSnapshot) -> None:
         """Set the current state, and refresh the output of its live program."""
         self._state, world = state, self.session.world
         if not state.is_in_dialog:
@@ -453,7 +453,7 @@ class Terminal:
             self._recall.setdefault(program, []).extend(line for line in lines if line.strip())
         return job, tty
 
-    def _finish_job(self, state: TerminalState, job: ForegroundJob, tty: Tty) -> TerminalState:
+    def _finish_job(self, state: TerminalSnapshot, job: ForegroundJob, tty: Tty) -> TerminalSnapshot:
         """Return the state after a job that has logged in, left a program in the foreground, or logged out."""
         machines = self.session.world.machines
         request = tty.wait and tty.wait.request
@@ -477,13 +477,13 @@ class Terminal:
             return ()
         return (NodeLogin(self.node, machine.booted, self.node),)
 
-    def _log_out(self, state: TerminalState) -> TerminalState:
+    def _log_out(self, state: TerminalSnapshot) -> TerminalSnapshot:
         """End the innermost login. The outermost login is reopened immediately."""
         host = state.logins[-1].host
         state = state.with_output(f"logout\nConnection to {host} closed." if host else "logout")
         return replace(state, logins=state.logins[:-1] or state.logins)
 
-    def _check_connections(self, state: TerminalState) -> TerminalState:
+    def _check_connections(self, state: TerminalSnapshot) -> TerminalSnapshot:
         """End any logins and foreground job that have lost their connection, and log in again if the node is up."""
         world = self.session.world
         count = state.count_connected(world)
@@ -503,7 +503,7 @@ class Terminal:
             is_reported = last_output.endswith(format_connection_lost(lost.node))
             if not is_reported:
                 state = state.with_output(format_connection_lost(lost.host))
-            state = TerminalState(state.logins[:count], state.scrollback, before_drop=before_drop)
+            state = TerminalSnapshot(state.logins[:count], state.scrollback, before_drop=before_drop)
         return state if state.logins else replace(state, logins=self._log_in(world))
 
     def _format_output(self, text: str) -> str:

@@ -9,7 +9,7 @@ from hasim import Session
 from hasim.course import ExerciseError
 from hasim.course.activities.factory import build_task
 from hasim.course.authoring.schema import compile_activity
-from hasim.course.goals.conditions import ConditionChecker, Finding, matches_value
+from hasim.course.goals.conditions import ConditionChecker, ConditionResult, matches_value
 
 CONFIGURATION = """
 primitive a ocf:pacemaker:Dummy params fake=x op monitor interval=1min timeout=20 meta failure-timeout=3600
@@ -106,7 +106,7 @@ def validate_condition(condition: dict[str, object]) -> None:
     compile_activity("test/step", {"text": "", "goals": condition, "solution": ""})
 
 
-def evaluate(session: Session, text: str, lang: str = "en") -> Finding:
+def evaluate(session: Session, text: str, lang: str = "en") -> ConditionResult:
     validate_condition(condition := tomllib.loads(text))
     return ConditionChecker(session, lang).evaluate(condition)
 
