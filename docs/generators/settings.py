@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from hasim.core.cib import Dialect
 from hasim.core.properties import NEWER_NAMES
 from hasim.simulator.stack.corosync.conf_keys import KEYS, ConfKey, KeySupport
-from hasim.simulator.stack.support.settings import SETTINGS, WARNED, Setting, SettingScope, SettingSupport
+from hasim.simulator.stack.support.settings import SETTINGS, WARNED, SettingScope, SettingSupport, SupportEntry
 
 STATUSES = {
     SettingSupport.RECORDED: (
@@ -54,7 +54,7 @@ def render_settings() -> Iterator[str]:
         yield ""
 
 
-def _format_row(setting: Setting) -> str:
+def _format_row(setting: SupportEntry) -> str:
     newer = f"Also called `{NEWER_NAMES[setting.name]}`." if setting.name in NEWER_NAMES else ""
     default = f"Default: `{setting.default}`." if setting.default else ""
     notes = " ".join(filter(None, (setting.note, newer, default)))

@@ -11,12 +11,12 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.history.parameter_changes import merge_operation_parameters
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.history.sorting import PENDING
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import ResourceHistory, WorkingSet
 from hasim.simulator.stack.agents.ocf import NOT_RUNNING, OK, PROMOTED
 from hasim.simulator.stack.daemons.daemon_state import OperationRequest
-from hasim.simulator.stack.daemons.executor import MISSING
 
 DAEMON_ATTRIBUTES = ("#feature-set",)
 """Transient attributes that the daemons of the simulated cluster set themselves."""
@@ -59,7 +59,11 @@ def list_recorded_instances(cluster: WorkingSet) -> list[RecordedInstance]:
 
 def find_agentless_resources(instances: list[RecordedInstance]) -> set[str]:
     """Return the resources whose agent was missing on every recorded node. The simulated servers have all agents."""
-    found = {item.resource.configured_id for item in instances if all(op.status != MISSING for op in item.operations)}
+    found = {
+        item.resource.configured_id
+        for item in instances
+        if all(op.status != ExecutionStatus.NOT_INSTALLED for op in item.operations)
+    }
     return {instance.resource.configured_id for instance in instances} - found
 
 

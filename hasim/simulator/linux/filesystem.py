@@ -105,6 +105,11 @@ class FileEntry:
     target: str = ""
 
     @property
+    def is_executable(self) -> bool:
+        """Whether any execute permission bit is set."""
+        return self.mode & 0o111 != 0
+
+    @property
     def size(self) -> int:
         """The size in bytes, as ``ls -l`` shows it."""
         if self.kind is FileType.DIRECTORY:

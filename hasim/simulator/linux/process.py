@@ -27,7 +27,7 @@ SIGNALS: Mapping[str, int] = MappingProxyType(
 )  # fmt: skip
 """Signal names and numbers of Linux on x86 (signal(7))."""
 
-KILL, TERM, HUP, INT, WINCH, STOP, CONT = 9, 15, 1, 2, 28, 19, 18
+KILL, TERM, HUP, INT, QUIT, WINCH, STOP, CONT = 9, 15, 1, 2, 3, 28, 19, 18
 _HARMLESS = frozenset({0, SIGNALS["CHLD"], CONT, SIGNALS["URG"], WINCH})
 _TERMINAL_STOPS = frozenset({SIGNALS["TSTP"], SIGNALS["TTIN"], SIGNALS["TTOU"]})
 """The terminal stop signals, which the kernel discards for daemons because their process groups are orphaned."""

@@ -90,20 +90,24 @@ class LiveCluster(FencerClient):
         reject_hanging_command(self.sim, self.node, "corosync")
         if cib.configuration is not get_cib(self.sim, self.node).configuration:
             reject_unsupported(cib, self.sim.machines[self.node], self.sim.stub_agents)
-            known = find_unsimulated_settings(get_cib(self.sim, self.node))
-            added = {use: support for use, support in find_unsimulated_settings(cib).items() if use not in known}
-            for warning in format_setting_warnings(added):
-                self.warn(warning)
-            shown = find_agent_notices(self.sim, self.node, get_cib(self.sim, self.node))
-            for resource, notice in find_agent_notices(self.sim, self.node, cib).items():
-                if notice != shown.get(resource):
-                    self.warn(notice.describe())
+            self._warn_about_additions(get_cib(self.sim, self.node), cib)
         while wait := get_delivery_delay(self.sim, self.node):
             before = get_cib(self.sim, self.node)
             self.sim.wait(wait)
             self._require_cib()
             cib = _rebase_change(before, cib, get_cib(self.sim, self.node))
         update_configuration(self.sim, self.node, cib, client, user)
+
+    def _warn_about_additions(self, old: Cib, new: Cib) -> None:
+        """Warn about the settings and agents that a change adds and that are not fully simulated."""
+        known = find_unsimulated_settings(old)
+        added = {use: support for use, support in find_unsimulated_settings(new).items() if use not in known}
+        for warning in format_setting_warnings(added):
+            self.warn(warning)
+        shown = find_agent_notices(self.sim, self.node, old)
+        for resource, notice in find_agent_notices(self.sim, self.node, new).items():
+            if notice != shown.get(resource):
+                self.warn(notice.describe())
 
     def _require_attrd(self) -> None:
         reject_hanging_command(self.sim, self.node, "attrd")
@@ -199,7 +203,7 @@ class LiveCluster(FencerClient):
         reject_hanging_command(self.sim, node, "controld")
         if node != self.node:
             reject_hanging_command(self.sim, self.node, "corosync")
-        controller = self.sim.stacks[node].controller if node in self._partition() else None
+        controller = self.sim.stacks[node].controller if node in self._list_members() else None
         if controller is None:
             raise self.error("controld", "No such device or address")
         return controller.state
@@ -212,7 +216,7 @@ class LiveCluster(FencerClient):
             raise self.error("pacemakerd", REFUSED)
         return STOPPING if launcher.stopping else RUNNING
 
-    def _partition(self) -> list[str]:
+    def _list_members(self) -> list[str]:
         corosync = self.sim.stacks[self.node].corosync
         return list(corosync.members) if corosync else []
 

@@ -24,11 +24,17 @@ def list_primitives_in(resources: Element) -> list[Element]:
 
 
 def _apply_template(primitive: Element, templates: dict[str, Element]) -> Element:
+    """Return a primitive with the agent and the child elements of its template, if it has one."""
     template = templates.get(primitive.get("template") or "")
     if template is None:
         return primitive
-    kept = {name: primitive.get(name) or template.get(name) for name in ("class", "provider", "type")}
-    return primitive.with_attributes(kept).with_children((*template.children, *primitive.children))
+    agent = {name: primitive.get(name) or template.get(name) for name in ("class", "provider", "type")}
+    return primitive.with_attributes(agent).with_children((*template.children, *primitive.children))
+
+
+def read_agent_names(primitive: Element) -> tuple[str, str, str]:
+    """Return the class, provider, and type of a primitive's agent. A missing part is an empty string."""
+    return primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
 
 
 def find_primitive_reference(cib: Cib, resource: str) -> PrimitiveReference | None:
@@ -36,9 +42,8 @@ def find_primitive_reference(cib: Cib, resource: str) -> PrimitiveReference | No
     name = resource.partition(":")[0]
     for element in list_primitives(cib):
         if element.id == name:
-            return PrimitiveReference(
-                name, element.get("class") or "", element.get("type") or "", element.get("provider") or ""
-            )
+            agent_class, provider, type_ = read_agent_names(element)
+            return PrimitiveReference(name, agent_class, type_, provider)
     return None
 
 

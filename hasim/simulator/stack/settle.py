@@ -36,12 +36,12 @@ def settle(sim: Simulation, *, quick: bool = False) -> bool:
     """
     started_at, was_idle = sim.time, False
     halfway = started_at + SETTLE_TIMEOUT_MS // 2
-    next_news = started_at
+    next_record_at = started_at
     while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, started_at):
-        if quick and not busy_now and sim.time >= next_news:
-            if (predicted := _predict_news(sim, started_at)) is None:
+        if quick and not busy_now and sim.time >= next_record_at:
+            if (predicted := _predict_next_record(sim, started_at)) is None:
                 return True
-            next_news = predicted
+            next_record_at = predicted
         if not busy_now:
             # Wake all recurring operations, because one that ran recently may be dormant.
             sim.wake_dormant()
@@ -53,12 +53,13 @@ def settle(sim: Simulation, *, quick: bool = False) -> bool:
             sim.run_until(started_at + SETTLE_TIMEOUT_MS)
             # An idle cluster also reaches the time limit if a monitor interval exceeds it or slow monitors always
             # overlap.
-            return was_idle and not (sim.records and sim.records[-1].time > halfway)
+            has_recent_record = sim.records and sim.records[-1].time > halfway
+            return was_idle and not has_recent_record
         sim.step()
     return True
 
 
-def _predict_news(idle: Simulation, started_at: int) -> int | None:
+def _predict_next_record(idle: Simulation, started_at: int) -> int | None:
     """Return the time of the next event record, or None if there is none until every monitor has run once.
 
     A copy of the idle cluster runs ahead, because only an agent can tell whether a fault concerns it.
@@ -92,7 +93,7 @@ def _has_pending_monitor(sim: Simulation, started_at: int) -> bool:
     """Return whether a recurring operation has not run since the time ``started_at``."""
     for node in sim.machines:
         executor, host = sim.stacks[node].executor, find_router_node(sim, node)
-        served = host and sim.stacks[host].controller
-        if executor and served and any(monitor.last_run_at < started_at for monitor in executor.recurring.values()):
+        controller = host and sim.stacks[host].controller
+        if executor and controller and any(monitor.last_run_at < started_at for monitor in executor.recurring.values()):
             return True
     return False

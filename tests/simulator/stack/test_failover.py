@@ -164,7 +164,7 @@ def test_orphaned_workers_are_killed_before_restart() -> None:
     assert len(parents) == 1
     assert all(process.parent in (1, parents[0].pid) for process in servers_now)
     agent = apache.Apache()
-    assert agent.pid(world.machines["node1"], {}) == parents[0].pid
+    assert agent.find_pid(world.machines["node1"], {}) == parents[0].pid
 
 
 def test_killed_worker_is_not_counted_as_failure() -> None:

@@ -21,10 +21,10 @@ from hasim.simulator.stack.status.cluster_status import get_node_cib
 from hasim.simulator.stack.support.settings import (
     SETTINGS,
     WARNED,
-    Setting,
     SettingScope,
     SettingSupport,
     SettingUse,
+    SupportEntry,
     find_unsimulated_settings,
     iter_setting_uses,
 )
@@ -102,19 +102,19 @@ def test_settings_table_includes_every_documented_name(scope: SettingScope) -> N
 
 @pytest.mark.slow
 @parametrize_rows(SettingSupport.RECORDED)
-def test_setting_appears_in_its_cited_recording(scope: SettingScope, setting: Setting) -> None:
+def test_setting_appears_in_its_cited_recording(scope: SettingScope, setting: SupportEntry) -> None:
     uses = [use for use in collect_uses(setting.recording) if use.scope is scope]
     assert any(setting.name in (use.name, str(use)) for use in uses)
 
 
 @parametrize_rows(SettingSupport.SCHEDULER)
-def test_setting_name_appears_in_scheduler_source(scope: SettingScope, setting: Setting) -> None:
+def test_setting_name_appears_in_scheduler_source(scope: SettingScope, setting: SupportEntry) -> None:
     sources = (ROOT / "hasim" / "core").rglob("*.py")
     assert any(f'"{setting.name}"' in path.read_text(encoding="utf-8") for path in sources)
 
 
 @parametrize_rows(*WARNED)
-def test_import_note_reports_unsupported_setting(scope: SettingScope, setting: Setting) -> None:
+def test_import_note_reports_unsupported_setting(scope: SettingScope, setting: SupportEntry) -> None:
     name, _, value = setting.name.partition("=")
     value = value or {"true": "false", "false": "true"}.get(setting.default, "7")
     notes = parse_config(build_cib(scope, name, value)).notes

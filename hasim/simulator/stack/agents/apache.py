@@ -42,17 +42,16 @@ def find_pid_file(machine: Machine, config: str) -> str:
     Every monitor calls this function, so the result is cached while only logs and pid files change.
     """
     key = machine.name, config
-    files, aside, path = _cache.get(key, (None, (), ""))
-    if files is None or not files.has_same_entries(machine.files, *aside):
-        directives, read = {"serverroot": machine.os.apache.root, "pidfile": ""}, list[str]()
-        _read(machine, config, directives, read, _MAX_INCLUDE_DEPTH)
+    files, ignored, path = _cache.get(key, (None, (), ""))
+    if files is None or not files.has_same_entries(machine.files, *ignored):
+        directives = {"serverroot": machine.os.apache.root, "pidfile": ""}
+        sources: list[str] = []
+        _read_directives(machine, config, directives, sources, _MAX_INCLUDE_DEPTH)
         path = directives["pidfile"] and _make_absolute(directives["pidfile"], directives["serverroot"])
-        aside = (
-            ()
-            if any(f"{_resolve(machine, source)}/".startswith(_VOLATILE_DIRECTORIES) for source in read)
-            else _VOLATILE_DIRECTORIES
-        )
-    _cache[key] = machine.files, aside, path
+        # Changes in the volatile directories can be ignored only if no part of the configuration is there.
+        is_volatile = any(f"{_resolve(machine, source)}/".startswith(_VOLATILE_DIRECTORIES) for source in sources)
+        ignored = () if is_volatile else _VOLATILE_DIRECTORIES
+    _cache[key] = machine.files, ignored, path
     return path
 
 
@@ -68,9 +67,9 @@ def _make_absolute(path: str, root: str) -> str:
     return path if path.startswith("/") else f"{root.rstrip('/')}/{path}"
 
 
-def _read(machine: Machine, path: str, directives: dict[str, str], read: list[str], depth: int) -> None:
-    """Read a file and its includes, appending the path of every file and directory examined to `read`."""
-    read.append(path)
+def _read_directives(machine: Machine, path: str, directives: dict[str, str], sources: list[str], depth: int) -> None:
+    """Read a file and its includes, appending the path of every file and directory examined to `sources`."""
+    sources.append(path)
     file = machine.find_file(path)
     if file is None or depth == 0:
         return
@@ -78,11 +77,11 @@ def _read(machine: Machine, path: str, directives: dict[str, str], read: list[st
         name, value = match[1].lower(), match[2]
         if name in directives:
             directives[name] = value
-        else:
+        else:  # Include or IncludeOptional
             pattern = _make_absolute(value, directives["serverroot"])
-            read.append(pattern.rpartition("/")[0])
+            sources.append(pattern.rpartition("/")[0])
             for included in _expand_glob(machine, pattern):
-                _read(machine, included, directives, read, depth - 1)
+                _read_directives(machine, included, directives, sources, depth - 1)
 
 
 def _expand_glob(machine: Machine, pattern: str) -> list[str]:
@@ -102,6 +101,8 @@ GRACEFUL_STOP_MS, RETRY_INTERVAL_MS, NO_OP_STOP_MS, ORPHAN_CHECK_MS = 2100, 1000
 TERM_TIMEOUT_MS = 10_000
 """Time in ms allowed for the server to exit after SIGTERM. The graceful stop before it may use half the timeout."""
 NO_RESPONSE = -1
+"""The status of a server that accepts a request but does not answer. It is never an exit status."""
+MAX_MONITOR_RETRIES = 5
 
 
 @register_agent("ocf:heartbeat:apache")
@@ -111,7 +112,7 @@ class Apache(ResourceAgent):
     checks = "apache"
     fits_any_server = False
 
-    def _config(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+    def _get_config_path(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         return parameters.get("configfile") or machine.os.apache.config
 
     def _find_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
@@ -121,11 +122,11 @@ class Apache(ResourceAgent):
         """
         instance = "" if machine.dialect.has_legacy_agents else f"-{parameters.get('#id', '')}"
         default = f"/var/run/{machine.os.apache.process}{instance}.pid"
-        return find_pid_file(machine, self._config(machine, parameters)) or default
+        return find_pid_file(machine, self._get_config_path(machine, parameters)) or default
 
-    def pid(self, machine: Machine, parameters: Mapping[str, str]) -> int:
+    def find_pid(self, machine: Machine, parameters: Mapping[str, str]) -> int:
         """Return the process ID from the pid file if that process is alive, else 0."""
-        path = self._config(machine, parameters)
+        path = self._get_config_path(machine, parameters)
         if machine.find_file(path) is None:
             return 0
         file = machine.find_file(self._find_pid_file(machine, parameters))
@@ -137,17 +138,17 @@ class Apache(ResourceAgent):
 
         If the configuration file is missing, look for an httpd process that was started with it instead.
         """
-        path = self._config(machine, parameters)
+        path = self._get_config_path(machine, parameters)
         if machine.find_file(path) is None:
             return any(path in process.command for process in machine.processes.find_by_name(machine.os.apache.process))
-        return self.pid(machine, parameters) != 0
+        return self.find_pid(machine, parameters) != 0
 
     def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether any server process is alive: workers keep answering after their parent is killed.
 
         A server whose workers are all frozen does not answer.
         """
-        path = self._config(machine, parameters)
+        path = self._get_config_path(machine, parameters)
         processes = machine.processes.find_by_name(machine.os.apache.process)
         workers = [process for process in processes if httpd.is_worker(machine, process)]
         if workers and all(process.stopped for process in workers):
@@ -164,80 +165,93 @@ class Apache(ResourceAgent):
 
         The status is ERROR for an invalid status page and NO_RESPONSE without a response.
         """
-        process = call.machine.find_process(self.pid(call.machine, _identify(call)))
+        process = call.machine.find_process(self.find_pid(call.machine, call.identified_parameters))
         if process is None:
             return NOT_RUNNING, None
-        address, port = [("", 80), *getattr(process.data.get("server"), "listen", ())][-1]
+        listeners = getattr(process.data.get("server"), "listen", ())
+        address, port = listeners[-1] if listeners else ("", 80)
         url = call.parameters.get("statusurl") or f"{address or '127.0.0.1'}:{port}/server-status"
         response = fetch_page(call.sim, call.node, url)
         if response is not None and response.status == 0:
             return NO_RESPONSE, None
         if not any(map(call.parameters.get, _PAGE_PARAMETERS)):  # The real agent then accepts any answer.
-            return ERROR if response is None else OK, None
+            return (ERROR if response is None else OK), None
         if has_match(response, call.parameters.get("testregex") or HTML_END):
             return OK, None
         return ERROR, observe_failure(call.sim, call.node, url, response)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the process is alive and that its status page answers."""
-        state, seen = self._check_status(call)
-        if state == NO_RESPONSE:
+        status, observation = self._check_status(call)
+        if status == NO_RESPONSE:
             return ActionPending("silent", CHECK_INTERVAL_MS)
-        if state == NOT_RUNNING and self._should_retry(call):
+        if status == NOT_RUNNING and self._should_retry(call):
+            # The phase counts the retries, with one "x" for each.
             return ActionPending(f"retry{call.phase.removeprefix('retry')}x", CHECK_INTERVAL_MS)
-        reason = "Failed to access httpd status page." if state == ERROR and not call.probe else ""
-        return ActionResult(state, reason, MONITOR_MS, observation=seen)
+        reason = "Failed to access httpd status page." if status == ERROR and not call.probe else ""
+        return ActionResult(status, reason, MONITOR_MS, observation=observation)
 
     def _should_retry(self, call: AgentCall) -> bool:
         """Return whether a recurring monitor that finds no pid file should retry.
 
         It retries up to five times, except in dialect 1.1.
         """
-        if call.probe or call.machine.dialect.has_legacy_agents or len(call.phase) >= len("retry") + 5:
+        retries = len(call.phase) - len("retry")
+        if call.probe or call.machine.dialect.has_legacy_agents or retries >= MAX_MONITOR_RETRIES:
             return False
-        return call.machine.find_file(self._find_pid_file(call.machine, _identify(call))) is None
+        return call.machine.find_file(self._find_pid_file(call.machine, call.identified_parameters)) is None
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start httpd and wait until its status page responds or the operation times out."""
-        if not call.phase and self.pid(call.machine, _identify(call)):
+        if not call.phase and self.find_pid(call.machine, call.identified_parameters):
             # The agent does not check the status page if httpd is already running.
             return ActionResult(OK, after=MONITOR_MS)
-        state, seen = self._check_status(call)
-        if state == OK:
+        status, observation = self._check_status(call)
+        if status == OK:
             return ActionResult(OK, after=MONITOR_MS)
         if not call.phase:
-            started = httpd.start(call.sim, call.node, self._arguments(call))
+            started = httpd.start(call.sim, call.node, self._build_arguments(call))
             if started.status and not call.by_hand:
                 message = " ".join(started.stderr.split())
                 syslog(call.sim, call.node, f"apache({call.request.resource})", f"ERROR: {message}")
             error = summarize_errors(started.stderr.splitlines()) if started.status else ""
             return ActionPending("check", FIRST_CHECK_MS, observation=Observation("error", error) if error else None)
-        if state in (NOT_RUNNING, NO_RESPONSE):
+        if status in (NOT_RUNNING, NO_RESPONSE):
             return ActionPending("check", CHECK_INTERVAL_MS)
-        kill(call.sim, call.node, self.pid(call.machine, _identify(call)), KILL)
-        return ActionResult(ERROR, "Failed to access httpd status page.", RETRY_INTERVAL_MS, observation=seen)
+        # The server runs, but its status page is wrong.
+        kill(call.sim, call.node, self.find_pid(call.machine, call.identified_parameters), KILL)
+        return ActionResult(ERROR, "Failed to access httpd status page.", RETRY_INTERVAL_MS, observation=observation)
 
-    def _arguments(self, call: AgentCall) -> list[str]:
-        path = self._config(call.machine, call.parameters)
+    def _build_arguments(self, call: AgentCall) -> list[str]:
+        path = self._get_config_path(call.machine, call.parameters)
         options = call.parameters.get("options", "").split()
-        return ["-DSTATUS", *options, "-f", path, "-c", f"PidFile {self._find_pid_file(call.machine, _identify(call))}"]
+        return [
+            "-DSTATUS",
+            *options,
+            "-f",
+            path,
+            "-c",
+            f"PidFile {self._find_pid_file(call.machine, call.identified_parameters)}",
+        ]
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server gracefully, then with SIGTERM, and finally terminate any orphaned workers."""
-        pid = self.pid(call.machine, _identify(call))
-        if pid and not call.phase:
+        pid = self.find_pid(call.machine, call.identified_parameters)
+        if not pid:
+            return self._kill_orphans(call)
+        # `call.progress` collects the log messages of all phases.
+        if not call.phase:
             kill(call.sim, call.node, pid, WINCH)
             return ActionPending("graceful", GRACEFUL_STOP_MS, (f"INFO: Attempting graceful stop of apache PID {pid}",))
-        if pid and call.phase == "graceful" and call.elapsed < call.request.timeout // 2:
-            return ActionPending("graceful", RETRY_INTERVAL_MS, call.progress)
-        if pid and call.phase == "graceful":
+        graceful_limit_ms = call.request.timeout // 2
+        if call.phase == "graceful":
+            if call.elapsed < graceful_limit_ms:
+                return ActionPending("graceful", RETRY_INTERVAL_MS, call.progress)
             kill(call.sim, call.node, pid, TERM)
             return ActionPending("forced", RETRY_INTERVAL_MS, (*call.progress, f"INFO: Killing apache PID {pid}"))
-        if pid and call.elapsed < call.request.timeout // 2 + TERM_TIMEOUT_MS:
+        if call.elapsed < graceful_limit_ms + TERM_TIMEOUT_MS:
             return ActionPending("forced", RETRY_INTERVAL_MS, call.progress)
-        if pid:
-            return ActionResult(ERROR, f"apache still running ({pid}). Killing pid failed.", log=call.progress or ())
-        return self._kill_orphans(call)
+        return ActionResult(ERROR, f"apache still running ({pid}). Killing pid failed.", log=call.progress or ())
 
     def _kill_orphans(self, call: AgentCall) -> ActionOutcome:
         """Send SIGTERM, SIGHUP and SIGKILL, one second apart, until no process with this configuration remains."""
@@ -253,14 +267,9 @@ class Apache(ResourceAgent):
 
     def _find_orphans(self, call: AgentCall) -> list[int]:
         """Return the process IDs of httpd processes with this configuration file that run without their parent."""
-        path = self._config(call.machine, call.parameters)
+        path = self._get_config_path(call.machine, call.parameters)
         named = call.machine.processes.find_by_name(call.machine.os.apache.process)
         return [process.pid for process in named if path in process.command]
-
-
-def _identify(call: AgentCall) -> Mapping[str, str]:
-    """Return the parameters of a call with the resource's ID, as `read_parameters` does."""
-    return {**call.parameters, "#id": call.request.resource}
 
 
 _SIGNALS: Mapping[str, tuple[str, int]] = {

@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.data import load_table
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.packages.agent_files import format_model_call, read_agent_script
@@ -58,7 +59,7 @@ class ActionResult:
     rc: int
     reason: str = ""
     after: int = 50
-    status: int = 0
+    status: int = ExecutionStatus.DONE
     stdout: str = ""
     stderr: str = ""
     is_volatile: bool = False
@@ -68,7 +69,7 @@ class ActionResult:
     def format_stderr(self, prefix: str = "") -> str:
         """Return what the agent writes to standard error when a user runs it, with `prefix` before each log message."""
         lines = [line if line.startswith(EXIT_REASON_PREFIX) else prefix + line for line in self.log]
-        if self.reason and not self.status:
+        if self.reason and self.status == ExecutionStatus.DONE:  # Any other reason comes from the executor.
             lines.append(EXIT_REASON_PREFIX + self.reason)
         return self.stderr or "".join(f"{line}\n" for line in lines)
 
@@ -150,9 +151,14 @@ class AgentCall:
         return self.request.parameters
 
     @property
+    def identified_parameters(self) -> Mapping[str, str]:
+        """The resource's parameters with its ID as ``#id``, as `ResourceAgent.is_running` expects them."""
+        return {**self.request.parameters, "#id": self.request.resource}
+
+    @property
     def probe(self) -> bool:
         """Whether the call is a probe, which is a monitor without an interval."""
-        return self.request.operation == "monitor" and self.request.interval == 0
+        return self.request.is_probe
 
     @property
     def elapsed(self) -> int:
@@ -246,16 +252,13 @@ class ResourceAgent:
 
     def _run_checks(self, call: AgentCall) -> ActionResult | None:
         """Return the result of the first check that fails, or None."""
-        request, action = call.request, "probe" if call.probe else call.request.operation
+        request = call.request
+        action = "probe" if call.probe else request.operation
         given = {name: value for name, value in call.parameters.items() if value}
         values = merge_values(self.checks, self.get_defaults(call), given, request.meta, {"#id": request.resource})
         for rule in iter_failed_rules(self.checks, action, values, call.machine):
-            log = (f"ERROR: {rule.error.format_map(values)}",) if rule.error else ()
-            seen = None if rule.reason or rule.error else observe_missing_directory(rule, values, call.machine)
-            reason = rule.reason.format_map(values)
-            result: ActionResult | None = ActionResult(rule.rc, reason, log=log, observation=seen)
-            if rule.method:
-                result = getattr(self, rule.method)(call)
+            # A rule with a method has not failed yet: the method decides.
+            result = getattr(self, rule.method)(call) if rule.method else _build_failure(rule, values, call.machine)
             if result is None:
                 continue
             result = _apply_handler(rule, action, result)
@@ -266,6 +269,13 @@ class ResourceAgent:
         return None
 
 
+def _build_failure(rule: CheckRule, values: Mapping[str, str], machine: Machine) -> ActionResult:
+    """Return the result of a violated rule. If the agent gives no message, an observation may explain it."""
+    log = (f"ERROR: {rule.error.format_map(values)}",) if rule.error else ()
+    observation = None if rule.reason or rule.error else observe_missing_directory(rule, values, machine)
+    return ActionResult(rule.rc, rule.reason.format_map(values), log=log, observation=observation)
+
+
 def _apply_handler(rule: CheckRule, action: str, result: ActionResult) -> ActionResult:
     """Adapt a failed check to the action. For example, a resource that cannot run is usually reported as stopped."""
     handler = load_table("agent_checks", "handlers")[rule.handler]
@@ -274,6 +284,7 @@ def _apply_handler(rule: CheckRule, action: str, result: ActionResult) -> Action
         return replace(result, reason="") if rule.quiet else result
     if "reason" not in handler:
         return result
+    # Only the last exit reason is reported, so the rule's own reason becomes a line of output.
     earlier = (EXIT_REASON_PREFIX + result.reason,) if result.reason else ()
     return replace(result, reason=handler["reason"], log=(*result.log, *earlier))
 
@@ -343,10 +354,13 @@ def find_installed_agent(
 def resolve_agent(machine: Machine, agent: ResourceAgent, parameters: Mapping[str, str]) -> ResourceAgent:
     """Return the agent that determines a resource's status: the built-in model, or a script that replaced it."""
     provider, type_ = parameters.get("#provider"), parameters.get("#type", "")
-    script = read_agent_script(machine.files, provider, type_) if provider else ""
-    return _agents[SCRIPT] if provider and script and format_model_call(provider, type_) not in script else agent
+    if not provider:
+        return agent
+    script = read_agent_script(machine.files, provider, type_)
+    is_replaced = script and format_model_call(provider, type_) not in script
+    return _agents[SCRIPT] if is_replaced else agent
 
 
-def is_running(machine: Machine, kind: ResourceAgent, parameters: Mapping[str, str]) -> bool:
+def is_running(machine: Machine, agent: ResourceAgent, parameters: Mapping[str, str]) -> bool:
     """Return whether a resource is running on a machine, or False if the machine is off."""
-    return machine.on and resolve_agent(machine, kind, parameters).is_running(machine, parameters)
+    return machine.on and resolve_agent(machine, agent, parameters).is_running(machine, parameters)

@@ -50,28 +50,30 @@ class Drbd(ResourceAgent):
         """Return whether the local replica is Primary."""
         return drbd_state.load(machine, parameters.get("drbd_resource", "")).role == PRIMARY
 
-    def _name(self, call: AgentCall) -> str:
+    def _get_drbd_resource(self, call: AgentCall) -> str:
         return call.parameters.get("drbd_resource", "")
 
     def _get_replica(self, call: AgentCall) -> drbd_state.DrbdReplica:
-        return drbd_state.load(call.machine, self._name(call))
+        return drbd_state.load(call.machine, self._get_drbd_resource(call))
 
     def check_resource(self, call: AgentCall) -> ActionResult | None:
         """Check that the DRBD resource is configured and allows as many Primaries as the clone."""
-        config = drbd_state.list_resources(call.machine).get(self._name(call))
+        config = drbd_state.list_resources(call.machine).get(self._get_drbd_resource(call))
         if config is None:
-            reason = f"DRBD resource {self._name(call)} not found in configuration file /etc/drbd.conf."
-            return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, "" if call.probe else reason, 30)
+            if call.probe:
+                return ActionResult(NOT_RUNNING, after=30)
+            reason = f"DRBD resource {self._get_drbd_resource(call)} not found in configuration file /etc/drbd.conf."
+            return ActionResult(NOT_INSTALLED, reason, after=30)
         meta = call.request.meta
-        wants_two = int(meta.get("CRM_meta_promoted_max") or meta.get("CRM_meta_master_max") or 1) > 1
-        if wants_two and call.request.operation in ("start", "promote") and not config.allows_two_primaries:
+        wants_two_primaries = int(meta.get("CRM_meta_promoted_max") or meta.get("CRM_meta_master_max") or 1) > 1
+        if wants_two_primaries and call.request.operation in ("start", "promote") and not config.allows_two_primaries:
             reason = f"master-max > 1, but DRBD resource {config.name} does not allow-two-primaries."
-            return ActionResult(NOT_CONFIGURED, reason, 30)
+            return ActionResult(NOT_CONFIGURED, reason, after=30)
         return None
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED, OK, or NOT_RUNNING according to the role, and update the promotion score."""
-        drbd_state.synchronize(call.sim, call.node, self._name(call))
+        drbd_state.synchronize(call.sim, call.node, self._get_drbd_resource(call))
         role = self._get_replica(call).role
         if role == DOWN:
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
@@ -81,43 +83,45 @@ class Drbd(ResourceAgent):
 
     def _mark_diverged(self, call: AgentCall) -> None:
         """Mark the data as diverged if this Primary keeps writing without its peer."""
-        name = self._name(call)
+        name = self._get_drbd_resource(call)
         if self._get_replica(call).role == PRIMARY and not drbd_state.list_connected_peers(call.sim, call.node, name):
             drbd_state.diverge(call.sim, call.node, name)
 
     def _update_score(self, call: AgentCall) -> None:
         """Set the promotion score according to the local disk state and the connection to the peer."""
-        copy = self._get_replica(call)
+        replica = self._get_replica(call)
         scores = call.parameters.get("adjust_master_score", "").split()
-        consistent, remote, unknown, known = scores if len(scores) == 4 else SCORES.split()
-        linked = drbd_state.list_connected_peers(call.sim, call.node, self._name(call))
-        if copy.up_to_date:
-            self._set(call, known if copy.role == PRIMARY or linked else unknown)
+        consistent_score, peer_only_score, isolated_score, best_score = scores if len(scores) == 4 else SCORES.split()
+        peers = drbd_state.list_connected_peers(call.sim, call.node, self._get_drbd_resource(call))
+        if replica.up_to_date:
+            self._set_score(call, best_score if replica.role == PRIMARY or peers else isolated_score)
         # No replica has been chosen as the source of the initial synchronization.
-        elif copy.disk_state == "Inconsistent":
-            self._set(call, None)
+        elif replica.disk_state == "Inconsistent":
+            self._set_score(call, None)
         else:
-            self._set(call, remote if linked else consistent)
+            self._set_score(call, peer_only_score if peers else consistent_score)
 
-    def _set(self, call: AgentCall, score: str | None) -> None:
+    def _set_score(self, call: AgentCall, score: str | None) -> None:
         attributes.update(call.sim, call.node, call.node, f"master-{call.request.resource}", score)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Bring the local replica up as Secondary and connect to the peer."""
         # Without an OS profile, a replica that was never created is treated as initialized.
-        if call.machine.os.name and not call.machine.files.is_file(drbd_state.get_state_path(self._name(call))):
+        if call.machine.os.name and not call.machine.files.is_file(
+            drbd_state.get_state_path(self._get_drbd_resource(call))
+        ):
             return ActionResult(ERROR, "No valid meta-data signature found", START_MS)
-        drbd_state.bring_up(call.sim, call.node, self._name(call))
+        drbd_state.bring_up(call.sim, call.node, self._get_drbd_resource(call))
         self._update_score(call)
         return ActionResult(OK, after=START_MS)
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Become Primary; fails if the local data is outdated or a second Primary is not allowed."""
-        copy, name = self._get_replica(call), self._name(call)
-        if copy.role == DOWN:
+        replica, name = self._get_replica(call), self._get_drbd_resource(call)
+        if replica.role == DOWN:
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
-        taken = drbd_state.has_conflicting_primary(call.sim, call.node, name)
-        if copy.role != PRIMARY and (taken or not copy.up_to_date):
+        has_conflict = drbd_state.has_conflicting_primary(call.sim, call.node, name)
+        if replica.role != PRIMARY and (has_conflict or not replica.up_to_date):
             return ActionResult(ERROR, after=PROMOTE_MS)
         drbd_state.set_role(call.sim, call.node, name, PRIMARY)
         self._update_score(call)
@@ -129,30 +133,30 @@ class Drbd(ResourceAgent):
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if self._is_in_use(call):
             return ActionResult(ERROR, after=PROMOTE_MS)
-        drbd_state.set_role(call.sim, call.node, self._name(call), SECONDARY)
+        drbd_state.set_role(call.sim, call.node, self._get_drbd_resource(call), SECONDARY)
         self._update_score(call)
         return ActionResult(OK, after=PROMOTE_MS)
 
     def _is_in_use(self, call: AgentCall) -> bool:
-        return is_drbd_in_use(call.sim, call.node, self._name(call))
+        return is_drbd_in_use(call.sim, call.node, self._get_drbd_resource(call))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Take the local replica down, marking it as outdated if a connected peer remains Primary."""
-        self._set(call, None)
-        copy, name = self._get_replica(call), self._name(call)
-        if copy.role == DOWN:
+        self._set_score(call, None)
+        replica, name = self._get_replica(call), self._get_drbd_resource(call)
+        if replica.role == DOWN:
             return ActionResult(OK, after=CHECK_MS)
-        if copy.role == PRIMARY and self._is_in_use(call):
+        if replica.role == PRIMARY and self._is_in_use(call):
             return ActionResult(ERROR, after=PROMOTE_MS)
-        linked = drbd_state.list_connected_peers(call.sim, call.node, name)
-        outdated = any(drbd_state.load(call.sim.machines[peer], name).role == PRIMARY for peer in linked)
-        gone = replace(copy, role=DOWN, up_to_date=copy.up_to_date and not outdated, alone=False)
-        call.set_machine(drbd_state.save(call.machine, name, gone, call.sim.now))
+        peers = drbd_state.list_connected_peers(call.sim, call.node, name)
+        outdated = any(drbd_state.load(call.sim.machines[peer], name).role == PRIMARY for peer in peers)
+        stopped = replace(replica, role=DOWN, up_to_date=replica.up_to_date and not outdated, alone=False)
+        call.set_machine(drbd_state.save(call.machine, name, stopped, call.sim.now))
         return ActionResult(OK, after=START_MS)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
         """Update the promotion score after an action on another instance."""
         if self._get_replica(call).role != DOWN:
-            drbd_state.synchronize(call.sim, call.node, self._name(call))
+            drbd_state.synchronize(call.sim, call.node, self._get_drbd_resource(call))
             self._update_score(call)
         return ActionResult(OK, after=40)

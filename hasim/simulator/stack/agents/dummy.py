@@ -43,14 +43,14 @@ class Dummy(ResourceAgent):
         """Return whether the state file exists."""
         return machine.find_file(self.state_file(machine, parameters)) is not None
 
-    def _path(self, call: AgentCall) -> str:
+    def _get_state_path(self, call: AgentCall) -> str:
         name = call.request.resource
         if self.drops_instance_number and call.request.meta.get("CRM_meta_globally_unique") != "true":
-            name = name.partition(":")[0]  # This also covers the leftover file of a removed unique clone instance.
+            name = call.request.primitive_id  # This also covers the leftover file of a removed unique clone instance.
         return self.state_file(call.machine, {**call.parameters, "#id": name})
 
     def _is_up(self, call: AgentCall) -> bool:
-        return call.machine.find_file(self._path(call)) is not None
+        return call.machine.find_file(self._get_state_path(call)) is not None
 
     def execute(self, call: AgentCall) -> ActionOutcome:
         """Run an action; with `op_sleep`, most actions first sleep for that many seconds.
@@ -58,19 +58,19 @@ class Dummy(ResourceAgent):
         A file next to the state file marks the sleep. If the action is killed meanwhile, the file is left behind, and
         monitors interpret it as a concurrent action and fail until a stop removes the file.
         """
-        text = call.parameters.get("op_sleep", "0")
-        if call.request.operation not in SLEEPING_ACTIONS or not is_number(text) or int(text) == 0:
+        seconds = call.parameters.get("op_sleep", "0")
+        if call.request.operation not in SLEEPING_ACTIONS or not is_number(seconds) or int(seconds) == 0:
             return super().execute(call)
-        asleep = f"{self._path(call)}.serialized"
-        if call.phase:
-            call.set_machine(call.machine.without_file(asleep))
+        marker = f"{self._get_state_path(call)}.serialized"
+        if call.phase:  # The sleep is over.
+            call.set_machine(call.machine.without_file(marker))
             return super().execute(call)
-        if call.machine.find_file(asleep) is not None and call.request.operation not in STOP_ACTIONS:
-            return self._collide(call)
-        call.set_machine(call.machine.with_file(asleep, "", now=call.sim.now))
-        return ActionPending("slept", int(text) * 1000)
+        if call.machine.find_file(marker) is not None and call.request.operation not in STOP_ACTIONS:
+            return self._handle_collision(call)
+        call.set_machine(call.machine.with_file(marker, "", now=call.sim.now))
+        return ActionPending("slept", int(seconds) * 1000)
 
-    def _collide(self, call: AgentCall) -> ActionOutcome:
+    def _handle_collision(self, call: AgentCall) -> ActionOutcome:
         """Handle an apparently concurrent action. A monitor fails, whereas a start proceeds as if stopped."""
         if call.request.operation == "monitor":
             return ActionResult(ERROR, COLLISION_REASON, DURATION_MS)
@@ -82,7 +82,7 @@ class Dummy(ResourceAgent):
         Level 10 takes 30 seconds, level 30 fails, and level 40 exits with the number in the state file. The random
         failures of level 20 are not simulated.
         """
-        file = call.machine.find_file(self._path(call))
+        file = call.machine.find_file(self._get_state_path(call))
         if file is None:
             return ActionResult(NOT_RUNNING, after=DURATION_MS)
         level, code = call.parameters.get("OCF_CHECK_LEVEL"), str(file.content).strip()
@@ -96,12 +96,12 @@ class Dummy(ResourceAgent):
     def start(self, call: AgentCall) -> ActionOutcome:
         """Create the state file. On the `fail_start_on` node, create the file but report a failure."""
         if not self._is_up(call):
-            call.set_machine(call.machine.with_file(self._path(call), "", now=call.sim.now))
+            call.set_machine(call.machine.with_file(self._get_state_path(call), "", now=call.sim.now))
         return ActionResult(ERROR if call.parameters.get("fail_start_on") == call.node else OK, after=DURATION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the state file and any marker file left by an action that was killed while sleeping."""
-        path = self._path(call)
+        path = self._get_state_path(call)
         call.set_machine(call.machine.without_file(path).without_file(f"{path}.serialized"))
         return ActionResult(OK, after=DURATION_MS)
 

@@ -43,7 +43,7 @@ SINGLE_NODE_TYPES = frozenset({"ext4", "ext4dev", "ext3", "reiserfs", "reiser4",
 
 def fail_missing_device(device: str) -> ActionResult:
     """Return the result of a start whose device does not exist."""
-    return ActionResult(NOT_INSTALLED, f"Couldn't find device [{device}]. Expected /dev/??? to exist", 40)
+    return ActionResult(NOT_INSTALLED, f"Couldn't find device [{device}]. Expected /dev/??? to exist", after=40)
 
 
 def fail_mount(device: str, directory: str) -> ActionResult:
@@ -76,8 +76,8 @@ class Filesystem(ResourceAgent):
 
     def _is_readable(self, call: AgentCall, device: str) -> bool:
         """Return whether the device is readable. A mounted disk may have become inaccessible."""
-        place = get_volume_key(call.sim, call.node, device)
-        return is_block_device(call.machine, device) and can_reach(call.sim, call.node, place)
+        volume = get_volume_key(call.sim, call.node, device)
+        return is_block_device(call.machine, device) and can_reach(call.sim, call.node, volume)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Mount the device. Fails if it is missing, read-only, inaccessible, or lacks the configured file system."""
@@ -94,16 +94,18 @@ class Filesystem(ResourceAgent):
                 files = call.machine.files.mkdir(directory, now=call.sim.now, parents=True)
                 call.set_machine(replace(call.machine, files=files))
         except OSError:
-            return ActionResult(NOT_INSTALLED, f"Couldn't find directory  [{directory}] to use as a mount point", 40)
+            return ActionResult(
+                NOT_INSTALLED, f"Couldn't find directory  [{directory}] to use as a mount point", after=40
+            )
         try:
             mount(call.sim, call.node, MountEntry(device, directory, fstype, call.parameters.get("options") or "rw"))
         except MountError as error:
             syslog(call.sim, call.node, "Filesystem", f"mount: {directory}: {error}")
-            seen = Observation("error", f"mount: {directory}: {error}".partition("\n")[0].rstrip("."))
-            return replace(fail_mount(device, directory), observation=seen)
-        done = find_mount(call.machine, directory)
-        if done is not None:
-            self._record_double_mount(call, done)
+            observation = Observation("error", f"mount: {directory}: {error}".partition("\n")[0].rstrip("."))
+            return replace(fail_mount(device, directory), observation=observation)
+        mounted = find_mount(call.machine, directory)
+        if mounted is not None:
+            self._record_double_mount(call, mounted)
         return ActionResult(OK, after=START_MS)
 
     def _record_double_mount(self, call: AgentCall, mount: MountEntry) -> None:
@@ -111,10 +113,10 @@ class Filesystem(ResourceAgent):
         if mount.fstype in CLUSTER_AWARE or not is_local(mount.device, mount.fstype):
             return
         others = [name for name, machine in call.sim.machines.items() if name != call.node and machine.on]
-        place = get_volume_key(call.sim, call.node, mount.device)
+        volume = get_volume_key(call.sim, call.node, mount.device)
         # The same path may refer to different data on another machine.
         if "drbd" in mount.device or call.machine.os.name:
-            others = [name for name in others if get_volume_key(call.sim, name, mount.device) == place]
+            others = [name for name in others if get_volume_key(call.sim, name, mount.device) == volume]
         for name in others:
             if any(other.device == mount.device for other in list_mounts(call.sim.machines[name])):
                 text = f"{mount.device} was mounted on {name} and {call.node} at the same time, corrupting its data"
@@ -131,13 +133,14 @@ class Filesystem(ResourceAgent):
         if find_mount(call.machine, directory) is None:
             return ActionResult(OK, after=STOP_MS)
         if is_true(call.parameters.get("force_unmount") or "yes"):
+            # PID 0 stands for an export or a bind mount, which no signal can end.
             for pid in filter(None, find_holders(call.machine, directory)):
                 kill(call.sim, call.node, pid, KILL if call.phase else TERM)
         if not find_holders(call.machine, directory):
             unmount_all(call.sim, call.node, directory)
             return ActionResult(OK, after=STOP_MS)
         if call.elapsed < UNMOUNT_TIMEOUT_MS:
-            return ActionPending("again", 1000)
+            return ActionPending("again", after=1000)
         return ActionResult(ERROR, f"Couldn't unmount {directory}, giving up!", STOP_MS)
 
     def notify(self, call: AgentCall) -> ActionOutcome:

@@ -16,6 +16,8 @@ from hasim.simulator.stack.observation import Observation
 
 START_MS, MONITOR_MS, STOP_MS, PROBE_MS = 150, 80, 110, 100
 MAX_LABEL_LENGTH = 15
+HOST_PREFIX = 32
+"""The prefix length of a single address, which adds no route to a network."""
 LOOKUP_FAILED = "[findif] failed"
 
 
@@ -67,13 +69,13 @@ def _find_route(machine: Machine, parameters: Mapping[str, str]) -> tuple[str, s
     nic, netmask = split_nic(parameters)[0], _get_netmask(parameters)
     if nic and netmask:
         return nic, netmask
-    wanted = _parse_network(parameters.get("ip", ""), netmask or 32)
+    wanted = _parse_network(parameters.get("ip", ""), netmask or HOST_PREFIX)
     routes = [
-        (interface.name, own.prefix)
+        (interface.name, address.prefix)
         for interface in machine.interfaces
-        for own in interface.addresses
-        if wanted and interface.up and nic in ("", interface.name) and own.prefix < 32
-        if wanted.subnet_of(IPv4Network((own.ip, own.prefix), strict=False))
+        for address in interface.addresses
+        if wanted and interface.up and nic in ("", interface.name) and address.prefix < HOST_PREFIX
+        if wanted.subnet_of(IPv4Network((address.ip, address.prefix), strict=False))
     ]
     name, prefix = max(routes, key=lambda route: route[1], default=("", 0))
     return (name, netmask or str(prefix)) if name else None
@@ -94,21 +96,25 @@ class IPaddr2(ResourceAgent):
 
     def execute(self, call: AgentCall) -> ActionOutcome:
         """Run an action. A shared address stays on a machine until its last instance stops there."""
-        if ":" not in call.request.resource or not _parse_network(call.parameters.get("ip", ""), 32):
+        if ":" not in call.request.resource or not _parse_network(call.parameters.get("ip", ""), HOST_PREFIX):
             return super().execute(call)
         parameters, share = _select_instance(call.parameters, call.request.resource)
-        call, ip = replace(call, request=replace(call.request, parameters=parameters)), parameters["ip"]
+        call = replace(call, request=replace(call.request, parameters=parameters))
+        ip = parameters["ip"]
         shares, action = list_shares(call.machine, ip), call.request.operation
         if share and action == "monitor" and share not in shares:
             return ActionResult(NOT_RUNNING, after=PROBE_MS)
         if share and action in ("start", "stop"):
-            shares = [other for other in shares if other != share] + [share] * (action == "start")
+            shares = [other for other in shares if other != share]
+            if action == "start":
+                shares.append(share)
             call.set_machine(call.machine.with_file(_get_share_file(ip), " ".join(shares), now=call.sim.now))
             if shares and action == "stop":
                 return ActionResult(OK, after=STOP_MS)
         return super().execute(call)
 
     def _find_holder(self, machine: Machine, parameters: Mapping[str, str]) -> NetworkInterface | None:
+        """Return the interface that has the address. If ``nic`` is set, other interfaces do not count."""
         wanted, nic = parameters.get("ip", ""), split_nic(parameters)[0]
         for interface in machine.interfaces:
             if any(address.ip == wanted for address in interface.addresses) and nic in ("", interface.name):
@@ -137,8 +143,9 @@ class IPaddr2(ResourceAgent):
             return None
         address = "/".join(filter(None, (call.parameters.get("ip"), _get_netmask(call.parameters))))
         is_misplaced = all(interface.up for interface in call.machine.interfaces)  # Otherwise, a route may be missing.
-        log, seen = ("ERROR: Unable to find nic or netmask.",), Observation("subnet", address) if is_misplaced else None
-        return ActionResult(ERROR, LOOKUP_FAILED, PROBE_MS, log=log, observation=seen)
+        observation = Observation("subnet", address) if is_misplaced else None
+        log = ("ERROR: Unable to find nic or netmask.",)
+        return ActionResult(ERROR, LOOKUP_FAILED, PROBE_MS, log=log, observation=observation)
 
     def check_label(self, call: AgentCall) -> ActionResult | None:
         """Check that the label fits in an interface name."""
@@ -149,8 +156,8 @@ class IPaddr2(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check whether an interface has the address, even if that interface is down."""
-        there = self._find_holder(call.machine, call.parameters) is not None
-        return ActionResult(OK if there else NOT_RUNNING, after=PROBE_MS if call.probe else MONITOR_MS)
+        is_assigned = self._find_holder(call.machine, call.parameters) is not None
+        return ActionResult(OK if is_assigned else NOT_RUNNING, after=PROBE_MS if call.probe else MONITOR_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Add the address and bring its interface up."""

@@ -22,46 +22,50 @@ ACTION_MS, STATUS_MS = 150, 30
 class InitScript(ResourceAgent):
     """An executable init script in /etc/init.d, without parameters."""
 
-    def _daemon(self, machine: Machine, script: str) -> list[int]:
-        return [p.pid for p in machine.processes.find_by_name(script) if p.data.get("script") == script]
+    def _list_daemon_pids(self, machine: Machine, script: str) -> list[int]:
+        return [
+            process.pid for process in machine.processes.find_by_name(script) if process.data.get("script") == script
+        ]
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the script's daemon is alive."""
         script = parameters.get("#type", "")
         if self._is_packaged(machine, script):
             return SystemdUnit().is_running(machine, parameters)
-        return bool(self._daemon(machine, script))
+        return bool(self._list_daemon_pids(machine, script))
 
     def _is_packaged(self, machine: Machine, script: str) -> bool:
         file = machine.find_file(f"{DIRECTORY}/{script}")
-        return file is not None and bool(file.mode & 0o111) and str(file.content) == render_init_script(script)
+        return file is not None and file.is_executable and str(file.content) == render_init_script(script)
 
     def execute(self, call: AgentCall) -> ActionOutcome:
         """Run an action. A packaged script delegates it to systemd."""
         is_packaged = self._is_packaged(call.machine, call.request.type)
         return SystemdUnit().execute(call) if is_packaged else super().execute(call)
 
-    def _missing(self, call: AgentCall) -> bool:
+    def _is_missing(self, call: AgentCall) -> bool:
         file = call.machine.find_file(f"{DIRECTORY}/{call.request.type}")
-        return file is None or not file.mode & 0o111
+        return file is None or not file.is_executable
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Run the script's `status` action, which checks whether the daemon is alive."""
-        if self._missing(call):
+        if self._is_missing(call):
             return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=STATUS_MS)
-        return ActionResult(OK if self._daemon(call.machine, call.request.type) else NOT_RUNNING, after=STATUS_MS)
+        return ActionResult(
+            OK if self._list_daemon_pids(call.machine, call.request.type) else NOT_RUNNING, after=STATUS_MS
+        )
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the daemon unless it is running."""
-        if self._missing(call):
+        if self._is_missing(call):
             return ActionResult(NOT_INSTALLED, after=STATUS_MS)
-        if not self._daemon(call.machine, call.request.type):
+        if not self._list_daemon_pids(call.machine, call.request.type):
             name = call.request.type
             spawn(call.sim, call.node, name, f"/usr/sbin/{name}", data={"script": name})
         return ActionResult(OK, after=ACTION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the daemon. Succeeds if it is already stopped."""
-        for pid in self._daemon(call.machine, call.request.type):
+        for pid in self._list_daemon_pids(call.machine, call.request.type):
             kill(call.sim, call.node, pid, TERM)
-        return ActionResult(ERROR if self._daemon(call.machine, call.request.type) else OK, after=ACTION_MS)
+        return ActionResult(ERROR if self._list_daemon_pids(call.machine, call.request.type) else OK, after=ACTION_MS)

@@ -46,11 +46,11 @@ def find_published_attribute(type_: str, resource: str, parameters: Mapping[str,
     name, text = parameters.get("name"), parameters.get("multiplier", "")
     multiplier = int(text) if is_number(text) else 1
     if type_ in PING_AGENTS:
-        return PublishedAttribute(name or "pingd", str(multiplier * len(parameters.get("host_list", "").split())), "0")
+        hosts = parameters.get("host_list", "").split()
+        return PublishedAttribute(name or "pingd", str(multiplier * len(hosts)), disconnected="0")
     if type_ in _LINK_PARAMETERS:
-        return PublishedAttribute(
-            name or f"{type_}-{parameters.get(_LINK_PARAMETERS[type_], '')}", str(multiplier), "0"
-        )
+        link = parameters.get(_LINK_PARAMETERS[type_], "")
+        return PublishedAttribute(name or f"{type_}-{link}", str(multiplier), disconnected="0")
     if type_ in _HEALTH_ATTRIBUTES:
         return PublishedAttribute(_HEALTH_ATTRIBUTES[type_], "green", survives_stop=True)
     match type_:
@@ -61,7 +61,8 @@ def find_published_attribute(type_: str, resource: str, parameters: Mapping[str,
         case "healthLUSTRE":
             return PublishedAttribute(name or "lustred", "1")
         case "SAPInstance" if is_true(parameters.get("IS_ERS")):
-            return PublishedAttribute(f"runs_ers_{parameters.get('InstanceName', '')[:3]}", "1", stopped="0")
+            system_id = parameters.get("InstanceName", "")[:3]
+            return PublishedAttribute(f"runs_ers_{system_id}", "1", stopped="0")
         case "attribute":
             active, inactive = parameters.get("active_value", "1"), parameters.get("inactive_value", "0")
             return PublishedAttribute(name or f"opa-{resource}", active, stopped=inactive)

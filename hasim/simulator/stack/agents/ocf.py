@@ -10,6 +10,9 @@ NOT_INSTALLED = 5
 NOT_CONFIGURED = 6
 NOT_RUNNING = 7
 PROMOTED = 8
+FAILED_PROMOTED = 9
+DEGRADED = 190
+DEGRADED_PROMOTED = 191
 
 EXIT_REASON_PREFIX = "ocf-exit-reason:"
 """Marks the exit reason in the standard error of an agent."""

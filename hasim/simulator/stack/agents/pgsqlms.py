@@ -21,12 +21,18 @@ from hasim.simulator.linux.services.postgres import (
     SIGNAL,
 )
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.simulator.stack.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
+from hasim.simulator.stack.agents.ocf import (
+    ERROR,
+    FAILED_PROMOTED,
+    INVALID_ARGUMENTS,
+    NOT_INSTALLED,
+    NOT_RUNNING,
+    OK,
+    PROMOTED,
+)
 from hasim.simulator.stack.daemons.cibstore import update_configuration
 from hasim.util.fast_replace import replace
 
-FAILED_PROMOTED = 9
-"""The exit status for a failed promoted instance."""
 RECOVERIES = {FAILED_PROMOTED: ("demote", "promote"), ERROR: ("stop", "start")}
 """The first and last action of a recovery in place, by the monitor result of the crashed server."""
 CHECK_MS, START_MS, STOP_MS, PROMOTE_MS = 200, 1300, 1200, 1200
@@ -49,36 +55,36 @@ class Pgsqlms(ResourceAgent):
         "start": 60, "stop": 60, "promote": 30, "demote": 120, "monitor": 10, "notify": 60,
     }  # fmt: skip
 
-    def _data(self, parameters: Mapping[str, str]) -> str:
+    def _get_pgdata(self, parameters: Mapping[str, str]) -> str:
         return (parameters.get("pgdata") or "/var/lib/pgsql/data").rstrip("/")
 
     def _get_template(self, parameters: Mapping[str, str]) -> str:
-        return parameters.get("recovery_template") or f"{self._data(parameters)}/{RECOVERY_CONF}.pcmk"
+        return parameters.get("recovery_template") or f"{self._get_pgdata(parameters)}/{RECOVERY_CONF}.pcmk"
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the server's process is alive."""
-        return postgres.find_server(machine, self._data(parameters)) is not None
+        return postgres.find_server(machine, self._get_pgdata(parameters)) is not None
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the server is a primary."""
-        return postgres.get_role(machine, self._data(parameters)) == PRIMARY
+        return postgres.get_role(machine, self._get_pgdata(parameters)) == PRIMARY
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
         """Return an error if programs are missing or the data directory is not configured as this node's standby."""
-        data, bindir = self._data(call.parameters), call.parameters.get("bindir") or "/usr/bin"
+        pgdata, bindir = self._get_pgdata(call.parameters), call.parameters.get("bindir") or "/usr/bin"
         if call.machine.find_file(f"{bindir}/pg_ctl") is None:
             return ActionResult(NOT_INSTALLED, f"{bindir}/pg_ctl does not exist", CHECK_MS)
-        if call.machine.find_file(f"{data}/PG_VERSION") is None:
-            return ActionResult(INVALID_ARGUMENTS, f'PG_VERSION does not exist in "{data}"', CHECK_MS)
+        if call.machine.find_file(f"{pgdata}/PG_VERSION") is None:
+            return ActionResult(INVALID_ARGUMENTS, f'PG_VERSION does not exist in "{pgdata}"', CHECK_MS)
         template = self._get_template(call.parameters)
-        if postgres.uses_recovery_conf(call.machine, data):
+        if postgres.uses_recovery_conf(call.machine, pgdata):
             if not call.machine.files.is_file(template):
                 return ActionResult(INVALID_ARGUMENTS, f'Recovery template file "{template}" does not exist', CHECK_MS)
             if not postgres.has_standby_mode(call.machine.files.read(template)):
                 return ActionResult(
                     INVALID_ARGUMENTS, 'Recovery template file must contain "standby_mode = on"', CHECK_MS
                 )
-        words = postgres.get_primary_conninfo(call.machine, data, template).split()
+        words = postgres.get_primary_conninfo(call.machine, pgdata, template).split()
         if f"application_name={call.node}" not in words:
             text = f'parameter "primary_conninfo" MUST contain "application_name={call.node}"'
             return ActionResult(INVALID_ARGUMENTS, text, CHECK_MS)
@@ -88,27 +94,29 @@ class Pgsqlms(ResourceAgent):
         """Run the checks that precede the other actions."""
         return self._validate(call) or ActionResult(OK, after=CHECK_MS)
 
-    def _state(self, call: AgentCall) -> int:
+    def _read_status(self, call: AgentCall) -> int:
         """Return the exit status of a monitor; after a crash, the role is read from the data directory."""
-        data = self._data(call.parameters)
-        role = postgres.get_role(call.machine, data)
+        pgdata = self._get_pgdata(call.parameters)
+        role = postgres.get_role(call.machine, pgdata)
         if role:
             return PROMOTED if role == PRIMARY else OK
-        if call.machine.find_file(f"{data}/{LABEL}") is not None:
+        if (
+            call.machine.find_file(f"{pgdata}/{LABEL}") is not None
+        ):  # A base backup that was never started has not crashed.
             return NOT_RUNNING
-        left = postgres.read_control(call.machine, data)[0]
-        return {IN_PRODUCTION: FAILED_PROMOTED, IN_RECOVERY: ERROR}.get(left, NOT_RUNNING)
+        last_state = postgres.read_control(call.machine, pgdata)[0]
+        return {IN_PRODUCTION: FAILED_PROMOTED, IN_RECOVERY: ERROR}.get(last_state, NOT_RUNNING)
 
     def monitor(self, call: AgentCall) -> ActionResult:
         """Report the role. The primary also sets the promotion scores of all other nodes."""
-        lacking = self._validate(call)
-        if lacking:
-            return lacking
-        state = self._state(call)
+        error = self._validate(call)
+        if error:
+            return error
+        state = self._read_status(call)
         if state == PROMOTED:
             self._score_standbys(call)
         elif state == OK:
-            postgres.follow(call.sim, call.node, self._data(call.parameters))
+            postgres.follow(call.sim, call.node, self._get_pgdata(call.parameters))
         elif state != NOT_RUNNING:
             role = "primary" if state == FAILED_PROMOTED else "secondary"
             found = f"controldata indicates a running {role} instance, the instance has probably crashed"
@@ -118,20 +126,20 @@ class Pgsqlms(ResourceAgent):
     def _score_standbys(self, call: AgentCall) -> None:
         """Rank the standbys by name, since all have the same data. Disconnected standbys cannot be promoted."""
         others = [node for node in _list_members(call) if node != call.node]
-        linked = [
+        streaming = [
             standby
             for standby in others
             if self.is_running(call.sim.machines[standby], call.parameters)
-            and postgres.follow(call.sim, standby, self._data(call.parameters)) == call.node
+            and postgres.follow(call.sim, standby, self._get_pgdata(call.parameters)) == call.node
         ]
-        for place, node in enumerate(sorted(linked)):
-            self._score(call, str(BEST_SCORE - SCORE_STEP * place), node)
+        for rank, node in enumerate(sorted(streaming)):
+            self._set_score(call, str(BEST_SCORE - SCORE_STEP * rank), node)
         for node in others:
-            if node not in linked:
-                self._score(call, DISCONNECTED_SCORE, node)
-        self._score(call, str(BEST_SCORE + 1))
+            if node not in streaming:
+                self._set_score(call, DISCONNECTED_SCORE, node)
+        self._set_score(call, str(BEST_SCORE + 1))  # The primary outranks every standby.
 
-    def _score(self, call: AgentCall, score: str, node: str = "") -> None:
+    def _set_score(self, call: AgentCall, score: str, node: str = "") -> None:
         """Set a promotion score as a permanent node attribute, which survives a restart of the cluster."""
         cib, name = call.sim.stacks[call.node].cib, f"master-{call.request.resource}"
         if cib is not None and (entry := _list_members(call).get(node or call.node)) is not None:
@@ -146,41 +154,42 @@ class Pgsqlms(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server as a standby. On the first start, a former primary becomes eligible for promotion."""
-        lacking = self._validate(call)
-        state = self._state(call)
-        if lacking or state == OK:
-            return lacking or ActionResult(OK, after=CHECK_MS)
+        error = self._validate(call)
+        state = self._read_status(call)
+        if error or state == OK:
+            return error or ActionResult(OK, after=CHECK_MS)
         if state != NOT_RUNNING:
             return _reject_state(call, state)
-        data = self._data(call.parameters)
-        before = postgres.read_control(call.machine, data)[0]
+        pgdata = self._get_pgdata(call.parameters)
+        last_state = postgres.read_control(call.machine, pgdata)[0]
+        # The file that makes the server start as a standby depends on the PostgreSQL version.
         name, text = SIGNAL, ""
-        if postgres.uses_recovery_conf(call.machine, data):
+        if postgres.uses_recovery_conf(call.machine, pgdata):
             name, text = RECOVERY_CONF, call.machine.files.read(self._get_template(call.parameters))
-        call.set_machine(call.machine.with_file(f"{data}/{name}", text, now=call.sim.now))
+        call.set_machine(call.machine.with_file(f"{pgdata}/{name}", text, now=call.sim.now))
         self._launch(call)
-        if not postgres.get_role(call.machine, data):
+        if not postgres.get_role(call.machine, pgdata):
             return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to start', START_MS)
-        if before == SHUT_DOWN and not self._has_scores(call):
-            self._score(call, INITIAL_SCORE)
+        if last_state == SHUT_DOWN and not self._has_scores(call):
+            self._set_score(call, INITIAL_SCORE)
         return ActionResult(OK, after=START_MS)
 
     def _launch(self, call: AgentCall) -> None:
         bindir = call.parameters.get("bindir") or "/usr/bin"
         user = call.parameters.get("system_user") or "postgres"
-        spawn(call.sim, call.node, "postgres", f"{bindir}/postgres -D {self._data(call.parameters)}", user=user)
+        spawn(call.sim, call.node, "postgres", f"{bindir}/postgres -D {self._get_pgdata(call.parameters)}", user=user)
 
     def _terminate(self, call: AgentCall) -> None:
         """Shut down the server cleanly."""
-        process = postgres.find_server(call.machine, self._data(call.parameters))
+        process = postgres.find_server(call.machine, self._get_pgdata(call.parameters))
         if process is not None:
             kill(call.sim, call.node, process.pid, TERM)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server. Fails if it has crashed or does not exit."""
-        lacking, state = self._validate(call), self._state(call)
-        if lacking or state == NOT_RUNNING:
-            return lacking or ActionResult(OK, after=CHECK_MS)
+        error, state = self._validate(call), self._read_status(call)
+        if error or state == NOT_RUNNING:
+            return error or ActionResult(OK, after=CHECK_MS)
         if state not in (OK, PROMOTED):
             return _reject_state(call, state)
         self._terminate(call)
@@ -190,29 +199,27 @@ class Pgsqlms(ResourceAgent):
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Stop the primary and start it again as a standby. Fails if it has crashed."""
-        if self._validate(call) or self._state(call) not in (PROMOTED, NOT_RUNNING):
+        if self._validate(call) or self._read_status(call) not in (PROMOTED, NOT_RUNNING):
             result = self.monitor(call)
             return replace(result, rc=ERROR) if result.rc == FAILED_PROMOTED else result
         self._terminate(call)
         started = self.start(call)
-        return (
-            ActionResult(OK, after=START_MS + STOP_MS)
-            if isinstance(started, ActionResult) and started.rc == OK
-            else started
-        )
+        if isinstance(started, ActionResult) and started.rc == OK:
+            return ActionResult(OK, after=START_MS + STOP_MS)
+        return started
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the standby to primary."""
-        state = self._state(call)
+        state = self._read_status(call)
         if state == OK:
-            postgres.promote(call.sim, call.node, self._data(call.parameters))
+            postgres.promote(call.sim, call.node, self._get_pgdata(call.parameters))
         return ActionResult(OK if state in (OK, PROMOTED) else ERROR, after=PROMOTE_MS)
 
     def notify(self, call: AgentCall) -> ActionOutcome:
         """Reconnect a standby to the new primary, and start a crashed server that is recovered in the same role."""
-        state, meta = self._state(call), call.request.meta
+        state, meta = self._read_status(call), call.request.meta
         if state == OK:
-            postgres.follow(call.sim, call.node, self._data(call.parameters))
+            postgres.follow(call.sim, call.node, self._get_pgdata(call.parameters))
         elif state in RECOVERIES and meta.get("CRM_meta_notify_type") == "pre":
             tasks = RECOVERIES[state]
             is_recovered = all(call.node in meta.get(f"CRM_meta_notify_{task}_uname", "").split() for task in tasks)

@@ -31,7 +31,7 @@ def _find_target(call: AgentCall) -> str:
     host = call.sim.network.carriers.get(call.node)
     router = find_router_node(call.sim, call.node) if host else ""
     cib = call.sim.stacks[router].cib if router else None
-    if host and cib is not None and call.request.resource.partition(":")[0] in _find_host_targeted(cib.resources):
+    if host and cib is not None and call.request.primitive_id in _find_host_targeted(cib.resources):
         return host
     return call.node
 

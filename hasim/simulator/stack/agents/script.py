@@ -23,7 +23,16 @@ from hasim.simulator.stack.agents.base import (
     ResourceAgent,
     register_agent,
 )
-from hasim.simulator.stack.agents.ocf import ERROR, EXIT_REASON_PREFIX, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
+from hasim.simulator.stack.agents.ocf import (
+    DEGRADED,
+    DEGRADED_PROMOTED,
+    ERROR,
+    EXIT_REASON_PREFIX,
+    NOT_INSTALLED,
+    NOT_RUNNING,
+    OK,
+    PROMOTED,
+)
 from hasim.simulator.stack.agents.script_metadata import has_legacy_reload, parse_metadata
 from hasim.simulator.stack.daemons.cibstore import FEATURE_SETS
 from hasim.simulator.stack.daemons.daemon_log import log_pacemaker
@@ -40,7 +49,7 @@ _MAX_REASON_LENGTH = 128
 _MAX_LOGGED_LINES = 20
 _CHARGED_SHARE = 10
 """The divisor for script steps charged to an input's budget, which lets one input span many monitor runs."""
-_DEGRADED = {190: OK, 191: PROMOTED}
+_DEGRADED = {DEGRADED: OK, DEGRADED_PROMOTED: PROMOTED}
 _STATUS_AFTER = {
     "start": OK, "demote": OK, "migrate_from": OK, "promote": PROMOTED, "stop": NOT_RUNNING, "migrate_to": NOT_RUNNING
 }  # fmt: skip
@@ -122,7 +131,7 @@ class ScriptAgent(ResourceAgent):
         if not call.phase:
             # The script must run in an event of its own, not within the daemon that requested the action.
             return ActionPending(_RUNNING, _STARTUP_MS)
-        if call.phase == _ENDLESS:
+        if call.phase == _ENDLESS:  # Only the operation's timeout ends it.
             return ActionPending(_ENDLESS, _FOREVER_MS)
         command, before, continuation = call.progress or _Progress(_build_command(call), call.machine, None)
         if continuation is None and not call.machine.files.is_file(command.path):
@@ -136,14 +145,21 @@ class ScriptAgent(ResourceAgent):
             _log(call, run.refusal, "error")
             if run.is_endless:
                 return ActionPending(_ENDLESS, _FOREVER_MS, note=run.refusal)
-            return ActionResult(ERROR, run.refusal, 0, stderr=f"{run.stderr}{run.refusal}\n")
-        is_volatile = not run.is_local or call.machine is not before
-        for line in run.stderr.splitlines()[:_MAX_LOGGED_LINES]:
-            _log(call, f"error output [ {line} ]", "info" if run.status == call.request.target else "notice")
-        _store_report(call, run.status)
-        reasons = run.stderr.split(EXIT_REASON_PREFIX)[1:]
-        reason = reasons[-1].partition("\n")[0][:_MAX_REASON_LENGTH] if reasons else ""
-        return ActionResult(run.status, reason, 0, stdout=run.stdout, stderr=run.stderr, is_volatile=is_volatile)
+            return ActionResult(ERROR, run.refusal, after=0, stderr=f"{run.stderr}{run.refusal}\n")
+        return _finish_action(call, run, before)
+
+
+def _finish_action(call: AgentCall, run: ScriptRun, before: Machine) -> ActionResult:
+    """Log the errors of a script that has exited, and return its result. `before` is the machine at its start."""
+    # A script that reads other machines or changes its own may answer differently next time.
+    is_volatile = not run.is_local or call.machine is not before
+    severity = "info" if run.status == call.request.target else "notice"
+    for line in run.stderr.splitlines()[:_MAX_LOGGED_LINES]:
+        _log(call, f"error output [ {line} ]", severity)
+    _store_report(call, run.status)
+    _, prefix, after_last_prefix = run.stderr.rpartition(EXIT_REASON_PREFIX)
+    reason = after_last_prefix.partition("\n")[0][:_MAX_REASON_LENGTH] if prefix else ""
+    return ActionResult(run.status, reason, after=0, stdout=run.stdout, stderr=run.stderr, is_volatile=is_volatile)
 
 
 def _log(call: AgentCall, text: str, severity: str) -> None:
@@ -230,11 +246,23 @@ def _query_status(machine: Machine, parameters: Mapping[str, str]) -> int:
     resource, provider, type_ = (parameters.get(name, "") for name in ("#id", "#provider", "#type"))
     report = machine.agent_reports.get(resource, AgentReport(NOT_RUNNING, {}))
     path = f"{AGENT_DIRECTORY}/{provider}/{type_}"
-    if not read_agent_script(machine.files, provider, type_) or not machine.files.get_entry(path).mode & 0o111:
+    if not read_agent_script(machine.files, provider, type_) or not machine.files.get_entry(path).is_executable:
         return report.status
     values = {name: value for name, value in parameters.items() if not name.startswith("#")}
     meta = {**report.meta, "CRM_meta_name": "monitor", "CRM_meta_interval": "10000"}
-    request = OperationRequest(resource, "ocf", provider, type_, "monitor", 10_000, 20_000, "", OK, values, meta)
+    request = OperationRequest(
+        resource,
+        "ocf",
+        provider,
+        type_,
+        "monitor",
+        interval=10_000,
+        timeout=20_000,
+        key="",
+        target=OK,
+        parameters=values,
+        meta=meta,
+    )
     run = _run_on_copy(machine, ScriptCommand(path, ("monitor",), build_environment(machine, request)))
     return report.status if run.refusal or not run.is_local else _DEGRADED.get(run.status, run.status)
 

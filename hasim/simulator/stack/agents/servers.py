@@ -109,9 +109,8 @@ class NginxAgent(PidFileAgent):
     def get_pid_file(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         """Return the path in the ``pid`` directive, which the agent finds even if the file has errors."""
         path = self.build_command(parameters)[-1]
-        match = re.search(
-            r"(?m)^\s*pid\s+\"?([^\s;\"]+)", machine.files.read(path) if machine.files.is_file(path) else ""
-        )
+        text = machine.files.read(path) if machine.files.is_file(path) else ""
+        match = re.search(r"(?m)^\s*pid\s+\"?([^\s;\"]+)", text)
         return match[1] if match else nginx.PID_FILE
 
     def validate_all(self, call: AgentCall) -> ActionResult:
@@ -135,7 +134,7 @@ class NginxAgent(PidFileAgent):
         address, port = next(iter(process.data["server"].listen), ("", 80))
         url = call.parameters.get("status10url") or f"http://{address or 'localhost'}:{port}/nginx_status"
         response = fetch_page(call.sim, call.node, url)
-        if response is not None and not response.status:
+        if response is not None and not response.status:  # The server accepted the connection, but does not answer.
             return ActionPending("silent", STOP_MS)
         pattern = call.parameters.get("status10regex") or "Reading: [0-9]+ Writing: [0-9]+ Waiting: [0-9]+"
         if has_match(response, pattern):
@@ -183,7 +182,7 @@ class MysqlAgent(StubAgent):
         is_debian = call.machine.os.family == "debian"
         return call.parameters.get("config") or ("/etc/mysql/my.cnf" if is_debian else "/etc/my.cnf")
 
-    def _process(self, call: AgentCall) -> Process | None:
+    def _find_process(self, call: AgentCall) -> Process | None:
         return find_server(call.machine, self._get_pid_file(call.machine, call.parameters))
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -202,10 +201,10 @@ class MysqlAgent(StubAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server unless it is running; ``enable_creation`` initializes an empty data directory."""
-        if self._process(call) is not None:
+        if self._find_process(call) is not None:
             return ActionResult(OK)
         datadir = call.parameters.get("datadir") or mysql.DATADIR
-        is_promotable = call.request.resource.partition(":")[0] in find_promotable(call)
+        is_promotable = call.request.primitive_id in find_promotable(call)
         words = [
             find_mysqld(call.machine),
             f"--defaults-file={self._get_config(call)}",
@@ -213,12 +212,12 @@ class MysqlAgent(StubAgent):
             f"--socket={call.parameters.get('socket') or mysql.SOCKETS[call.machine.os.family]}",
             f"--datadir={datadir}",
             *call.parameters.get("additional_parameters", "").split(),
-            *["--skip-slave-start"] * is_promotable,
         ]
+        if is_promotable:
+            words.append("--skip-slave-start")
+        may_create = is_true(call.parameters.get("enable_creation"))
         try:
-            if is_true(call.parameters.get("enable_creation")) and not mysql.is_initialized(
-                call.machine.files, datadir
-            ):
+            if may_create and not mysql.is_initialized(call.machine.files, datadir):
                 mysql.create_databases(call.sim, call.node, datadir)
             start_server(call.sim, call.node, words, resource=call.request.resource)
         except (ServerError, OSError) as error:
@@ -228,5 +227,5 @@ class MysqlAgent(StubAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server. Succeeds if it is already stopped."""
-        self._update_score(call, None)
-        return _stop_process(call, self._process(call))
+        self._update_score(call, promoted=None)
+        return _stop_process(call, self._find_process(call))

@@ -24,7 +24,7 @@ class AnythingAgent(ResourceAgent):
     checks = "anything"
     fits_any_server = False
 
-    def _process(self, machine: Machine, parameters: Mapping[str, str], resource: str) -> int | None:
+    def _read_live_pid(self, machine: Machine, parameters: Mapping[str, str], resource: str) -> int | None:
         path = parameters.get("pidfile") or f"/run/anything_{resource}.pid"
         text = machine.files.read(path).strip() if machine.files.is_file(path) else ""
         pid = int(text) if is_number(text) else 0
@@ -32,19 +32,19 @@ class AnythingAgent(ResourceAgent):
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the process named in the pid file is alive."""
-        return self._process(machine, parameters, parameters.get("#id", "")) is not None
+        return self._read_live_pid(machine, parameters, parameters.get("#id", "")) is not None
 
-    def _pid(self, call: AgentCall) -> int | None:
-        return self._process(call.machine, call.parameters, call.request.resource)
+    def _find_pid(self, call: AgentCall) -> int | None:
+        return self._read_live_pid(call.machine, call.parameters, call.request.resource)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the process is alive."""
-        return ActionResult(OK if self._pid(call) else NOT_RUNNING, after=ACTION_MS)
+        return ActionResult(OK if self._find_pid(call) else NOT_RUNNING, after=ACTION_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the program and write its process ID into the pid file."""
         binary = call.parameters.get("binfile", "")
-        if self._pid(call) is None:
+        if self._find_pid(call) is None:
             command = f"{binary} {call.parameters.get('cmdline_options', '')}".strip()
             user = call.parameters.get("user") or "root"
             pid = spawn(call.sim, call.node, binary.rpartition("/")[2], command, user=user)
@@ -54,10 +54,10 @@ class AnythingAgent(ResourceAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Send SIGTERM to the process. Fails if it does not exit, for example because it is suspended."""
-        pid = self._pid(call)
+        pid = self._find_pid(call)
         if pid is not None:
             kill(call.sim, call.node, pid, TERM)
-        return ActionResult(ERROR if self._pid(call) else OK, after=ACTION_MS)
+        return ActionResult(ERROR if self._find_pid(call) else OK, after=ACTION_MS)
 
 
 class StateFileAgent(ResourceAgent):
@@ -65,18 +65,18 @@ class StateFileAgent(ResourceAgent):
 
     file_name: ClassVar[str] = "{agent}-{resource}.state"
 
-    def _path(self, resource: str) -> str:
+    def _get_state_path(self, resource: str) -> str:
         return "/run/resource-agents/" + self.file_name.format(agent=type(self).__name__, resource=resource)
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the state file exists."""
-        return machine.find_file(self._path(parameters.get("#id", ""))) is not None
+        return machine.find_file(self._get_state_path(parameters.get("#id", ""))) is not None
 
     def _is_up(self, call: AgentCall) -> bool:
-        return call.machine.find_file(self._path(call.request.resource)) is not None
+        return call.machine.find_file(self._get_state_path(call.request.resource)) is not None
 
-    def _set(self, call: AgentCall, up: bool) -> None:
-        path = self._path(call.request.resource)
+    def _set_started(self, call: AgentCall, up: bool) -> None:
+        path = self._get_state_path(call.request.resource)
         machine = call.machine
         call.set_machine(machine.with_file(path, "", now=call.sim.now) if up else machine.without_file(path))
 
@@ -88,7 +88,7 @@ class MailTo(StateFileAgent):
     checks = "MailTo"
     file_name = "MailTo_{resource}"
 
-    def _mail(self, call: AgentCall, word: str) -> None:
+    def _send_mail(self, call: AgentCall, word: str) -> None:
         subject = call.parameters.get("subject") or "Resource Group"
         text = f"to=<{call.parameters['email']}>, subject={subject} {word} on {call.node}"
         syslog(call.sim, call.node, "mail", text)
@@ -99,15 +99,15 @@ class MailTo(StateFileAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Send an email about the takeover."""
-        self._mail(call, "Takeover in progress")
-        self._set(call, True)
+        self._send_mail(call, "Takeover in progress")
+        self._set_started(call, True)
         return ActionResult(OK, after=ACTION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Send an email reporting that the resource is leaving this node."""
         if self._is_up(call):
-            self._mail(call, "Migrating resource away")
-        self._set(call, False)
+            self._send_mail(call, "Migrating resource away")
+        self._set_started(call, False)
         return ActionResult(OK, after=ACTION_MS)
 
 
@@ -139,16 +139,17 @@ class DelayAgent(StateFileAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the resource, then sleep for `startdelay`."""
-        return self._change(call, True, "startdelay")
+        return self._change_state(call, up=True, delay="startdelay")
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the resource, then sleep for `stopdelay`."""
-        return self._change(call, False, "stopdelay")
+        return self._change_state(call, up=False, delay="stopdelay")
 
-    def _change(self, call: AgentCall, up: bool, delay: str) -> ActionResult:
+    def _change_state(self, call: AgentCall, up: bool, delay: str) -> ActionResult:
+        """Start or stop the resource. `delay` names the parameter that sets the duration."""
         if self._is_up(call) == up:
             return ActionResult(OK, after=ACTION_MS)
         if (check := self.validate_all(call)).rc:
             return check
-        self._set(call, up)
+        self._set_started(call, up)
         return ActionResult(OK, after=ACTION_MS + self._get_delay(call, delay))

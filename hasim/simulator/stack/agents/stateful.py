@@ -29,65 +29,73 @@ class Stateful(ResourceAgent):
     parameters = ("state", "envfile", "notify_delay")
     reloadable = frozenset({"envfile", "notify_delay"})
 
-    def _path(self, machine: Machine, parameters: Mapping[str, str]) -> str:
+    def _get_state_path(self, machine: Machine, parameters: Mapping[str, str]) -> str:
         directory = machine.dialect.state_directory
         return parameters.get("state") or f"{directory}/Stateful-{parameters.get('#id', '')}.state"
 
-    def _state(self, call: AgentCall) -> str:
-        file = call.machine.find_file(self._path(call.machine, {**call.parameters, "#id": call.request.resource}))
+    def _read_role(self, call: AgentCall) -> str:
+        file = call.machine.find_file(self._get_state_path(call.machine, call.identified_parameters))
         return str(file.content).strip() if file else ""
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the state file exists."""
-        return machine.find_file(self._path(machine, parameters)) is not None
+        return machine.find_file(self._get_state_path(machine, parameters)) is not None
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the state file contains the promoted role."""
-        file = machine.find_file(self._path(machine, parameters))
+        file = machine.find_file(self._get_state_path(machine, parameters))
         return file is not None and str(file.content).strip().lower() in PROMOTED_WORDS
 
-    def _become(self, call: AgentCall, promoted: bool) -> ActionOutcome:
-        old = call.machine.dialect.has_master_role_names
-        promoted_word, unpromoted_word = ("master", "slave") if old else ("Promoted", "Unpromoted")
-        word = promoted_word if promoted else unpromoted_word
-        path = self._path(call.machine, {**call.parameters, "#id": call.request.resource})
-        call.set_machine(call.machine.with_file(path, word + "\n", now=call.sim.now))
-        self._score(call, PROMOTED_SCORE if promoted else UNPROMOTED_SCORE)
+    def _set_role(self, call: AgentCall, promoted: bool) -> ActionOutcome:
+        is_legacy = call.machine.dialect.has_master_role_names
+        promoted_word, unpromoted_word = ("master", "slave") if is_legacy else ("Promoted", "Unpromoted")
+        role = promoted_word if promoted else unpromoted_word
+        path = self._get_state_path(call.machine, call.identified_parameters)
+        call.set_machine(call.machine.with_file(path, role + "\n", now=call.sim.now))
+        self._set_score(call, PROMOTED_SCORE if promoted else UNPROMOTED_SCORE)
         return ActionResult(OK, after=DURATION_MS)
 
-    def _score(self, call: AgentCall, score: str | None) -> None:
+    def _set_score(self, call: AgentCall, score: str | None) -> None:
         if not has_imported_score(call):
             set_promotion_score(call, score)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Report the role in the state file. Return NOT_RUNNING if the file is missing, or ERROR if it is invalid."""
-        word = self._state(call).lower()
-        if word in PROMOTED_WORDS:
-            self._score(call, PROMOTED_SCORE)
+        role = self._read_role(call).lower()
+        if role in PROMOTED_WORDS:
+            self._set_score(call, PROMOTED_SCORE)
             return ActionResult(PROMOTED, after=DURATION_MS)
-        if word in ("slave", "unpromoted"):
-            self._score(call, UNPROMOTED_SCORE)
+        if role in ("slave", "unpromoted"):
+            self._set_score(call, UNPROMOTED_SCORE)
             return ActionResult(OK, after=DURATION_MS)
-        return ActionResult(ERROR if word else NOT_RUNNING, after=DURATION_MS)
+        return ActionResult(ERROR if role else NOT_RUNNING, after=DURATION_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the resource, unpromoted."""
-        return self._become(call, False)
+        return self._set_role(call, promoted=False)
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the resource; NOT_RUNNING if it is stopped."""
-        return self._become(call, True) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION_MS)
+        return (
+            self._set_role(call, promoted=True)
+            if self._read_role(call)
+            else ActionResult(NOT_RUNNING, after=DURATION_MS)
+        )
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Demote the resource; NOT_RUNNING if it is stopped."""
-        return self._become(call, False) if self._state(call) else ActionResult(NOT_RUNNING, after=DURATION_MS)
+        return (
+            self._set_role(call, promoted=False)
+            if self._read_role(call)
+            else ActionResult(NOT_RUNNING, after=DURATION_MS)
+        )
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Delete the promotion score and stop the resource, unless it is promoted."""
-        self._score(call, None)
-        if self._state(call).lower() in PROMOTED_WORDS:
+        self._set_score(call, None)
+        if self._read_role(call).lower() in PROMOTED_WORDS:
             return ActionResult(PROMOTED, after=DURATION_MS)
-        path = self._path(call.machine, {**call.parameters, "#id": call.request.resource})
+        path = self._get_state_path(call.machine, call.identified_parameters)
         call.set_machine(call.machine.without_file(path))
         return ActionResult(OK, after=DURATION_MS)
 

@@ -9,13 +9,13 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from hasim.core.cib import is_number
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.simulator.stack.agents.base import FENCE_STUB
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_RUNNING, OK, UNIMPLEMENTED
-from hasim.simulator.stack.daemons.daemon_state import ExecutorState
-from hasim.simulator.stack.daemons.executor import MISSING
+from hasim.simulator.stack.daemons.daemon_state import ExecutorState, update_stack
 from hasim.simulator.stack.fencing.agents import (
     DEFAULT_RETRIES,
     FENCE_AGENTS,
@@ -32,8 +32,6 @@ from hasim.simulator.stack.fencing.validation import format_errors
 from hasim.simulator.stack.observation import Observation
 from hasim.util.fast_replace import replace
 
-NOT_EXECUTED = 4
-"""The execution status of an operation that could not be requested."""
 NO_OP_MS = 1
 """Duration in ms of operations that do not run the fence agent."""
 NO_FENCER = "Lost connection to fencer"
@@ -52,70 +50,69 @@ class StonithResource(ResourceAgent):
 
     def reject_action(self, call: AgentCall) -> ActionResult:
         """Refuse to execute an action other than start, stop and monitor."""
-        return ActionResult(UNIMPLEMENTED, "Invalid fence device action (bug?)", 0, NOT_EXECUTED)
+        return ActionResult(UNIMPLEMENTED, "Invalid fence device action (bug?)", after=0, status=ExecutionStatus.ERROR)
 
-    def _executor(self, call: AgentCall) -> ExecutorState | None:
+    def _get_executor(self, call: AgentCall) -> ExecutorState | None:
         return call.sim.stacks[call.node].executor
 
-    def _mark(self, call: AgentCall, started: bool) -> None:
-        executor = self._executor(call)
+    def _set_started(self, call: AgentCall, started: bool) -> None:
+        executor = self._get_executor(call)
         if executor is not None:
             name = {call.request.resource}
             devices = executor.devices | name if started else executor.devices - name
-            call.sim.stacks[call.node] = replace(
-                call.sim.stacks[call.node], executor=replace(executor, devices=devices)
-            )
+            update_stack(call.sim, call.node, executor=replace(executor, devices=devices))
 
-    def _check(self, call: AgentCall) -> FenceResult:
+    def _query_device(self, call: AgentCall) -> FenceResult:
         """Run the fence agent's monitor action, trying an unresponsive device up to `pcmk_monitor_retries` times."""
-        kind = find_fence_agent(call.request.type, call.sim.stub_agents)
-        assert kind is not None, f"no fence agent {call.request.type}"
+        agent = find_fence_agent(call.request.type, call.sim.stub_agents)
+        assert agent is not None, f"no fence agent {call.request.type}"
         if is_fence_agent_missing(call.sim, call.node, call.request.type):
-            kind = MissingFenceAgent(call.request.type)
-        effect = kind.monitor(FenceCall(call.sim, call.node, call.parameters))
-        if effect.reason and kind.checks and effect.after < HANG_MS:
-            error = format_errors([effect.reason], to_local_time(call.sim.now, call.sim.timezone)).rstrip()
+            agent = MissingFenceAgent(call.request.type)
+        result = agent.monitor(FenceCall(call.sim, call.node, call.parameters))
+        if not result.reason:
+            return result
+        if agent.checks and result.after < HANG_MS:  # An agent that hangs never prints its error.
+            error = format_errors([result.reason], to_local_time(call.sim.now, call.sim.timezone)).rstrip()
             process = f"{call.request.type}[{call.sim.machines[call.node].processes.next_pid}]"
             log(call.sim, call.node, "log_action", f"{process} stderr: [ {error} ]", "warning")
         text = call.parameters.get("pcmk_monitor_retries", "")
         tries = max(1, int(text)) if is_number(text) else DEFAULT_RETRIES
-        return (
-            FenceResult(tries * effect.after + (tries - 1) * RETRY_DELAY_MS, effect.reason) if effect.reason else effect
-        )
+        return FenceResult(tries * result.after + (tries - 1) * RETRY_DELAY_MS, result.reason)
 
-    def _started(self, call: AgentCall) -> bool:
-        executor = self._executor(call)
+    def _is_started(self, call: AgentCall) -> bool:
+        executor = self._get_executor(call)
         return executor is not None and call.request.resource in executor.devices
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Check once that the device responds, then record it as started."""
         if call.sim.stacks[call.node].fencer is None:
-            return ActionResult(ERROR, NO_FENCER, NO_OP_MS, NOT_EXECUTED)
-        effect = self._check(call)
-        if effect.reason:
-            return _fail(call, effect)
-        self._mark(call, started=True)
-        return ActionResult(OK, after=effect.after)
+            return ActionResult(ERROR, NO_FENCER, NO_OP_MS, ExecutionStatus.ERROR)
+        result = self._query_device(call)
+        if result.reason:
+            return _build_failure(call, result)
+        self._set_started(call, started=True)
+        return ActionResult(OK, after=result.after)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Record the device as stopped, which ends its monitoring."""
-        self._mark(call, started=False)
+        self._set_started(call, started=False)
         return ActionResult(OK, after=NO_OP_MS)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return NOT_RUNNING if the device is not started on this node. Except in probes, also query the device."""
         if call.request.interval and call.sim.stacks[call.node].fencer is None:
-            return ActionResult(ERROR, NO_FENCER, NO_OP_MS, NOT_EXECUTED)
-        if not self._started(call):
+            return ActionResult(ERROR, NO_FENCER, NO_OP_MS, ExecutionStatus.ERROR)
+        if not self._is_started(call):
             return ActionResult(NOT_RUNNING, after=NO_OP_MS)
         if call.probe:
             return ActionResult(OK, after=NO_OP_MS)
-        effect = self._check(call)
-        return _fail(call, effect) if effect.reason else ActionResult(OK, after=effect.after)
+        result = self._query_device(call)
+        return _build_failure(call, result) if result.reason else ActionResult(OK, after=result.after)
 
 
-def _fail(call: AgentCall, effect: FenceResult) -> ActionResult:
-    seen = Observation("error", effect.reason.rstrip(".!"))
+def _build_failure(call: AgentCall, result: FenceResult) -> ActionResult:
+    """Return the result of a failed query. The fence agent's error is not an exit reason, unless it is missing."""
+    observation = Observation("error", result.reason.rstrip(".!"))
     if call.sim.dialect.explains_missing_agents and is_fence_agent_missing(call.sim, call.node, call.request.type):
-        return ActionResult(ERROR, effect.reason, effect.after, MISSING, observation=seen)
-    return ActionResult(ERROR, after=effect.after, observation=seen)
+        return ActionResult(ERROR, result.reason, result.after, ExecutionStatus.NOT_INSTALLED, observation=observation)
+    return ActionResult(ERROR, after=result.after, observation=observation)

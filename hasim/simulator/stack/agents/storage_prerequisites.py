@@ -23,7 +23,7 @@ from hasim.simulator.linux.storage.device_paths import get_mapper_path
 from hasim.simulator.stack.agents import ActionResult, AgentCall, find_agent, is_running
 from hasim.simulator.stack.agents.filesystem import fail_missing_device, fail_mount
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED
-from hasim.simulator.stack.primitive_lookup import list_primitives_in, read_parameters
+from hasim.simulator.stack.primitive_lookup import list_primitives_in, read_agent_names, read_parameters
 
 PATH_PARAMETERS: Final = frozenset(
     {
@@ -57,23 +57,18 @@ class Prerequisite:
 
 def check_prerequisites(call: AgentCall) -> ActionResult | None:
     """Return the result of a start with an unmet prerequisite, or None if all are met."""
-    needed = _read_local_prerequisites(call).get(call.request.resource.partition(":")[0], ())
-    return next(
-        (
-            prerequisite.missing
-            for prerequisite in needed
-            if not any(_is_ready(call, provider, prerequisite.promoted) for provider in prerequisite.on)
-        ),
-        None,
-    )
+    for prerequisite in _read_local_prerequisites(call).get(call.request.primitive_id, ()):
+        if not any(_is_ready(call, provider, prerequisite.promoted) for provider in prerequisite.on):
+            return prerequisite.missing
+    return None
 
 
 def find_dependent_processes(call: AgentCall) -> list[Process]:
     """Return the machine's processes that depend on the resource and have no alternative provider."""
-    name, known = call.request.resource.partition(":")[0], _read_local_prerequisites(call)
+    name, prerequisites = call.request.primitive_id, _read_local_prerequisites(call)
     dependents = []
     for process in call.machine.processes.by_pid.values():
-        needed = known.get(str(process.data.get("resource", "")).partition(":")[0], ())
+        needed = prerequisites.get(str(process.data.get("resource", "")).partition(":")[0], ())
         if any([provider.id for provider in prerequisite.on] == [name] for prerequisite in needed):
             dependents.append(process)
     return dependents
@@ -81,16 +76,14 @@ def find_dependent_processes(call: AgentCall) -> list[Process]:
 
 def _is_ready(call: AgentCall, primitive: Element, promoted: bool) -> bool:
     """Return whether a resource runs on the machine and has finished starting or being promoted."""
-    names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+    names = read_agent_names(primitive)
     agent, parameters = find_agent(*names, call.sim.stub_agents), read_parameters(primitive)
     if agent is None or not is_running(call.machine, agent, parameters):
         return False
-    runs = call.sim.stacks[call.node].executor
-    in_flight = runs.in_flight.values() if runs is not None else ()
+    executor = call.sim.stacks[call.node].executor
+    in_flight = executor.in_flight.values() if executor is not None else ()
     in_progress = {
-        operation.request.operation
-        for operation in in_flight
-        if operation.request.resource.partition(":")[0] == primitive.id
+        operation.request.operation for operation in in_flight if operation.request.primitive_id == primitive.id
     }
     return not in_progress & {"start", "promote"} and (not promoted or agent.is_promoted(call.machine, parameters))
 
@@ -105,21 +98,23 @@ def _read_local_prerequisites(call: AgentCall) -> Mapping[str, tuple[Prerequisit
 def read_prerequisites(configuration: Element) -> Mapping[str, tuple[Prerequisite, ...]]:
     """Map primitive ids to the prerequisites that the configuration implies."""
     resources = configuration.first("resources") or Element("resources")
-    known = [primitive for primitive in list_primitives_in(resources) if primitive.get("class") == "ocf"]
-    others = _find_unmanaged(configuration, resources, known)
+    primitives = [primitive for primitive in list_primitives_in(resources) if primitive.get("class") == "ocf"]
+    unmanaged = _find_unmanaged(configuration, resources, primitives)
     by_resource = {}
-    for primitive in known:
-        footings = (*_find_device_providers(primitive, known), *_find_mount_providers(primitive, known))
+    for primitive in primitives:
+        prerequisites = (*_find_device_providers(primitive, primitives), *_find_mount_providers(primitive, primitives))
         by_resource[primitive.id] = tuple(
-            prerequisite for prerequisite in footings if not any(giver.id in others for giver in prerequisite.on)
+            prerequisite
+            for prerequisite in prerequisites
+            if not any(provider.id in unmanaged for provider in prerequisite.on)
         )
-    return {name: footings for name, footings in by_resource.items() if footings}
+    return {name: prerequisites for name, prerequisites in by_resource.items() if prerequisites}
 
 
-def _find_unmanaged(configuration: Element, resources: Element, known: list[Element]) -> set[str]:
+def _find_unmanaged(configuration: Element, resources: Element, primitives: list[Element]) -> set[str]:
     """Return the unmanaged primitives. A primitive's own meta-attributes take precedence over the defaults."""
     context = RuleContext(0, ElementIdIndex(configuration))
-    holders = {
+    parents = {
         inner.id: element
         for element in resources.walk()
         if element is not resources
@@ -128,36 +123,40 @@ def _find_unmanaged(configuration: Element, resources: Element, known: list[Elem
     }
     defaults = configuration.first("rsc_defaults") or Element("rsc_defaults")
     unmanaged = set()
-    for primitive in known:
+    for primitive in primitives:
         meta: dict[str, str] = {}
         holder: Element | None = primitive
         while holder is not None:
             unpack_nvpairs(holder, "meta_attributes", context, into=meta)
-            holder = holders.get(holder.id)
+            holder = parents.get(holder.id)
         unpack_nvpairs(defaults, "meta_attributes", context, into=meta)
         if parse_boolean(meta.get("is-managed")) is False or is_true(meta.get("maintenance")):
             unmanaged.add(primitive.id)
     return unmanaged
 
 
-def _find_device_providers(primitive: Element, known: list[Element]) -> Iterator[Prerequisite]:
+def _find_device_providers(primitive: Element, primitives: list[Element]) -> Iterator[Prerequisite]:
     """Find the resources that provide the device of a mount."""
     parameters = read_parameters(primitive)
     device = parameters.get("device", "")
     if primitive.get("type") != "Filesystem":
         return
-    if volumes := tuple(candidate for candidate in known if _has_volume(candidate, device)):
+    if volumes := tuple(candidate for candidate in primitives if _has_volume(candidate, device)):
         yield Prerequisite(volumes, fail_missing_device(device))
-    if copies := _find_drbd_providers(device, [candidate for candidate in known if candidate.get("type") == "drbd"]):
-        yield Prerequisite(copies, fail_missing_device(device))
-        yield Prerequisite(copies, fail_mount(device, parameters.get("directory", "")), promoted=True)
+    if replicas := _find_drbd_providers(
+        device, [candidate for candidate in primitives if candidate.get("type") == "drbd"]
+    ):
+        yield Prerequisite(replicas, fail_missing_device(device))
+        yield Prerequisite(replicas, fail_mount(device, parameters.get("directory", "")), promoted=True)
 
 
-def _find_drbd_providers(device: str, known: list[Element]) -> tuple[Element, ...]:
+def _find_drbd_providers(device: str, primitives: list[Element]) -> tuple[Element, ...]:
     """Find the DRBD resource of a device. The CIB has no minor numbers, so a match by number must be unambiguous."""
     if named := re.match(r"/dev/drbd/by-res/([^/]+)", device):
-        return tuple(candidate for candidate in known if read_parameters(candidate).get("drbd_resource") == named[1])
-    return tuple(known) if len(known) == 1 and device.startswith("/dev/drbd") else ()
+        return tuple(
+            candidate for candidate in primitives if read_parameters(candidate).get("drbd_resource") == named[1]
+        )
+    return tuple(primitives) if len(primitives) == 1 and device.startswith("/dev/drbd") else ()
 
 
 def _has_volume(primitive: Element, device: str) -> bool:
@@ -169,41 +168,42 @@ def _has_volume(primitive: Element, device: str) -> bool:
     if volume:
         return device in (f"/dev/{group}/{volume}", get_mapper_path(group, volume))
     mapped = get_mapper_path(group, "")
+    # Device mapper doubles the hyphens within a name, so a second hyphen means another group.
     return device.startswith((f"/dev/{group}/", mapped)) and not device.startswith(f"{mapped}-")
 
 
-def _find_mount_providers(primitive: Element, known: list[Element]) -> Iterator[Prerequisite]:
+def _find_mount_providers(primitive: Element, primitives: list[Element]) -> Iterator[Prerequisite]:
     """Find the Filesystem resources that hold the files of a resource."""
     type_ = primitive.get("type") or ""
-    paths = {**dict([DEFAULT_PATHS.get(type_, ("", ""))]), **read_parameters(primitive)}
+    if type_ == "Filesystem":
+        return
     mounts = {
         candidate.id: read_parameters(candidate).get("directory", "").rstrip("/")
-        for candidate in known
-        if _is_filesystem(candidate)
+        for candidate in primitives
+        if candidate.get("type") == "Filesystem"
     }
-    for name, text in paths.items():
-        if name not in PATH_PARAMETERS or type_ == "Filesystem":
+    for name, path in _iter_paths(primitive, type_):
+        # A mount point exists even while it is not mounted, so it is a problem only if it must contain data.
+        containing = [
+            mount
+            for mount in mounts.values()
+            if path.startswith(f"{mount}/") or (path == mount and name in EMPTY_DIRECTORY_STATUS)
+        ]
+        nearest = max(containing, key=len, default="")
+        if not nearest:
             continue
-        for path in text.split():
-            own = path.rstrip("/")
-            around = [
-                mount
-                for mount in mounts.values()
-                if own.startswith(f"{mount}/") or (own == mount and name in EMPTY_DIRECTORY_STATUS)
-            ]
-            nearest = max(around, key=len, default="")
-            if nearest:
-                if own == nearest:
-                    rc = EMPTY_DIRECTORY_STATUS[name]
-                elif type_ in AGENTS_REQUIRING_PATHS:
-                    rc = NOT_CONFIGURED
-                else:
-                    rc = NOT_INSTALLED
-                on = tuple(candidate for candidate in known if mounts.get(candidate.id) == nearest)
-                yield Prerequisite(
-                    on, ActionResult(rc, f"{own} does not exist" if own != nearest else f"{own} is empty")
-                )
+        if path == nearest:
+            failure = ActionResult(EMPTY_DIRECTORY_STATUS[name], f"{path} is empty")
+        else:
+            rc = NOT_CONFIGURED if type_ in AGENTS_REQUIRING_PATHS else NOT_INSTALLED
+            failure = ActionResult(rc, f"{path} does not exist")
+        yield Prerequisite(tuple(candidate for candidate in primitives if mounts.get(candidate.id) == nearest), failure)
 
 
-def _is_filesystem(primitive: Element) -> bool:
-    return primitive.get("type") == "Filesystem"
+def _iter_paths(primitive: Element, type_: str) -> Iterator[tuple[str, str]]:
+    """Yield the parameter name and the path of everything that must exist before a resource starts."""
+    defaults = dict([DEFAULT_PATHS[type_]]) if type_ in DEFAULT_PATHS else {}
+    for name, text in {**defaults, **read_parameters(primitive)}.items():
+        if name in PATH_PARAMETERS:
+            for path in text.split():
+                yield name, path.rstrip("/")

@@ -87,21 +87,19 @@ class StubAgent(ResourceAgent):
         own = (process for process in processes if str(process.data.get("resource", "")).partition(":")[0] == name)
         return any(process.data.get("promoted") for process in own)
 
-    def _process(self, call: AgentCall) -> Process | None:
+    def _find_process(self, call: AgentCall) -> Process | None:
         processes = call.machine.processes.by_pid.values()
         return next((process for process in processes if process.data.get("resource") == call.request.resource), None)
 
     def _update_score(self, call: AgentCall, promoted: bool | None) -> None:
         """Set this node's promotion score, or delete it if `promoted` is None (the resource is stopped)."""
-        resource, request = call.request.resource, call.request
-        has_score = call.sim.imported_status.is_recorded or can_promote(request.provider, request.type)
-        if has_score and resource.partition(":")[0] in find_promotable(call):
-            score = (
-                None
-                if promoted is None
-                else _read_promotion_score(call.sim.imported_status.promotion.get(resource), call.node, promoted)
-            )
-            set_promotion_score(call, score)
+        request, imported = call.request, call.sim.imported_status
+        has_score = imported.is_recorded or can_promote(request.provider, request.type)
+        if not has_score or request.primitive_id not in find_promotable(call):
+            return
+        recorded = imported.promotion.get(request.resource)
+        score = None if promoted is None else _read_promotion_score(recorded, call.node, promoted)
+        set_promotion_score(call, score)
 
     def _publish_attribute(self, call: AgentCall, *, running: bool) -> None:
         """Update the node attribute of a monitoring agent. A value from an imported status takes precedence."""
@@ -124,7 +122,7 @@ class StubAgent(ResourceAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return PROMOTED or OK if the process is alive, else NOT_RUNNING."""
-        process = self._process(call)
+        process = self._find_process(call)
         if process is None:
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
         promoted = bool(process.data.get("promoted"))
@@ -135,7 +133,7 @@ class StubAgent(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the process unpromoted unless it is running. Fails if required storage is unavailable."""
-        if self._process(call) is None:
+        if self._find_process(call) is None:
             if missing := _check_drbd_settings(call) or check_prerequisites(call):
                 return missing
             request = call.request
@@ -149,16 +147,16 @@ class StubAgent(ResourceAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the process. Succeeds if it is already stopped."""
-        process = self._process(call)
-        if process is not None and (waits := self._check_in_use(call)):
-            return waits
+        process = self._find_process(call)
+        if process is not None and (busy := self._check_in_use(call)):
+            return busy
         if process is not None:
             kill(call.sim, call.node, process.pid)
         call.set_machine(call.machine.without_file(get_pid_file(call.request.resource)))
-        self._update_score(call, None)
+        self._update_score(call, promoted=None)
         if process is not None:
             self._publish_attribute(call, running=False)
-        return ActionResult(ERROR if self._process(call) else OK, after=STOP_MS)
+        return ActionResult(ERROR if self._find_process(call) else OK, after=STOP_MS)
 
     def _check_in_use(self, call: AgentCall) -> ActionOutcome | None:
         """Return the outcome of stopping storage that is still in use, or None if the storage is not in use.
@@ -171,31 +169,29 @@ class StubAgent(ResourceAgent):
         if call.request.type == "Filesystem":
             for process in needed_by:
                 kill(call.sim, call.node, process.pid)
-        patience = BUSY_TIMEOUTS_MS.get(call.request.type)
-        if patience is not None and call.elapsed >= patience:
+        limit_ms = BUSY_TIMEOUTS_MS.get(call.request.type)
+        if limit_ms is not None and call.elapsed >= limit_ms:
             return ActionResult(ERROR, f"{call.request.resource} is in use", after=CHECK_MS)
-        return ActionPending("in use", min(RETRY_INTERVAL_MS, patience or RETRY_INTERVAL_MS))
+        return ActionPending("in use", min(RETRY_INTERVAL_MS, limit_ms or RETRY_INTERVAL_MS))
 
     def _change_role(self, call: AgentCall, promoted: bool) -> ActionOutcome:
-        process = self._process(call)
+        process = self._find_process(call)
         if process is None:
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
-        turned = replace(process, data={**process.data, "promoted": promoted})
-        call.set_machine(replace(call.machine, processes=call.machine.processes.add(turned)))
+        changed = replace(process, data={**process.data, "promoted": promoted})
+        call.set_machine(replace(call.machine, processes=call.machine.processes.add(changed)))
         self._update_score(call, promoted)
         return ActionResult(OK, after=ROLE_CHANGE_MS)
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the process, or return NOT_RUNNING if it is stopped. DRBD waits until another Primary is demoted."""
-        return (
-            ActionPending("held", RETRY_INTERVAL_MS)
-            if self._is_promotion_blocked(call)
-            else self._change_role(call, promoted=True)
-        )
+        if self._is_promotion_blocked(call):
+            return ActionPending("held", RETRY_INTERVAL_MS)
+        return self._change_role(call, promoted=True)
 
     def _is_promotion_blocked(self, call: AgentCall) -> bool:
         """Return whether DRBD refuses promotion because a connected peer is Primary and the clone allows only one."""
-        name = call.request.resource.partition(":")[0]
+        name = call.request.primitive_id
         if call.request.type != "drbd" or find_promotable(call).get(name, 1) > 1:
             return False
         others = (peer for peer in call.sim.machines if peer != call.node and can_reach_peer(call.sim, call.node, peer))
@@ -269,8 +265,8 @@ def read_promoted_max(resources: Element) -> Mapping[str, int]:
             pair.get("name"): pair.get("value") for block in clone.all("meta_attributes") for pair in block.children
         }
         if clone.tag == "clone" and is_true(meta.get("promotable")):
-            most = parse_score(meta.get("promoted-max") or meta.get("master-max"), 1)
-            limits.update({inner.id: most for inner in clone.walk() if inner.tag == "primitive"})
+            promoted_max = parse_score(meta.get("promoted-max") or meta.get("master-max"), 1)
+            limits.update({inner.id: promoted_max for inner in clone.walk() if inner.tag == "primitive"})
     for bundle in filter(None, map(read_bundle, resources.all("bundle"))):
         if bundle.promoted_max and bundle.primitive is not None:
             limits[bundle.primitive.id] = bundle.promoted_max

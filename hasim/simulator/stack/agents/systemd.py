@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.linux.services.unitfile import VENDOR
@@ -22,10 +23,6 @@ QUERY_MS, POLL_INTERVAL_MS = 30, 500
 """Duration in ms of a unit state query, and the interval in ms at which a job is polled."""
 _TIMEOUT_REASON = "Investigate reason for timeout, and adjust configured operation timeout if necessary"
 """The exit reason that the executor reports if a job outlasts the operation. The job itself continues."""
-_EXECUTOR_ERROR = 4
-"""The execution status of an action that systemd refuses."""
-_MISSING = 7
-"""The execution status of an action whose unit does not exist."""
 
 
 def resolve_unit(machine: Machine, name: str) -> str:
@@ -46,19 +43,22 @@ class SystemdUnit(ResourceAgent):
     def reject_action(self, call: AgentCall) -> ActionResult:
         """Refuse to execute an action that the executor cannot pass to systemd."""
         reason = f"Action {call.request.operation} not implemented for systemd resources"
-        return ActionResult(UNIMPLEMENTED, reason, 0, _EXECUTOR_ERROR)
+        return ActionResult(UNIMPLEMENTED, reason, after=0, status=ExecutionStatus.ERROR)
 
-    def _state(self, call: AgentCall) -> str:
-        return systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type)).active
+    def _get_unit(self, call: AgentCall) -> str:
+        return resolve_unit(call.machine, call.request.type)
 
-    def _unknown(self, call: AgentCall) -> bool:
-        return systemd.get_unit_file(call.machine, resolve_unit(call.machine, call.request.type)) is None
+    def _get_active_state(self, call: AgentCall) -> str:
+        return systemd.get_state(call.machine, self._get_unit(call)).active
+
+    def _is_missing(self, call: AgentCall) -> bool:
+        return systemd.get_unit_file(call.machine, self._get_unit(call)) is None
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Return OK if the unit is active; waits while it is changing its state."""
-        if self._unknown(call):
+        if self._is_missing(call):
             return ActionResult(NOT_RUNNING if call.probe else NOT_INSTALLED, after=QUERY_MS)
-        state = self._state(call)
+        state = self._get_active_state(call)
         if state in ("activating", "deactivating", "reloading") and not self._is_restarting(call):
             return ActionPending("look", POLL_INTERVAL_MS)
         if state == "active":
@@ -68,40 +68,41 @@ class SystemdUnit(ResourceAgent):
 
     def _is_restarting(self, call: AgentCall) -> bool:
         """Return whether the unit is waiting for RestartSec to elapse before an automatic restart."""
-        return systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type)).sub == "auto-restart"
+        return systemd.get_state(call.machine, self._get_unit(call)).sub == "auto-restart"
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the unit and wait for the job to finish."""
-        if self._unknown(call) and call.sim.dialect.explains_missing_agents:
-            return ActionResult(NOT_INSTALLED, f"systemd unit {call.request.type} not found", QUERY_MS, _MISSING)
-        if self._unknown(call):
+        if self._is_missing(call) and call.sim.dialect.explains_missing_agents:
             return ActionResult(
-                NOT_INSTALLED, f"Unit {resolve_unit(call.machine, call.request.type)} not found.", QUERY_MS
+                NOT_INSTALLED, f"systemd unit {call.request.type} not found", QUERY_MS, ExecutionStatus.NOT_INSTALLED
             )
-        if self._state(call) == "active":
+        if self._is_missing(call):
+            return ActionResult(NOT_INSTALLED, f"Unit {self._get_unit(call)} not found.", QUERY_MS)
+        if self._get_active_state(call) == "active":
             return ActionResult(OK, after=QUERY_MS)
         if call.phase:
             return self._wait_for_job(call, failed=("failed", "inactive"))
         try:
-            systemd.start(call.sim, call.node, resolve_unit(call.machine, call.request.type))
+            systemd.start(call.sim, call.node, self._get_unit(call))
         except systemd.MaskedUnitError:
             reason = "Unable to invoke systemd DBus method" if call.sim.dialect.explains_missing_agents else ""
-            seen = Observation("error", f"Unit {resolve_unit(call.machine, call.request.type)} is masked")
-            return ActionResult(ERROR, reason, QUERY_MS, _EXECUTOR_ERROR, observation=seen)
+            observation = Observation("error", f"Unit {self._get_unit(call)} is masked")
+            return ActionResult(ERROR, reason, QUERY_MS, ExecutionStatus.ERROR, observation=observation)
         return ActionPending("look", QUERY_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the unit and wait for the job to finish. Succeeds if the unit does not exist."""
-        if self._unknown(call) or self._state(call) in ("inactive", "failed"):
+        if self._is_missing(call) or self._get_active_state(call) in ("inactive", "failed"):
             return ActionResult(OK, after=QUERY_MS)
         if call.phase:
             return self._wait_for_job(call, failed=())
-        systemd.stop(call.sim, call.node, resolve_unit(call.machine, call.request.type))
+        systemd.stop(call.sim, call.node, self._get_unit(call))
         return ActionPending("look", QUERY_MS)
 
     def _wait_for_job(self, call: AgentCall, failed: tuple[str, ...]) -> ActionOutcome:
-        state = systemd.get_state(call.machine, resolve_unit(call.machine, call.request.type))
+        """Poll the unit again, unless it has reached one of the `failed` states."""
+        state = systemd.get_state(call.machine, self._get_unit(call))
         if state.active in failed:
-            seen = Observation("unit-timeout", "TimeoutStartSec") if state.result == "timeout" else None
-            return ActionResult(ERROR, after=QUERY_MS, observation=seen)
+            observation = Observation("unit-timeout", "TimeoutStartSec") if state.result == "timeout" else None
+            return ActionResult(ERROR, after=QUERY_MS, observation=observation)
         return ActionPending("look", POLL_INTERVAL_MS, note=_TIMEOUT_REASON)

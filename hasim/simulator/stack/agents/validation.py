@@ -22,7 +22,7 @@ _PROGRAM_DIRECTORIES = ("/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/
 def has_program(machine: Machine, name: str) -> bool:
     """Return whether a path or the name of a program refers to an executable file."""
     paths = [name] if "/" in name else [f"{directory}/{name}" for directory in _PROGRAM_DIRECTORIES]
-    return any(machine.files.is_file(path) and machine.files.get_entry(path).mode & 0o111 for path in paths)
+    return any(machine.files.is_file(path) and machine.files.get_entry(path).is_executable for path in paths)
 
 
 _MACHINE_TESTS: Mapping[str, Callable[[Machine, str], bool]] = {
@@ -89,6 +89,7 @@ def observe_missing_directory(rule: CheckRule, values: Mapping[str, str], machin
 
 
 def _passes(tests: Mapping[str, str], values: Mapping[str, str], machine: Machine | None) -> bool:
+    """Return whether each named value passes its test. A test that starts with "!" must fail instead."""
     return all(
         _apply_test(test.removeprefix("!"), values[name], machine) != test.startswith("!")
         for name, test in tests.items()
@@ -96,6 +97,7 @@ def _passes(tests: Mapping[str, str], values: Mapping[str, str], machine: Machin
 
 
 def _apply_test(test: str, value: str, machine: Machine | None) -> bool:
+    """Apply a test of the machine, the test "true", or a regular expression, which may be given by name."""
     if test in _MACHINE_TESTS:
         return not value or machine is None or _MACHINE_TESTS[test](machine, value)
     if test == "true":

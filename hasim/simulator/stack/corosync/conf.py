@@ -17,6 +17,12 @@ PATH = "/etc/corosync/corosync.conf"
 AUTHKEY = "/etc/corosync/authkey"
 LOOPBACK = "127.0.0.1"
 """The address that Corosync 2 falls back to if no interface matches `bindnetaddr`, which isolates the node."""
+CONFIG_ERROR, SERVICE_ERROR = 8, 20
+"""Corosync's exit statuses for an invalid configuration, and for a service that fails to load."""
+DEFAULT_QNETD_PORT = 5403
+DEFAULT_TOKEN_WARNING_PERCENT = 75
+DEFAULT_TOKEN_COEFFICIENT_MS = 650
+MIN_TIMEOUT_MS = 30
 
 
 def is_loopback(address: str) -> bool:
@@ -27,7 +33,7 @@ def is_loopback(address: str) -> bool:
 class ConfError(Exception):
     """A configuration error, with Corosync's message and exit status."""
 
-    def __init__(self, text: str, status: int = 8) -> None:
+    def __init__(self, text: str, status: int = CONFIG_ERROR) -> None:
         super().__init__(text)
         self.status = status
 
@@ -80,7 +86,7 @@ class DeviceConf:
     host: str
     algorithm: str = "ffsplit"
     tie_breaker: str = "lowest"
-    port: int = 5403
+    port: int = DEFAULT_QNETD_PORT
     timeout: int = 10000
     sync_timeout: int = 30000
 
@@ -113,7 +119,7 @@ class CorosyncConf:
     keyfile: str = AUTHKEY
     links: int = 1
     """The number of rings or knet links."""
-    warning: int = 75
+    warning: int = DEFAULT_TOKEN_WARNING_PERCENT
     """The percentage of the token timeout after which a late token is logged, or 0 to disable the warning."""
     tree: ConfSection = ConfSection("")
 
@@ -139,38 +145,40 @@ def parse(text: str, *, words: bool = False) -> ConfSection:
 
     If ``words`` is true, also raise ConfError for a key or a keyword value that Corosync 3 does not accept.
     """
-    return _block("", iter(enumerate(text.splitlines(), 1)), "", words)
+    return _parse_section("", iter(enumerate(text.splitlines(), 1)), "", words)
 
 
-def _block(name: str, lines: Iterator[tuple[int, str]], prefix: str, words: bool) -> ConfSection:
-    blanks = " \t" if words else None
+def _parse_section(name: str, lines: Iterator[tuple[int, str]], prefix: str, is_strict: bool) -> ConfSection:
+    """Consume lines up to the section's closing brace. `prefix` is its dotted path, or "" at the top level."""
+    # Corosync 3 treats other white space, such as a non-breaking space, as part of a key.
+    blanks = " \t" if is_strict else None
     keys: dict[str, str] = {}
-    inner: list[ConfSection] = []
-    number = 0
-    for number, raw in lines:
+    subsections: list[ConfSection] = []
+    line_number = 0
+    for line_number, raw in lines:
         line = raw.strip(blanks)
         if not line or line.startswith("#"):
             continue
         if line == "}" and prefix:
-            return ConfSection(name, keys, tuple(inner))
+            return ConfSection(name, keys, tuple(subsections))
         if line == "}":
-            raise ConfError(f"parser error: {PATH}:{number}: Unexpected closing brace")
+            raise ConfError(f"parser error: {PATH}:{line_number}: Unexpected closing brace")
         if line.endswith("{"):
             child = line[:-1].strip(blanks)
-            index = f"{len(inner)}." if child == "node" else ""
-            inner.append(_block(child, lines, f"{prefix}{child}.{index}", words))
+            index = f"{len(subsections)}." if child == "node" else ""
+            subsections.append(_parse_section(child, lines, f"{prefix}{child}.{index}", is_strict))
         elif ":" in line:
             key, _, value = (part.strip(blanks) for part in line.partition(":"))
             keys[key] = value
-            _check_value(name, key, value, number)
-            if words:
-                _check_word(name, key, value, number, prefix)
+            _check_number(name, key, value, line_number)
+            if is_strict:
+                _check_keyword(name, key, value, line_number, prefix)
         else:
             text = "Line is not opening or closing section or key value"
-            raise ConfError(f"parser error: {PATH}:{number}: {text}")
+            raise ConfError(f"parser error: {PATH}:{line_number}: {text}")
     if prefix:
-        raise ConfError(f"parser error: {PATH}:{number}: Missing closing brace")
-    return ConfSection(name, keys, tuple(inner))
+        raise ConfError(f"parser error: {PATH}:{line_number}: Missing closing brace")
+    return ConfSection(name, keys, tuple(subsections))
 
 
 _BYTE_KEYS = frozenset({"two_node", "wait_for_all", "last_man_standing", "auto_tie_breaker", "allow_downscale"})
@@ -182,11 +190,11 @@ _NUMERIC_KEYS = {
 _PATHS = {"device": "quorum.device"}
 
 
-def _check_value(section: str, key: str, value: str, line: int) -> None:
+def _check_number(section: str, key: str, value: str, line: int) -> None:
     """Raise ConfError if the value of a numeric key is not a number or is too large."""
-    most = 255 if key in _BYTE_KEYS else 4294967295
-    if key in _NUMERIC_KEYS.get(section, ()) and not (is_number(value) and int(value) <= most):
-        text = f'Value of key "{_PATHS.get(section, section)}.{key}" is expected to be integer in range (0..{most})'
+    maximum = 255 if key in _BYTE_KEYS else 4294967295
+    if key in _NUMERIC_KEYS.get(section, ()) and not (is_number(value) and int(value) <= maximum):
+        text = f'Value of key "{_PATHS.get(section, section)}.{key}" is expected to be integer in range (0..{maximum})'
         raise ConfError(f'parser error: {PATH}:{line}: {text}, but "{value}" was given')
 
 
@@ -199,10 +207,12 @@ _ALLOWED_VALUES = {
 }
 
 
-def _check_word(section: str, key: str, value: str, line: int, prefix: str) -> None:
-    known, text = _ALLOWED_VALUES.get(key, ((value,), ""))
-    if section == "totem" and value not in known:
-        raise ConfError(f"parser error: {PATH}:{line}: {text}")
+def _check_keyword(section: str, key: str, value: str, line: int, prefix: str) -> None:
+    """Raise ConfError if Corosync 3 rejects the value of a keyword option, or the characters of a key."""
+    if section == "totem" and key in _ALLOWED_VALUES:
+        allowed, text = _ALLOWED_VALUES[key]
+        if value not in allowed:
+            raise ConfError(f"parser error: {PATH}:{line}: {text}")
     if re.search(r"[^\w./:-]", prefix + key, re.ASCII):  # For example, a non-breaking space.
         text = f'Can\'t store key "{prefix}{key}" into icmap, returned error is CS_ERR_NAME_TOO_LONG'
         raise ConfError(f"parser error: {PATH}:{line}: {text}")
@@ -215,7 +225,7 @@ def _check_corosync_3(totem: ConfSection) -> None:
     """Run the checks that are specific to Corosync 3."""
     if totem.keys.get("transport", "knet") not in ("udp", "udpu", "knet"):
         raise ConfError("Invalid transport type. Should be udpu, udp or knet")
-    mode, warning = totem.keys.get("link_mode", "passive"), totem.number("token_warning", 75)
+    mode, warning = totem.keys.get("link_mode", "passive"), totem.number("token_warning", DEFAULT_TOKEN_WARNING_PERCENT)
     if mode not in ("passive", "active", "rr"):
         text = f'The Knet link mode "{mode}" specified is invalid.  It must be active, passive or rr.'
         raise ConfError(f"parse error in config: {text}")
@@ -223,8 +233,8 @@ def _check_corosync_3(totem: ConfSection) -> None:
         text = f"The token warning parameter ({warning}%) must be between 0 (disabled) and 100."
         raise ConfError(f"parse error in config: {text}")
     for key, name in _MINIMUM_CHECKED_TIMEOUTS.items():
-        if 0 < totem.number(key, 30) < 30:
-            text = f"The {name} parameter ({totem.number(key)} ms) may not be less than (30 ms)."
+        if 0 < totem.number(key) < MIN_TIMEOUT_MS:
+            text = f"The {name} parameter ({totem.number(key)} ms) may not be less than ({MIN_TIMEOUT_MS} ms)."
             raise ConfError(f"parse error in config: {text}")
 
 
@@ -242,30 +252,32 @@ def read_conf(text: str, dialect: Dialect, *, checks_quorum: bool = True) -> Cor
     interface = totem.first("interface")
     token = _read_token(totem, len(nodes), dialect)
     two_node = quorum.number("two_node") == 1
-    old = dialect.has_corosync_2
+    is_corosync_2 = dialect.has_corosync_2
     secauth = totem.keys.get("secauth") == "on"
     provider = quorum.keys.get("provider", "")
     if checks_quorum and provider not in ("", "corosync_votequorum"):
-        raise ConfError("Service engine 'corosync_quorum' failed to load for reason 'Invalid quorum provider'", 20)
+        raise ConfError(
+            "Service engine 'corosync_quorum' failed to load for reason 'Invalid quorum provider'", SERVICE_ERROR
+        )
     device = _read_device(quorum, nodes)
     if checks_quorum:
         _check_quorum(quorum, device, nodes)
     _check_nodes(nodes)
-    two_node = two_node and quorum.number("auto_tie_breaker") != 1
+    two_node = two_node and quorum.number("auto_tie_breaker") != 1  # If both are set, the tie breaker wins.
     return CorosyncConf(
-        transport=totem.keys.get("transport", "udp" if old else "knet"),
+        transport=totem.keys.get("transport", "udp" if is_corosync_2 else "knet"),
         token=token,
         consensus=totem.number("consensus", token * 12 // 10),
         nodes=nodes,
         group=_read_multicast_group(totem, interface),
         network=interface.keys.get("bindnetaddr", ""),
         cipher=totem.keys.get("crypto_cipher", "aes256" if secauth else "none"),
-        hash=totem.keys.get("crypto_hash", ("sha1" if old else "sha256") if secauth else "none"),
+        hash=totem.keys.get("crypto_hash", ("sha1" if is_corosync_2 else "sha256") if secauth else "none"),
         cluster_name=totem.keys.get("cluster_name", ""),
         provider=provider,
         expected=quorum.number("expected_votes"),
         two_node=two_node,
-        wait_for_all=quorum.number("wait_for_all", int(two_node)) == 1,
+        wait_for_all=quorum.number("wait_for_all", int(two_node)) == 1,  # two_node turns it on by default.
         last_man_standing=quorum.number("last_man_standing") == 1,
         last_man_standing_window=quorum.number("last_man_standing_window", 10000),
         auto_tie_breaker=quorum.number("auto_tie_breaker") == 1,
@@ -276,15 +288,17 @@ def read_conf(text: str, dialect: Dialect, *, checks_quorum: bool = True) -> Cor
         logfile=read_logfile(tree.first("logging")),
         keyfile=totem.keys.get("keyfile", AUTHKEY),
         links=_count_links(totem, nodes, dialect),
-        warning=75 if old else totem.number("token_warning", 75),
+        warning=DEFAULT_TOKEN_WARNING_PERCENT
+        if is_corosync_2
+        else totem.number("token_warning", DEFAULT_TOKEN_WARNING_PERCENT),
         tree=tree,
     )
 
 
 def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dialect) -> int:
     """Return the number of rings or links. Raise ConfError if the nodes or the transport do not support that many."""
-    having = [node for node in nodes if node.second]
-    if having:
+    dual_nodes = [node for node in nodes if node.second]
+    if dual_nodes:
         count = 2
     elif nodes:
         count = 1
@@ -299,12 +313,12 @@ def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dial
             text = f"{count} is too many configured interfaces for the rrp_mode setting {mode}."
             raise ConfError(f"parse error in config: {text}")
         return count
-    if len(having) not in (0, len(nodes)):
+    if len(dual_nodes) not in (0, len(nodes)):
         raise ConfError("parse error in config: Not all nodes have the same number of links")
     if count > 1 and totem.keys.get("transport", "knet") != "knet":
         text = f"{count} is too many configured interfaces for non-Knet transport."
         raise ConfError(f"parse error in config: {text}")
-    if having and not all(node.name for node in nodes):
+    if dual_nodes and not all(node.name for node in nodes):
         text = "for a multi-link configuration, all nodes must have a 'name' attribute"
         raise ConfError(f"parse error in config: {text}")
     return count
@@ -321,7 +335,7 @@ def _read_device(quorum: ConfSection, nodes: tuple[NodeEntry, ...]) -> DeviceCon
         host=net.keys.get("host", ""),
         algorithm=net.keys.get("algorithm", "ffsplit"),
         tie_breaker=net.keys.get("tie_breaker", "lowest"),
-        port=net.number("port", 5403),
+        port=net.number("port", DEFAULT_QNETD_PORT),
         timeout=section.number("timeout", 10000),
         sync_timeout=section.number("sync_timeout", 30000),
     )
@@ -335,29 +349,32 @@ def read_logfile(logging: ConfSection) -> str:
 def _check_nodes(nodes: tuple[NodeEntry, ...]) -> None:
     """Raise ConfError if two nodes have the same id."""
     ids = [node.node_id for node in nodes if node.node_id]
-    twice = next((number for number in ids if ids.count(number) > 1), 0)
-    if twice:
-        raise ConfError(f"Nodeid {twice} appears twice in corosync.conf")
+    duplicate = next((number for number in ids if ids.count(number) > 1), 0)
+    if duplicate:
+        raise ConfError(f"Nodeid {duplicate} appears twice in corosync.conf")
 
 
 def _check_quorum(quorum: ConfSection, device: DeviceConf | None, nodes: tuple[NodeEntry, ...]) -> None:
     """Raise ConfError if a quorum device is combined with votequorum settings that are incompatible with it."""
-    lasting, breaking = quorum.number("last_man_standing") == 1, quorum.number("auto_tie_breaker") == 1
+    last_man_standing, auto_tie_breaker = (
+        quorum.number("last_man_standing") == 1,
+        quorum.number("auto_tie_breaker") == 1,
+    )
     if device is None:
         return
     two_node, expected = quorum.number("two_node") == 1, quorum.number("expected_votes")
     reason = ""
     if two_node:
         reason = "two_node and quorum device cannot be configured at the same time!"
-    elif lasting:
+    elif last_man_standing:
         reason = "quorum.device is not compatible with last_man_standing"
-    elif breaking:
+    elif auto_tie_breaker:
         reason = "quorum.device is not compatible with auto_tie_breaker"
     elif expected and expected - device.votes < sum(node.votes for node in nodes):
         reason = "quorum.device.votes is too high or expected_votes is too low"
     if reason:
         text = f"Service engine 'corosync_quorum' failed to load for reason 'configuration error: {reason}'"
-        raise ConfError(text, 20)
+        raise ConfError(text, SERVICE_ERROR)
 
 
 def get_default_token(dialect: Dialect) -> int:
@@ -368,12 +385,10 @@ def get_default_token(dialect: Dialect) -> int:
 def _read_token(totem: ConfSection, nodes: int, dialect: Dialect) -> int:
     """Return the effective token timeout in ms, adding the coefficient for each node beyond the second."""
     token = totem.number("token") or get_default_token(dialect)
-    if token < 30:
-        raise ConfError(
-            f"parse error in config: The token timeout parameter ({token} ms) may not be less than (30 ms)."
-        )
-    coefficient = totem.number("token_coefficient", 650)
-    return token + max(0, nodes - 2) * coefficient if nodes >= 3 else token
+    if token < MIN_TIMEOUT_MS:
+        text = f"The token timeout parameter ({token} ms) may not be less than ({MIN_TIMEOUT_MS} ms)."
+        raise ConfError(f"parse error in config: {text}")
+    return token + max(0, nodes - 2) * totem.number("token_coefficient", DEFAULT_TOKEN_COEFFICIENT_MS)
 
 
 def _read_multicast_group(totem: ConfSection, interface: ConfSection) -> str:
@@ -396,17 +411,17 @@ def _read_node_entry(node: ConfSection) -> NodeEntry:
 
 
 def _check_totem(totem: ConfSection, dialect: Dialect) -> None:
+    """Raise ConfError for a wrong version or invalid encryption settings."""
     version = totem.keys.get("version")
     if version != "2":
         raise ConfError("parse error in config: This totem parser can only parse version 2 configurations.")
-    ciphers = {"none", "aes256", "aes192", "aes128"} | ({"3des"} if dialect.has_corosync_2 else set())
-    hashes = {"none", "md5", "sha1", "sha256", "sha384", "sha512"}
-    if totem.keys.get("crypto_cipher", "none") not in ciphers:
+    cipher, hash_ = totem.keys.get("crypto_cipher", "none"), totem.keys.get("crypto_hash", "none")
+    ciphers = (*_CIPHERS, "3des") if dialect.has_corosync_2 else _CIPHERS
+    if cipher not in ciphers:
         raise ConfError("parse error in config: Invalid cipher type. Should be none, aes256, aes192 or aes128")
-    if totem.keys.get("crypto_hash", "none") not in hashes:
+    if hash_ not in _HASHES:
         text = "Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512"
         raise ConfError(f"parse error in config: {text}")
-    cipher, hash_ = totem.keys.get("crypto_cipher", "none"), totem.keys.get("crypto_hash", "none")
     if cipher != "none" and "crypto_hash" in totem.keys and hash_ == "none":
         raise ConfError("crypto_cipher requires crypto_hash with value other than none")
 

@@ -12,8 +12,8 @@ from hasim.simulator.linux.events import (
     ProcessStarted,
 )
 from hasim.simulator.linux.log import syslog
-from hasim.simulator.linux.process import finish
-from hasim.simulator.stack.corosync.conf import LOOPBACK, ConfError, CorosyncConf, is_loopback
+from hasim.simulator.linux.process import HUP, INT, QUIT, TERM, finish
+from hasim.simulator.stack.corosync.conf import LOOPBACK, ConfError, is_loopback
 from hasim.simulator.stack.corosync.qdevice import start_client_timeout
 from hasim.simulator.stack.corosync.startup import StartupError, get_exit_status, list_exit_messages, read_files
 from hasim.simulator.stack.corosync.totem import count_links, form_ring, is_link_up, update_membership
@@ -61,17 +61,12 @@ def _log_start(sim: Simulation, node: str) -> None:
     version = package.partition("-")[0] or ("2.4.5" if sim.dialect.has_corosync_2 else "3.1.7")
     log_corosync(sim, node, "MAIN", f"Corosync Cluster Engine {version} starting up")
     corosync = sim.stacks[node].corosync
-    bound = corosync.bind_address if corosync else ""
-    if corosync and is_loopback(bound) and corosync.conf.transport != "knet":
-        bound = LOOPBACK
-    log_corosync(sim, node, "TOTEM", f"The network interface [{bound}] is now up.")
-    conf = _find_conf(sim.stacks[node])
-    if conf and conf.provider:
-        log_corosync(sim, node, "QUORUM", f"Using quorum provider {conf.provider}")
-
-
-def _find_conf(stack: NodeDaemonStates) -> CorosyncConf | None:
-    return stack.corosync.conf if stack.corosync else None
+    address = corosync.bind_address if corosync else ""
+    if corosync and is_loopback(address) and corosync.conf.transport != "knet":
+        address = LOOPBACK
+    log_corosync(sim, node, "TOTEM", f"The network interface [{address}] is now up.")
+    if corosync and corosync.conf.provider:
+        log_corosync(sim, node, "QUORUM", f"Using quorum provider {corosync.conf.provider}")
 
 
 @on(events.CorosyncReady)
@@ -94,15 +89,15 @@ def _rejects_itself(sim: Simulation, corosync: CorosyncState) -> bool:
     With udp and udpu, Corosync 3 sends from 127.0.0.1 if the nodelist gives its node any loopback address. It then
     drops these packets if that address is not in the nodelist.
     """
-    by_socket = not sim.dialect.has_corosync_2 and corosync.conf.transport != "knet"
-    return by_socket and is_loopback(corosync.bind_address) and corosync.bind_address != LOOPBACK
+    uses_udp = not sim.dialect.has_corosync_2 and corosync.conf.transport != "knet"
+    return uses_udp and is_loopback(corosync.bind_address) and corosync.bind_address != LOOPBACK
 
 
 @on(ProcessSignaled)
 def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignaled]) -> None:
     """Begin an orderly shutdown on SIGTERM, SIGINT, SIGHUP or SIGQUIT; the other nodes are notified immediately."""
     corosync = sim.stacks[event.node].corosync
-    if event.data.name != "corosync" or event.data.signal not in (1, 2, 3, 15) or corosync is None:
+    if event.data.name != "corosync" or event.data.signal not in (HUP, INT, QUIT, TERM) or corosync is None:
         return
     log_corosync(sim, event.node, "MAIN", "Node was shut down by a signal")
     log_corosync(sim, event.node, "SERV", "Unloading all Corosync service engines.")
@@ -160,17 +155,20 @@ def _log_link_changes(sim: Simulation, node: str) -> None:
     if corosync is None or links < 2:
         return
     others = [name for name in corosync.members if name != node]
-    dead = frozenset((name, link) for name in others for link in range(links) if not is_link_up(sim, node, name, link))
-    for name, link in sorted(dead ^ corosync.down_links):
-        down = (name, link) in dead
+    down_links = frozenset(
+        (name, link) for name in others for link in range(links) if not is_link_up(sim, node, name, link)
+    )
+    changed_links = down_links ^ corosync.down_links
+    for name, link in sorted(changed_links):
+        is_down = (name, link) in down_links
         if sim.dialect.has_corosync_2:
-            own = sim.network.links[link].addresses[node]
-            text = f"Marking ringid {link} interface {own} FAULTY" if down else f"Automatically recovered ring {link}"
-            log_corosync(sim, node, "TOTEM", text)
+            address = sim.network.links[link].addresses[node]
+            faulty = f"Marking ringid {link} interface {address} FAULTY"
+            log_corosync(sim, node, "TOTEM", faulty if is_down else f"Automatically recovered ring {link}")
         elif name in corosync.seen:
-            text = f"host: {corosync.seen[name].node_id} link: {link} is {'down' if down else 'up'}"
-            log_corosync(sim, node, "KNET", f"link: {text}" if down else f"rx: {text}")
-    update_stack(sim, node, corosync=replace(corosync, down_links=dead))
+            place = f"host: {corosync.seen[name].node_id} link: {link}"
+            log_corosync(sim, node, "KNET", f"link: {place} is down" if is_down else f"rx: {place} is up")
+    update_stack(sim, node, corosync=replace(corosync, down_links=down_links))
 
 
 @on(events.LastManStandingDue)

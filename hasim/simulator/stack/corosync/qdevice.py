@@ -20,7 +20,7 @@ from hasim.core.cib import is_number
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect, passes_firewalls, resolve
 from hasim.simulator.linux.process import find_pids
-from hasim.simulator.stack.corosync.conf import DeviceConf
+from hasim.simulator.stack.corosync.conf import DEFAULT_QNETD_PORT, DeviceConf
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import is_frozen
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
@@ -75,7 +75,7 @@ def find_qnetd_port(machine: Machine) -> int | None:
     """Return the port that a machine's qnetd listens on, or None if qnetd is not running."""
     for process in machine.processes.find_by_name(QNETD):
         option = re.search(r" -p ?(\d+)", process.command)
-        return int(option[1]) if option else DeviceConf(0, "").port
+        return int(option[1]) if option else DEFAULT_QNETD_PORT
     return None
 
 
@@ -85,11 +85,14 @@ def find_qnetd(sim: Simulation, node: str) -> str:
     if corosync is None or (device := corosync.conf.device) is None or not is_registered(sim, node):
         return ""
     address = device.host if device.host in sim.network.hosts else resolve(sim, node, device.host) or ""
+    # An external host is not a simulated machine, so only the way to it can fail.
     if not address or address in sim.network.hosts:
         is_reachable = sim.network.is_host_reachable(node, address)
         return address if is_reachable and passes_firewalls(sim, node, address, "tcp", device.port) else ""
     target = connect(sim, node, address, device.port)
-    return "" if isinstance(target, ConnectFailure) or find_qnetd_port(sim.machines[target]) != device.port else target
+    if isinstance(target, ConnectFailure):
+        return ""
+    return target if find_qnetd_port(sim.machines[target]) == device.port else ""
 
 
 def can_reach_qnetd(sim: Simulation, node: str) -> bool:
@@ -152,8 +155,10 @@ def gives_vote(sim: Simulation, node: str, group: Partition, groups: Sequence[Pa
 
 
 def _describe_partition(sim: Simulation, group: Partition) -> PartitionInfo:
-    corosyncs: list[CorosyncState] = [c for name in group if (c := sim.stacks[name].corosync) is not None]
-    return PartitionInfo(tuple(c.node_id for c in corosyncs), sum(can_reach_qnetd(sim, name) for name in group))
+    corosyncs: list[CorosyncState] = [corosync for name in group if (corosync := sim.stacks[name].corosync) is not None]
+    return PartitionInfo(
+        tuple(corosync.node_id for corosync in corosyncs), sum(can_reach_qnetd(sim, name) for name in group)
+    )
 
 
 def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: int) -> PartitionInfo | None:
@@ -168,16 +173,17 @@ def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: 
     >>> choose_partition(device, [PartitionInfo((1,), 0), PartitionInfo((2,), 1)], 2)
     PartitionInfo(ids=(2,), clients=1)
     """
-    able = [side for side in sides if side.clients]
+    eligible = [side for side in sides if side.clients]
     if device.algorithm == "ffsplit":
-        able = [side for side in able if 2 * len(side.ids) >= nodes]
-    if not able:
+        eligible = [side for side in eligible if 2 * len(side.ids) >= nodes]
+    if not eligible:
         return None
-    everyone = [number for side in able for number in side.ids]
-    return max(able, key=lambda side: (len(side.ids), side.clients, _get_tie_breaker(device, everyone) in side.ids))
+    node_ids = [number for side in eligible for number in side.ids]
+    return max(eligible, key=lambda side: (len(side.ids), side.clients, _get_tie_breaker(device, node_ids) in side.ids))
 
 
 def _get_tie_breaker(device: DeviceConf, ids: Sequence[int]) -> int:
+    """Return the ID of the node whose partition wins a tie."""
     if device.tie_breaker == "highest":
         return max(ids)
     return int(device.tie_breaker) if is_number(device.tie_breaker) else min(ids)

@@ -70,7 +70,7 @@ on(MachineOff)(check_heartbeats)
 
 def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
     """Schedule the time at which each node detects that the arbiter has become reachable or unreachable."""
-    heirs = []
+    gaining_votes = []
     for node in sim.nodes:
         corosync = sim.stacks[node].corosync
         if corosync is None or corosync.conf.device is None:
@@ -83,8 +83,8 @@ def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
             delay = get_reconnect_delay(corosync.conf.device) if is_up else get_loss_delay(corosync.conf.device)
             sim.schedule(0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, is_up=is_up), node)
         elif _inherits_vote(sim, node, corosync):
-            heirs.append((node, corosync.pid))
-    for node, pid in heirs:
+            gaining_votes.append((node, corosync.pid))
+    for node, pid in gaining_votes:
         sim.schedule(get_expiry_wait(sim, sim.nodes), events.QnetdStatusDue(pid=pid, is_up=True), node)
 
 
@@ -117,8 +117,8 @@ def update_votes(sim: Simulation, event: ScheduledEvent[events.QnetdStatusDue]) 
     has_vote = gives_vote(sim, event.node, corosync.members, find_partitions(sim))
     if has_vote == corosync.has_device_vote:
         return
-    ids = [corosync.seen[name].node_id for name in corosync.members]
+    ids = corosync.member_ids
     new = recalculate_quorum(replace(corosync, has_device_vote=has_vote), corosync.members, ids)
     update_stack(sim, event.node, corosync=new)
-    turned = new.quorate != corosync.quorate
-    sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=turned), event.node)
+    quorum_changed = new.quorate != corosync.quorate
+    sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=quorum_changed), event.node)

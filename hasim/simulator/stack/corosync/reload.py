@@ -50,8 +50,7 @@ def reload_configuration(sim: Simulation, node: str) -> None:
     for name in loaded:
         old = get_corosync(sim, name)
         has_vote = gives_vote(sim, name, old.members, find_partitions(sim))
-        ids = [old.seen[member].node_id for member in old.members]
-        new = recalculate_quorum(replace(old, expected=expected, has_device_vote=has_vote), old.members, ids)
+        new = recalculate_quorum(replace(old, expected=expected, has_device_vote=has_vote), old.members, old.member_ids)
         update_stack(sim, name, corosync=new)
         sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != old.quorate), name)
     update_membership(sim)
@@ -76,8 +75,11 @@ def _read_changes(sim: Simulation, node: str) -> CorosyncConf:
     if new.cluster_name != old.cluster_name:  # Corosync keeps the name, and its multicast group, until it restarts.
         new = replace(new, cluster_name=old.cluster_name, group=old.group)
     changed = {field.name for field in fields(old) if getattr(old, field.name) != getattr(new, field.name)}
-    if len({conf.tree.first("quorum").keys.get("wait_for_all") for conf in (old, new)}) == 1:
+    old_setting, new_setting = (conf.tree.first("quorum").keys.get("wait_for_all") for conf in (old, new))
+    if old_setting == new_setting:
         changed.discard("wait_for_all")  # The change was implied by two_node.
-    if fixed := sorted(changed - _RELOADABLE):
-        raise Unsupported(f"changing {', '.join(fixed)} in corosync.conf on {node} without a restart of Corosync")
+    if needs_restart := sorted(changed - _RELOADABLE):
+        raise Unsupported(
+            f"changing {', '.join(needs_restart)} in corosync.conf on {node} without a restart of Corosync"
+        )
     return new

@@ -10,8 +10,10 @@ from hasim.simulator.linux.machine import InterfaceAddress, Machine
 from hasim.simulator.linux.network.reachability import lookup_hosts_file, resolve
 from hasim.simulator.linux.services.systemd import before_start
 from hasim.simulator.stack.corosync.conf import (
+    CONFIG_ERROR,
     LOOPBACK,
     PATH,
+    SERVICE_ERROR,
     ConfError,
     CorosyncConf,
     NodeEntry,
@@ -25,8 +27,6 @@ from hasim.simulator.stack.corosync.totem import is_entry_for
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 from hasim.simulator.stack.world import Simulation
 
-CONFIG_ERROR, SERVICE_ERROR = 8, 20
-"""Corosync's exit statuses for an invalid configuration, and for a service that fails to load."""
 _KNET_ONLY = "parse error in config: crypto_cipher & crypto_hash are only valid for the Knet transport."
 _NO_LOCAL_NAME = "parse error in config: No valid name found for local host"
 _KNET_ID_LIMIT = 65536
@@ -39,14 +39,18 @@ class StartupError(Exception):
 def read_files(sim: Simulation, node: str, pid: int) -> CorosyncState:
     """Return the initial Corosync state from a machine's files, or raise ConfError or StartupError."""
     conf = _load_conf(sim, node)
-    for what in _find_unsupported(sim, node, conf):
-        raise StartupError(str(what))
+    for unsupported in _find_unsupported(sim, node, conf):
+        raise StartupError(str(unsupported))
     key = _check_host(sim, node, conf)
     if conf.provider and not conf.nodes and not conf.expected:
         raise StartupError("configuration error: nodelist or quorum.expected_votes must be configured!")
-    bound = _find_bind_address(sim, node, conf)
+    bind_address = _find_bind_address(sim, node, conf)
     return CorosyncState(
-        *(pid, conf, _choose_node_id(sim, node, conf, bound), key, bound),
+        pid,
+        conf,
+        node_id=_choose_node_id(sim, node, conf, bind_address),
+        key=key,
+        bind_address=bind_address,
         waiting=conf.wait_for_all,
         expected=conf.votes,
         watchdog=_has_watchdog(sim, node, conf),
@@ -90,26 +94,25 @@ def reject_unsupported(sim: Simulation, node: str) -> None:
         conf = _load_conf(sim, node)
     except (ConfError, StartupError):
         return
-    for what in _find_unsupported(sim, node, conf):
-        raise what
+    for unsupported in _find_unsupported(sim, node, conf):
+        raise unsupported
 
 
 def _find_unsupported(sim: Simulation, node: str, conf: CorosyncConf) -> Iterable[Unsupported]:
-    for what in find_unsupported_settings(conf.tree, sim.dialect):
-        yield Unsupported(f"the setting {what} in corosync.conf")
-    if _is_bound_by_interface(sim, conf) and _find_bind_address(sim, node, conf) not in (
-        LOOPBACK,
-        sim.network.addresses[node],
-    ):
+    """Yield an error for each part of a valid configuration that this session cannot simulate."""
+    for unsupported in find_unsupported_settings(conf.tree, sim.dialect):
+        yield Unsupported(f"the setting {unsupported} in corosync.conf")
+    simulated_addresses = LOOPBACK, sim.network.addresses[node]
+    if _is_bound_by_interface(sim, conf) and _find_bind_address(sim, node, conf) not in simulated_addresses:
         yield Unsupported(f"a bindnetaddr outside the cluster's network ({conf.network}) in corosync.conf")
-    own = _find_local_entry(sim, node, conf)
-    if own is not None and own.name and own.name.partition(".")[0] != node.partition(".")[0]:
+    local_entry = _find_local_entry(sim, node, conf)
+    if local_entry is not None and local_entry.name and local_entry.name.partition(".")[0] != node.partition(".")[0]:
         names = ", ".join(f'"{_find_listed_name(sim, node, conf, machine)}"' for machine in sim.nodes)
         yield Unsupported(
-            f"the node name {own.name} in corosync.conf for the host {node}; use the same name for both, "
+            f"the node name {local_entry.name} in corosync.conf for the host {node}; use the same name for both, "
             f"or create the session with nodes=[{names}]"
         )
-    if own is None and sim.machines[node].os.is_stock:
+    if local_entry is None and sim.machines[node].os.is_stock:
         for entry in conf.nodes:
             address = resolve(sim, node, entry.address)
             if entry.name == node and address and not is_loopback(address) and not _is_in_first_network(sim, address):
@@ -129,7 +132,9 @@ def _find_unsupported(sim: Simulation, node: str, conf: CorosyncConf) -> Iterabl
 
 def _find_listed_name(sim: Simulation, reader: str, conf: CorosyncConf, machine: str) -> str:
     """Return the name that the nodelist gives a machine, or else its host name."""
-    return next((e.name for e in conf.nodes if e.name and is_entry_for(sim, reader, e, machine)), machine)
+    return next(
+        (entry.name for entry in conf.nodes if entry.name and is_entry_for(sim, reader, entry, machine)), machine
+    )
 
 
 def _is_in_first_network(sim: Simulation, address: str) -> bool:
@@ -173,6 +178,7 @@ def _check_nodelist(sim: Simulation, node: str, conf: CorosyncConf) -> None:
 
 
 def _check_ids(conf: CorosyncConf, own: NodeEntry | None) -> None:
+    """Raise StartupError unless every node has an ID that knet accepts. `own` is the local node's entry."""
     if own is not None and not own.node_id:
         raise StartupError("Knet requires an explicit nodeid for the local node")
     for entry in conf.nodes:
@@ -195,14 +201,15 @@ def _find_local_entry(sim: Simulation, node: str, conf: CorosyncConf) -> NodeEnt
     return next((candidate for candidate in conf.nodes if is_entry_for(sim, node, candidate, node)), None)
 
 
-def _choose_node_id(sim: Simulation, node: str, conf: CorosyncConf, bound: str) -> int:
+def _choose_node_id(sim: Simulation, node: str, conf: CorosyncConf, bind_address: str) -> int:
+    """Return the configured node ID, or else one derived from the bind address."""
     entry = _find_local_entry(sim, node, conf)
     if entry and entry.node_id:
         return entry.node_id
     totem = conf.tree.first("totem")
     if sim.dialect.has_corosync_2 and totem.number("nodeid"):  # Corosync 3 ignores this key.
         return totem.number("nodeid")
-    return derive_node_id(bound) & (0x7FFFFFFF if totem.keys.get("clear_node_high_bit") == "yes" else 0xFFFFFFFF)
+    return derive_node_id(bind_address) & (0x7FFFFFFF if totem.keys.get("clear_node_high_bit") == "yes" else 0xFFFFFFFF)
 
 
 def _is_bound_by_interface(sim: Simulation, conf: CorosyncConf) -> bool:
@@ -215,19 +222,21 @@ def _find_bind_address(sim: Simulation, node: str, conf: CorosyncConf) -> str:
 
     The result is a loopback address if no interface matches, or if /etc/hosts maps the machine's own name to loopback.
     """
-    own = sim.network.addresses[node]
+    node_address = sim.network.addresses[node]
     if not _is_bound_by_interface(sim, conf):
         entry = _find_local_entry(sim, node, conf)
-        named = lookup_hosts_file(sim, node, entry.address) if entry is not None else None
-        if named is None or not is_loopback(named):
-            return own
-        return LOOPBACK if sim.dialect.has_corosync_2 else named
+        hosts_address = lookup_hosts_file(sim, node, entry.address) if entry is not None else None
+        if hosts_address is None or not is_loopback(hosts_address):
+            return node_address
+        return LOOPBACK if sim.dialect.has_corosync_2 else hosts_address
     machine = sim.machines[node]
-    held = [address for interface in machine.interfaces if interface.name != "lo" for address in interface.addresses]
-    fitting = [address.ip for address in held if _is_in_network(address, conf.network)]
-    if own in fitting:
-        return own
-    return fitting[0] if fitting else LOOPBACK
+    addresses = [
+        address for interface in machine.interfaces if interface.name != "lo" for address in interface.addresses
+    ]
+    matching = [address.ip for address in addresses if _is_in_network(address, conf.network)]
+    if node_address in matching:
+        return node_address
+    return matching[0] if matching else LOOPBACK
 
 
 def _is_in_network(address: InterfaceAddress, network: str) -> bool:

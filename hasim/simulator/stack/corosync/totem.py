@@ -33,6 +33,8 @@ MERGE_DELAY_MS = 300
 """Time in ms from a new node's first message until the merged ring forms."""
 RELINK_DELAY_MS = 1400
 """Time in ms until the merged ring forms if the link between the nodes was down."""
+RING_SEQUENCE_STEP = 4
+"""The amount by which the sequence number grows from one ring to the next."""
 
 
 def can_communicate(sim: Simulation, node: str, other: str) -> bool:
@@ -40,16 +42,16 @@ def can_communicate(sim: Simulation, node: str, other: str) -> bool:
     if node == other:
         return True
     charge_work(25)  # Forming a ring repeats this test for every pair of nodes.
-    a, b = sim.stacks[node].corosync, sim.stacks[other].corosync
-    if a is None or b is None or not (a.ring[1] and b.ring[1]):
+    local, remote = sim.stacks[node].corosync, sim.stacks[other].corosync
+    if local is None or remote is None or not (local.has_ring and remote.has_ring):
         return False
     if is_frozen(sim, node, "corosync") or is_frozen(sim, other, "corosync"):
         return False
-    if is_loopback(a.bind_address) or is_loopback(b.bind_address):
+    if is_loopback(local.bind_address) or is_loopback(remote.bind_address):
         return False
     return (
         _has_working_link(sim, node, other)
-        and not find_mismatch(a, b)
+        and not find_mismatch(local, remote)
         and is_listed(sim, node, other)
         and is_listed(sim, other, node)
     )
@@ -118,17 +120,17 @@ def find_partitions(sim: Simulation) -> list[tuple[str, ...]]:
     If connectivity is not transitive (one of three connections is cut), the node with the lowest id forms its
     group first.
     """
-    running = [n for n in sim.nodes if (c := sim.stacks[n].corosync) is not None and c.ring[1]]
+    running = [node for node in sim.nodes if (corosync := sim.stacks[node].corosync) is not None and corosync.has_ring]
     running = [name for name in running if not is_frozen(sim, name, "corosync")]
-    rest = sorted(running, key=lambda n: _get_node_id(sim, n))
+    ungrouped = sorted(running, key=lambda node: _get_node_id(sim, node))
     groups = []
-    while rest:
+    while ungrouped:
         group: list[str] = []
-        for name in rest:
+        for name in ungrouped:
             if all(can_communicate(sim, name, member) for member in group):
                 group.append(name)
         groups.append(tuple(group))
-        rest = [name for name in rest if name not in group]
+        ungrouped = [name for name in ungrouped if name not in group]
     return groups
 
 
@@ -138,7 +140,10 @@ def _get_node_id(sim: Simulation, node: str) -> int:
 
 
 def update_membership(sim: Simulation, orderly: str = "") -> None:
-    """Compare the connectivity with the current rings, and schedule new rings where they differ."""
+    """Compare the connectivity with the current rings, and schedule new rings where they differ.
+
+    `orderly` names a node that announced its leave, so that the others need not wait for the token to time out.
+    """
     end_interrupted_syncs(sim)
     for group in find_partitions(sim):
         rings = {name: set(_get_members(sim, name)) for name in group}
@@ -148,7 +153,7 @@ def update_membership(sim: Simulation, orderly: str = "") -> None:
         delay = _get_ring_delay(sim, group, lost - {orderly})
         if lost and delay > LEAVE_DELAY_MS:
             for name in group:
-                _log_token_loss(sim, name)
+                _schedule_token_messages(sim, name)
         sim.schedule(delay, events.RingFormationDue(group=group, announced=orderly), group[0])
 
 
@@ -184,6 +189,7 @@ def get_delivery_delay(sim: Simulation, node: str) -> int:
     members = set(_get_members(sim, node))
     rings = [(event.time, event.data.group) for event in sim.list_pending(events.RingFormationDue)]
     rings += [(event.time, event.data.group) for event in sim.list_pending(events.SyncCompletionDue)]
+    # Only a ring that loses members holds messages back. They arrive just after the new ring is installed.
     ends = [time for time, group in rings if node in group and members - set(group)]
     return max(ends) - sim.time + 1 if ends else 0
 
@@ -194,9 +200,11 @@ def _get_members(sim: Simulation, node: str) -> tuple[str, ...]:
 
 
 def _get_ring_delay(sim: Simulation, group: tuple[str, ...], lost: set[str]) -> int:
-    confs = [c.conf for n in group if (c := sim.stacks[n].corosync)]
+    """Return the time in ms until a group forms its ring. `lost` are the nodes that vanished without notice."""
+    confs = [corosync.conf for name in group if (corosync := sim.stacks[name].corosync)]
     if lost:
         return max(conf.token + conf.consensus for conf in confs) - TOKEN_ROTATION_MS
+    # Any node that is missing has announced its leave.
     if set(_get_members(sim, group[0])) - set(group):
         return LEAVE_DELAY_MS
     return RELINK_DELAY_MS if _needs_relink(sim, group) else MERGE_DELAY_MS
@@ -209,11 +217,13 @@ def _list_known_peers(sim: Simulation, node: str) -> list[KnownPeer]:
 
 def _needs_relink(sim: Simulation, group: tuple[str, ...]) -> bool:
     """Return whether the merge is delayed because knet must first detect that its links are up again."""
-    knet = any(c.conf.transport == "knet" for n in group if (c := sim.stacks[n].corosync))
-    return knet and all({seen.name for seen in _list_known_peers(sim, name)} >= set(group) for name in group)
+    if not any(corosync.conf.transport == "knet" for name in group if (corosync := sim.stacks[name].corosync)):
+        return False
+    # Nodes that all know each other have been in one ring before, so their links went down.
+    return all({peer.name for peer in _list_known_peers(sim, name)} >= set(group) for name in group)
 
 
-def _log_token_loss(sim: Simulation, node: str) -> None:
+def _schedule_token_messages(sim: Simulation, node: str) -> None:
     corosync = sim.stacks[node].corosync
     if corosync is None:
         return
@@ -241,6 +251,7 @@ def on_token_loss(sim: Simulation, event: ScheduledEvent[events.TokenLost]) -> N
 
 
 def _is_token_still_lost(sim: Simulation, event: ScheduledEvent[events.TokenWarning | events.TokenLost]) -> bool:
+    """Return whether the Corosync that set a token timer still runs, and still misses a member of its ring."""
     corosync = sim.stacks[event.node].corosync
     if corosync is None or corosync.pid != event.data.pid or is_frozen(sim, event.node, "corosync"):
         return False
@@ -279,7 +290,7 @@ def _find_departed(sim: Simulation, group: tuple[str, ...]) -> set[str]:
 
 
 def _get_next_sequence(sim: Simulation, group: tuple[str, ...]) -> int:
-    return max(sim.stacks[name].ring_sequence for name in group) + 4
+    return max(sim.stacks[name].ring_sequence for name in group) + RING_SEQUENCE_STEP
 
 
 def form_ring(sim: Simulation, group: tuple[str, ...], announced: str = "") -> None:
@@ -298,49 +309,54 @@ def _install_ring(
     sequence = _get_next_sequence(sim, group)
     ids = [_get_node_id(sim, name) for name in group]
     changes = []
-    leader = next((c for n in group if (c := sim.stacks[n].corosync) is not None and c.quorate), None)
+    quorate_member = next(
+        (corosync for node in group if (corosync := sim.stacks[node].corosync) is not None and corosync.quorate), None
+    )
     for name in group:
         old = sim.stacks[name].corosync
         assert old is not None
-        if leader is not None:
-            old = adopt_expected_votes(old, leader)
-        left = [m for m in old.members if m not in group]
-        joined = [m for m in group if m not in old.members]
+        if quorate_member is not None:
+            old = adopt_expected_votes(old, quorate_member)
+        left = [member for member in old.members if member not in group]
+        joined = [member for member in group if member not in old.members]
         old = replace(old, has_device_vote=gives_vote(sim, name, group, candidates))
-        orderly = bool(left) and left == [announced]
-        votes = recalculate_quorum(old, group, ids, orderly=orderly)
-        new = replace(votes, ring=(min(ids), sequence), seen=_update_known_peers(old, group, ids, sim.time))
+        orderly = left == [announced]
+        counted = recalculate_quorum(old, group, ids, orderly=orderly)
+        new = replace(counted, ring=(min(ids), sequence), seen=_update_known_peers(old, group, ids, sim.time))
         update_stack(sim, name, corosync=new, ring_sequence=sequence)
         _log_quorum(sim, name, old, new)
         _schedule_last_man_standing(sim, name, new)
         changes.append((name, tuple(joined), tuple(left), old.quorate != new.quorate))
-    for name, joined_now, left_now, turned in changes:
+    # The handlers read the state of other nodes, so every node must have the ring before any is notified.
+    for name, joined_now, left_now, quorum_changed in changes:
         _record_membership(sim, name, group, joined_now, left_now)
-        sim.emit(events.MembershipChanged(joined=joined_now, left=left_now, quorum_changed=turned), name)
+        sim.emit(events.MembershipChanged(joined=joined_now, left=left_now, quorum_changed=quorum_changed), name)
 
 
 def _update_known_peers(old: CorosyncState, group: tuple[str, ...], ids: list[int], time: int) -> dict[str, KnownPeer]:
+    """Return a node's table of peers after `group` has formed a ring. Nodes that left stay in the table."""
     seen = {name: replace(peer, joined=name in group) for name, peer in old.seen.items()}
-    for name, number in zip(group, ids, strict=True):
+    for name, node_id in zip(group, ids, strict=True):
         before = old.seen.get(name)
         if before is None:
-            seen[name] = KnownPeer(name, number, True, joined_at=time)
+            seen[name] = KnownPeer(name, node_id, joined=True, joined_at=time)
         elif not before.joined:
-            seen[name] = KnownPeer(name, number, True, before.join_count + 1, time)
+            seen[name] = KnownPeer(name, node_id, joined=True, join_count=before.join_count + 1, joined_at=time)
     return seen
 
 
 def _schedule_last_man_standing(sim: Simulation, node: str, corosync: CorosyncState) -> None:
+    """Restart the last_man_standing window after a membership change."""
     sim.cancel(corosync.last_man_standing_timer)
     if can_lower_expected_votes(corosync):
-        number = sim.schedule(corosync.conf.last_man_standing_window, events.LastManStandingDue(), node)
-        update_stack(sim, node, corosync=replace(corosync, last_man_standing_timer=number))
+        timer = sim.schedule(corosync.conf.last_man_standing_window, events.LastManStandingDue(), node)
+        update_stack(sim, node, corosync=replace(corosync, last_man_standing_timer=timer))
 
 
 def _record_membership(
     sim: Simulation, node: str, group: tuple[str, ...], joined: tuple[str, ...], left: tuple[str, ...]
 ) -> None:
-    if joined == (node,):
+    if joined == (node,):  # Corosync has just started, and is alone in its first ring.
         return
     verb = f"{', '.join(left)} left" if left else f"{', '.join(joined)} joined"
     text = f"new membership on {node}: {', '.join(group)} ({verb})"
@@ -351,23 +367,25 @@ def _log_new_ring(sim: Simulation, group: tuple[str, ...], announced: str) -> No
     """Log a ring that has yet to be installed on each of its nodes."""
     ids = {name: _get_node_id(sim, name) for name in group}
     ring_id = f"{min(ids.values()):x}.{_get_next_sequence(sim, group):x}"
-    members = " ".join(str(number) for number in ids.values())
+    members = " ".join(str(node_id) for node_id in ids.values())
     for node in group:
         old = get_corosync(sim, node)
         left = [name for name in old.members if name not in group]
-        gone = " ".join(str(old.seen[name].node_id) for name in left)
-        come = " ".join(str(ids[name]) for name in group if name not in old.members)
+        left_ids = " ".join(str(old.seen[name].node_id) for name in left)
+        joined_ids = " ".join(str(ids[name]) for name in group if name not in old.members)
         if not sim.dialect.has_corosync_2:
-            for word, listed in (("members", members), ("joined", come), ("left", gone)):
+            for word, listed in (("members", members), ("joined", joined_ids), ("left", left_ids)):
                 if listed:
                     log_corosync(sim, node, "QUORUM", f"Sync {word}[{len(listed.split())}]: {listed}")
         if old.conf.device is not None and is_registered(sim, node):
             text = f"waiting for quorum device Qdevice poll (but maximum for {old.conf.device.sync_timeout} ms)"
             log_corosync(sim, node, "VOTEQ", text)
-        changes = (f" Members joined: {come}" if come else "") + (f" Members left: {gone}" if gone else "")
+        changes = (f" Members joined: {joined_ids}" if joined_ids else "") + (
+            f" Members left: {left_ids}" if left_ids else ""
+        )
         log_corosync(sim, node, "TOTEM", f"A new membership ({ring_id}) was formed.{changes}")
-        if gone and left != [announced]:
-            log_corosync(sim, node, "TOTEM", f"Failed to receive the leave message. failed: {gone}")
+        if left_ids and left != [announced]:
+            log_corosync(sim, node, "TOTEM", f"Failed to receive the leave message. failed: {left_ids}")
 
 
 def _log_quorum(sim: Simulation, node: str, old: CorosyncState, new: CorosyncState) -> None:
@@ -402,6 +420,7 @@ def cancel_wait_for_all(sim: Simulation, node: str) -> None:
 
 
 def _publish_quorum(sim: Simulation, node: str, changed: CorosyncState) -> None:
-    new = recalculate_quorum(changed, changed.members, [changed.seen[name].node_id for name in changed.members])
+    """Store a changed Corosync state with its quorum recalculated, and notify the node's daemons."""
+    new = recalculate_quorum(changed, changed.members, changed.member_ids)
     update_stack(sim, node, corosync=new)
     sim.emit(events.MembershipChanged(joined=(), left=(), quorum_changed=new.quorate != changed.quorate), node)

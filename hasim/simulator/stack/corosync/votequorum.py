@@ -12,11 +12,12 @@ from hasim.util.fast_replace import replace
 
 def count_votes(corosync: CorosyncState, members: Sequence[str], ids: Sequence[int]) -> int:
     """Return the total votes of the members according to the local nodelist. An unlisted node has one vote."""
+    # An entry is found by its node ID or, if the nodelist has no IDs, by its name.
     votes: dict[str | int, int] = {}
     for entry in corosync.conf.nodes:
         votes[entry.name or entry.address] = entry.votes
         votes[entry.node_id] = entry.votes
-    return sum(votes.get(number, votes.get(name, 1)) for name, number in zip(members, ids, strict=True))
+    return sum(votes.get(node_id, votes.get(name, 1)) for name, node_id in zip(members, ids, strict=True))
 
 
 def recalculate_quorum(
@@ -31,9 +32,11 @@ def recalculate_quorum(
     total = count_votes(corosync, members, ids) + (count_device_votes(corosync) if corosync.has_device_vote else 0)
     if not conf.provider or not conf.votes:
         return replace(corosync, members=members, total=total, quorate=False)
+    # Joining nodes can raise the expected votes, but lost nodes do not lower them.
     expected = max(corosync.expected or conf.votes, total)
     if conf.allow_downscale and orderly and corosync.quorate and len(members) < len(corosync.members):
-        expected = max(total, expected - (corosync.total - total))
+        lost_votes = corosync.total - total
+        expected = max(total, expected - lost_votes)
     quorum = calculate_quorum(
         total,
         expected,
@@ -78,15 +81,15 @@ def can_lower_expected_votes(corosync: CorosyncState) -> bool:
     Every node must have exactly one vote. Lowering from 2 votes to 1 also requires auto_tie_breaker.
     """
     conf = corosync.conf
-    smaller = corosync.total < corosync.expected
-    alike = all(node.votes == 1 for node in conf.nodes)
-    enough = corosync.total > 1 or conf.auto_tie_breaker
-    return conf.last_man_standing and alike and corosync.quorate and smaller and enough
+    has_lost_votes = corosync.total < corosync.expected
+    has_one_vote_each = all(node.votes == 1 for node in conf.nodes)
+    has_enough_votes = corosync.total > 1 or conf.auto_tie_breaker
+    return conf.last_man_standing and has_one_vote_each and corosync.quorate and has_lost_votes and has_enough_votes
 
 
 def lower_expected_votes(corosync: CorosyncState) -> CorosyncState:
     """Lower the expected votes to the current members' total, after the last_man_standing window."""
-    ids = [corosync.seen[name].node_id for name in corosync.members]
+    ids = corosync.member_ids
     lowered = replace(corosync, expected=corosync.total, highest_expected=corosync.total, majority=tuple(ids))
     return recalculate_quorum(lowered, corosync.members, ids)
 
@@ -94,7 +97,7 @@ def lower_expected_votes(corosync: CorosyncState) -> CorosyncState:
 def list_flags(corosync: CorosyncState) -> list[str]:
     """Return the flags that corosync-quorumtool prints, in display order."""
     conf = corosync.conf
-    choice = {
+    flags = {
         "2Node": corosync.two_node,
         "Quorate": corosync.quorate,
         "WaitForAll": conf.wait_for_all,
@@ -103,4 +106,4 @@ def list_flags(corosync: CorosyncState) -> list[str]:
         "AllowDownscale": conf.allow_downscale,
         "Qdevice": conf.device is not None,
     }
-    return [word for word, is_set in choice.items() if is_set]
+    return [word for word, is_set in flags.items() if is_set]

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from hasim.core.failcount import parse_name
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.transition import GraphAction
 from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.stack.agents.ocf import ERROR
 from hasim.simulator.stack.corosync.totem import get_delivery_delay
 from hasim.simulator.stack.daemons import attributes, events, executor, operation_history
 from hasim.simulator.stack.daemons.backlog import is_frozen, requires
@@ -18,7 +20,7 @@ from hasim.simulator.stack.daemons.daemon_state import (
     list_peers,
     set_controller,
 )
-from hasim.simulator.stack.daemons.executor import COMPLETE, NOT_CONNECTED, OperationResult
+from hasim.simulator.stack.daemons.executor import NO_CALL_ID, OperationResult
 from hasim.simulator.stack.daemons.status_edits import put_operation, put_resource, put_state
 from hasim.simulator.stack.daemons.transition_engine import abort, confirm
 from hasim.simulator.stack.remote.router_node import find_router_node, is_linked
@@ -37,6 +39,13 @@ _STOP_PARAMETER_SOURCES = frozenset({"start", "reload", "reload-agent", "monitor
 
 RESEND_DELAY_MS = 500
 """Time in ms after which a result that could not be delivered from a Pacemaker Remote node is sent again."""
+
+_STATUS_TEXTS = {
+    ExecutionStatus.TIMEOUT: "Timed Out",
+    ExecutionStatus.NOT_INSTALLED: "Not installed",
+    ExecutionStatus.NOT_CONNECTED: "Internal communication failure",
+}
+"""The log's summary of an operation that has no exit status of its own."""
 
 
 def _list_involved_nodes(sim: Simulation, event: ScheduledEvent[events.ActionDispatched]) -> list[str]:
@@ -59,14 +68,16 @@ def dispatch(sim: Simulation, event: ScheduledEvent[events.ActionDispatched]) ->
     if action.operation == "stonith":
         sim.emit(events.FenceActionDispatched(transition=run.number, action=action), dc)
     elif action.mode == "cib" and action.primitive is not None:
+        # This action changes only the CIB, so its node need not be online.
         operation_history.drop_recorded_history(sim, dc, action.node, action.primitive.id)
         confirm(sim, dc, run.number, action.id)
         abort(sim, dc, "Resource state removal")
     elif (action.router_node or action.node) not in list_controllers(sim, dc):
+        # No controller is left to execute the action. For a shutdown, that is not a failure.
         if action.operation != "do_shutdown":
             confirm(sim, dc, run.number, action.id, failed=True)
-    elif action.operation in _BY_CONTROLLER:
-        _BY_CONTROLLER[action.operation](sim, dc, run, action)
+    elif action.operation in _CONTROLLER_ACTIONS:
+        _CONTROLLER_ACTIONS[action.operation](sim, dc, run, action)
     elif action.kind == "rsc_op":
         _submit_operation(sim, dc, run, action)
     else:
@@ -84,12 +95,16 @@ def _submit_operation(sim: Simulation, dc: str, run: ActiveTransition, action: G
     if host != node and find_router_node(sim, node) != host:
         text = f"Failing {request.name} because remote node {node} has no connection to cluster node {host}"
         log(sim, host, "do_lrm_invoke", text, "error")
-        outcome = OperationResult(request, 1, NOT_CONNECTED, "Local node has no connection to remote", sim.time, 0)
+        outcome = OperationResult(
+            request, ERROR, ExecutionStatus.NOT_CONNECTED, "Local node has no connection to remote", sim.time, exec_ms=0
+        )
         operation_history.store_result(sim, node, outcome, host)
         sim.emit(events.OperationResultRecorded(result=outcome, host=host), node)
         return
-    canceled = executor.cancel(sim, node, request.resource) if request.operation in MONITOR_CANCELING_OPERATIONS else []
-    known = request.resource in operation_history.get_history(sim, node)
+    canceled = []
+    if request.operation in MONITOR_CANCELING_OPERATIONS:  # A monitor would report the intended change as a failure.
+        canceled = executor.cancel(sim, node, request.resource)
+    is_registered = request.resource in operation_history.get_history(sim, node)
     text = f"Requesting local execution of {_describe_operation(request)} operation for {request.resource} on {node}"
     log(sim, host, "do_lrm_rsc_op", f"{text} | transition_key={request.key} op_key={request.name}")
     if request.meta.get("CRM_meta_record_pending") != "false" and request.operation != "notify":
@@ -100,15 +115,15 @@ def _submit_operation(sim: Simulation, dc: str, run: ActiveTransition, action: G
             OperationStartRecord(sim.time, node, message, resource=request.resource, operation=request.operation)
         )
     if is_frozen(sim, node, "execd"):
-        wait_for_executor(sim, node, request, known=known, canceled=bool(canceled))
-    elif executor.submit(sim, node, request, known=known) < 0:
+        wait_for_executor(sim, node, request, known=is_registered, canceled=bool(canceled))
+    elif executor.submit(sim, node, request, known=is_registered) == NO_CALL_ID:
         confirm(sim, dc, run.number, action.id, failed=True)
     elif executor.is_postponed(request):
         confirm(sim, dc, run.number, action.id)
 
 
 def _describe_operation(request: OperationRequest) -> str:
-    return "probe" if request.operation == "monitor" and not request.interval else request.operation
+    return "probe" if request.is_probe else request.operation
 
 
 def build_request(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> OperationRequest:
@@ -146,20 +161,18 @@ def _record_pending(sim: Simulation, node: str, request: OperationRequest) -> No
     host = find_router_node(sim, node)
     if not sim.dialect.records_pending or not host or sim.stacks[host].cib is None or is_frozen(sim, host, "based"):
         return
-    name = operation_history.get_entry_id(sim.dialect, request)
-    pending = OperationResult(request, operation_history.PENDING_RC, operation_history.PENDING, "", sim.time, 0)
-    element = operation_history.build_entry(sim, node, name, pending, -1)
+    entry_id = operation_history.get_entry_id(sim.dialect, request)
+    pending = OperationResult(request, operation_history.PENDING_RC, ExecutionStatus.PENDING, "", sim.time, 0)
+    entry = operation_history.build_entry(sim, node, entry_id, pending, NO_CALL_ID)
     node_id = operation_history.get_node_id(sim, node)
     history = operation_history.get_history(sim, node).get(request.resource)
     if history is None:
-        names = {"id": request.resource, "type": request.type, "class": request.agent_class}
-        history = replace(element, tag="lrm_resource", attributes=names | {"provider": request.provider})
-        history = history if request.provider else history.with_attributes({"provider": None})
-    shown = put_operation(history, element)
+        history = operation_history.create_history(request)
+    updated = put_operation(history, entry)
     if request.interval and host == node:
-        kept = {**get_controller(sim, node).history, request.resource: shown}
-        set_controller(sim, node, history=kept)
-    update_status(sim, host, lambda section: put_resource(section, node_id, request.resource, shown))
+        histories = {**get_controller(sim, node).history, request.resource: updated}
+        set_controller(sim, node, history=histories)
+    update_status(sim, host, lambda section: put_resource(section, node_id, request.resource, updated))
 
 
 def _cancel(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
@@ -183,12 +196,12 @@ def _delete(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction
 def _clear_failcount(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
     """Delete a resource's fail counts and its last failure from the history, after the failure has expired."""
     if action.primitive is not None:
-        resource, daemon = action.primitive.id, sim.stacks[dc].attributes
+        resource, old_attributes = action.primitive.id, sim.stacks[dc].attributes
         clear_fail_counts(sim, dc, action.node, resource, cause="expired")
-        cib = sim.stacks[dc].cib
+        old_cib = sim.stacks[dc].cib
         operation_history.drop_entries(sim, action.node, resource, frozenset({f"{resource}_last_failure_0"}))
         # A failed probe leaves no fail count, whose deletion would make the scheduler run again.
-        if sim.stacks[dc].attributes == daemon and sim.stacks[dc].cib is not cib:
+        if sim.stacks[dc].attributes == old_attributes and sim.stacks[dc].cib is not old_cib:
             abort(sim, dc, "Resource operation removal")
     confirm(sim, dc, run.number, action.id)
 
@@ -225,7 +238,7 @@ def _shut_down(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAct
         schedule_exit(sim, action.node)
 
 
-_BY_CONTROLLER = {
+_CONTROLLER_ACTIONS = {
     "cancel": _cancel,
     "delete": _delete,
     "clear_failcount": _clear_failcount,
@@ -245,15 +258,16 @@ def on_result(sim: Simulation, event: ScheduledEvent[events.OperationCompleted])
     if not is_linked(sim, host, node):
         sim.schedule(RESEND_DELAY_MS, events.OperationCompleted(result=outcome), node)
         return
-    updates = controller.updates + 2
+    updates = controller.updates + 2  # This number appears only in the log.
     set_controller(sim, host, updates=updates)
     request = outcome.request
     if request.operation in _STOP_PARAMETER_SOURCES and not operation_history.is_failure(outcome):
-        known = {**controller.stop_parameters, (node, request.resource): request.parameters}
-        set_controller(sim, host, stop_parameters=known)
+        stop_parameters = {**controller.stop_parameters, (node, request.resource): request.parameters}
+        set_controller(sim, host, stop_parameters=stop_parameters)
     _log_result(sim, host, node, outcome, updates)
-    if (wait := get_delivery_delay(sim, host)) or is_frozen(sim, host, "corosync", "based"):
-        sim.schedule(wait, events.ResultDelivered(result=outcome, host=host, controller=controller.pid), node)
+    _record_result(sim, node, outcome)
+    if (delay_ms := get_delivery_delay(sim, host)) or is_frozen(sim, host, "corosync", "based"):
+        sim.schedule(delay_ms, events.ResultDelivered(result=outcome, host=host, controller=controller.pid), node)
     else:
         _store(sim, node, outcome)
 
@@ -273,27 +287,45 @@ def _store(sim: Simulation, node: str, outcome: OperationResult) -> None:
     sim.emit(events.OperationResultRecorded(result=outcome), node)
 
 
+def _summarize_result(outcome: OperationResult) -> str:
+    return _STATUS_TEXTS.get(outcome.status) or operation_history.describe_rc(outcome.rc)
+
+
 def _log_result(sim: Simulation, host: str, node: str, outcome: OperationResult, updates: int) -> None:
     request = outcome.request
-    timed_out = outcome.status == executor.TIMED_OUT
-    summary = {
-        executor.TIMED_OUT: "Timed Out",
-        executor.MISSING: "Not installed",
-        NOT_CONNECTED: "Internal communication failure",
-    }.get(outcome.status, operation_history.describe_rc(outcome.rc))
-    after = f" after {request.timeout // 1000}s" if timed_out else ""
-    reason = f" ({outcome.reason})" if outcome.reason else ""
+    operation, summary = _describe_operation(request), _summarize_result(outcome)
+    text = f"Result of {operation} operation for {request.resource} on {node}: {summary}"
     confirmed = "unconfirmed" if request.interval else "confirmed"
-    text = (
-        f"Result of {_describe_operation(request)} operation for {request.resource} on {node}: {summary}{after}{reason}"
-    )
-    end = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
-    end += "" if timed_out else f" rc={outcome.rc}"
-    log(sim, host, "log_executor_event", f"{text} | {end}", "notice" if outcome.status == COMPLETE else "error")
+    details = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
+    if outcome.status == ExecutionStatus.TIMEOUT:
+        text += f" after {request.timeout // 1000}s"
+    else:
+        details += f" rc={outcome.rc}"
+    if outcome.reason:
+        text += f" ({outcome.reason})"
+    severity = "notice" if outcome.status == ExecutionStatus.DONE else "error"
+    log(sim, host, "log_executor_event", f"{text} | {details}", severity)
+
+
+def _record_result(sim: Simulation, node: str, outcome: OperationResult) -> None:
+    """Add an operation that completed or failed to the event records."""
     has_failed = operation_history.is_failure(outcome)
+    if outcome.status != ExecutionStatus.DONE and not has_failed:
+        return
+    request, summary = outcome.request, _summarize_result(outcome)
     record_type = MonitorFailureRecord if has_failed and request.interval else OperationRecord
-    if outcome.status == COMPLETE or has_failed:
-        text = f"{_describe_operation(request)} of {request.resource} on {node}: {summary}"
-        operation = request.resource, request.operation, request.interval, outcome.rc, outcome.status, outcome.reason
-        seen = outcome.observation if has_failed else None
-        sim.record(record_type(sim.time, node, text, *operation, has_failed, summary, seen))
+    record = record_type(
+        sim.time,
+        node,
+        f"{_describe_operation(request)} of {request.resource} on {node}: {summary}",
+        resource=request.resource,
+        operation=request.operation,
+        interval=request.interval,
+        rc=outcome.rc,
+        status=outcome.status,
+        reason=outcome.reason,
+        failed=has_failed,
+        result=summary,
+        observation=outcome.observation if has_failed else None,
+    )
+    sim.record(record)

@@ -13,6 +13,7 @@ from functools import partial
 
 from hasim.core.cib import Element
 from hasim.core.cib.value_parsing import is_true
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.services.exec_lines import run_command
@@ -20,14 +21,7 @@ from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_log import log_pacemaker
 from hasim.simulator.stack.daemons.daemon_state import update_stack
-from hasim.simulator.stack.daemons.executor import (
-    CANCELED,
-    COMPLETE,
-    INSUFFICIENT_PRIVILEGES,
-    MISSING,
-    TIMED_OUT,
-    OperationResult,
-)
+from hasim.simulator.stack.daemons.executor import CANCELED, INSUFFICIENT_PRIVILEGES, OperationResult
 from hasim.simulator.stack.daemons.operation_history import describe_rc
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name
 from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase
@@ -40,7 +34,7 @@ DEFAULT_TIMESTAMP_FORMAT = "%H:%M:%S.%06N"
 """Default of the meta-attribute timestamp-format, for CRM_alert_timestamp."""
 DEFAULT_ALERT_KINDS = frozenset({"nodes", "fencing", "resources"})
 """The kinds of events that an alert without ``select`` receives."""
-STATUSES = {CANCELED: "Cancelled", TIMED_OUT: "Timed Out", MISSING: "Not installed"}
+STATUSES = {CANCELED: "Cancelled", ExecutionStatus.TIMEOUT: "Timed Out", ExecutionStatus.NOT_INSTALLED: "Not installed"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,16 +57,16 @@ def read_alerts(sim: Simulation, node: str) -> Iterator[Alert]:
     if section is None:
         return
     for alert in section.all("alert"):
-        meta, own = _read_nvpairs(alert, "meta_attributes"), _read_nvpairs(alert, "instance_attributes")
-        kinds, names = _read_selection(alert)
-        recipients: list[Element | None] = [*alert.all("recipient")]
-        for recipient in recipients or [None]:
-            inner = {**meta, **(_read_nvpairs(recipient, "meta_attributes") if recipient is not None else {})}
-            environment = {**own, **(_read_nvpairs(recipient, "instance_attributes") if recipient is not None else {})}
-            if is_true(inner.get("enabled", "true")):
-                value = (recipient.get("value") or "") if recipient is not None else ""
-                form = inner.get("timestamp-format", DEFAULT_TIMESTAMP_FORMAT)
-                yield Alert(alert.id, alert.get("path") or "", value, kinds, names, environment, form)
+        meta, variables = _read_nvpairs(alert, "meta_attributes"), _read_nvpairs(alert, "instance_attributes")
+        kinds, attribute_names = _read_selection(alert)
+        # An alert without recipients still runs once. A recipient's settings override those of its alert.
+        for recipient in alert.all("recipient") or [Element("recipient")]:
+            options = meta | _read_nvpairs(recipient, "meta_attributes")
+            environment = variables | _read_nvpairs(recipient, "instance_attributes")
+            if is_true(options.get("enabled", "true")):
+                path, address = alert.get("path") or "", recipient.get("value") or ""
+                time_format = options.get("timestamp-format", DEFAULT_TIMESTAMP_FORMAT)
+                yield Alert(alert.id, path, address, kinds, attribute_names, environment, time_format)
 
 
 def _read_nvpairs(element: Element, tag: str) -> dict[str, str]:
@@ -99,19 +93,19 @@ def send(sim: Simulation, node: str, kind: str, values: Mapping[str, object], at
             continue
         if attribute and alert.attributes and attribute not in alert.attributes:
             continue
-        number = executor.alerts + 1
-        update_stack(sim, node, executor=replace(executor, alerts=number))
-        common = {
+        sequence = executor.alerts + 1
+        update_stack(sim, node, executor=replace(executor, alerts=sequence))
+        fields = {
             "kind": {"nodes": "node", "resources": "resource", "attributes": "attribute"}.get(kind, kind),
             "version": sim.machines[node].packages.get("pacemaker", "2").partition("-")[0],
-            "node_sequence": number,
+            "node_sequence": sequence,
             "timestamp": _format_time(sim, alert.timestamp),
             "timestamp_epoch": int(sim.now),
             "timestamp_usec": int(sim.now * 1000) % 1000 * 1000,
             **({"recipient": alert.recipient} if alert.recipient else {}),
             **values,
         }
-        variables = {f"CRM_alert_{name}": str(value) for name, value in common.items()}
+        variables = {f"CRM_alert_{name}": str(value) for name, value in fields.items()}
         sim.schedule(
             ALERT_DELAY_MS,
             events.AlertDue(alert=alert.id, path=alert.path, variables={**alert.environment, **variables}),
@@ -139,7 +133,7 @@ def run(sim: Simulation, event: ScheduledEvent[events.AlertDue]) -> None:
     if entry is None:
         log("alert_complete", f"Could not send alert: Not installed ({path}: No such file or directory)")
         return
-    if machine.files.is_file(path) and entry.mode & 0o111:
+    if machine.files.is_file(path) and entry.is_executable:
         result = run_command(sim, node, (path,), {**event.data.variables, "USER": "hacluster"})
         status, stderr = result.status, result.stderr
     else:
@@ -160,8 +154,8 @@ def _alert_membership(sim: Simulation, event: ScheduledEvent[events.MembershipCh
         return
     for names, state in ((event.data.left, "lost"), (event.data.joined, "member")):
         for name in names:
-            number = corosync.seen[name].node_id if name in corosync.seen else 0
-            send(sim, event.node, "nodes", {"node": name, "nodeid": number, "desc": state})
+            node_id = corosync.seen[name].node_id if name in corosync.seen else 0
+            send(sim, event.node, "nodes", {"node": name, "nodeid": node_id, "desc": state})
 
 
 @on(events.OperationCompleted)
@@ -169,9 +163,11 @@ def _alert_operation(sim: Simulation, event: ScheduledEvent[events.OperationComp
     """Send alerts about the result of an operation, except for probes with the expected result."""
     result: OperationResult = event.data.result
     request = result.request
-    if request.operation == "monitor" and not request.interval and result.rc == request.target:
+    if request.is_probe and result.rc == request.target:
         return
-    description = describe_rc(result.rc) if result.status == COMPLETE else STATUSES.get(result.status, "Error")
+    description = (
+        describe_rc(result.rc) if result.status == ExecutionStatus.DONE else STATUSES.get(result.status, "Error")
+    )
     values = {
         "node": event.node,
         "rsc": request.resource,
@@ -189,14 +185,19 @@ def _alert_operation(sim: Simulation, event: ScheduledEvent[events.OperationComp
 @on(events.FencingEnded)
 def _alert_fencing(sim: Simulation, event: ScheduledEvent[events.FencingEnded]) -> None:
     """Send alerts about a fencing result, on every node that receives it."""
-    done: FenceOperation = event.data.operation
+    operation: FenceOperation = event.data.operation
     corosync = sim.stacks[event.node].corosync
     if corosync is None:
         return
-    outcome = "OK" if done.phase is FencePhase.DONE else done.reason
-    by = f"{done.delegate or '<no-one>'} for {done.client}@{done.origin}"
-    text = f"Operation {done.action} of {done.target} by {by}: {outcome} (ref={done.id})"
-    values = {"node": done.target, "task": done.action, "desc": text, "rc": 0 if done.phase is FencePhase.DONE else 1}
+    outcome = "OK" if operation.phase is FencePhase.DONE else operation.reason
+    by = f"{operation.delegate or '<no-one>'} for {operation.client}@{operation.origin}"
+    text = f"Operation {operation.action} of {operation.target} by {by}: {outcome} (ref={operation.id})"
+    values = {
+        "node": operation.target,
+        "task": operation.action,
+        "desc": text,
+        "rc": 0 if operation.phase is FencePhase.DONE else 1,
+    }
     for name in corosync.members:
         if sim.stacks[name].controller is not None:
             send(sim, name, "fencing", values)
@@ -208,6 +209,6 @@ def _alert_attribute(sim: Simulation, event: ScheduledEvent[events.AttributeWrit
     corosync = sim.stacks[event.node].corosync
     name = event.data.name
     for node, text in event.data.changes.items():
-        number = corosync.seen[node].node_id if corosync and node in corosync.seen else 0
-        values = {"node": node, "nodeid": number, "attribute_name": name, "attribute_value": text or ""}
+        node_id = corosync.seen[node].node_id if corosync and node in corosync.seen else 0
+        values = {"node": node, "nodeid": node_id, "attribute_name": name, "attribute_value": text or ""}
         send(sim, event.node, "attributes", values, name)

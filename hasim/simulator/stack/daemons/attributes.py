@@ -47,8 +47,11 @@ def expand(text: str, old: str | None) -> str:
     """
     if text == "value++":
         step = 1
-    elif text.startswith("value+=") and is_number(text[7:].removeprefix("-")):
-        step = int(text[7:])
+    elif text.startswith("value+="):
+        operand = text.removeprefix("value+=")
+        if not is_number(operand.removeprefix("-")):
+            return text
+        step = int(operand)
     else:
         return text
     base = {"INFINITY": INFINITY, "+INFINITY": INFINITY, "-INFINITY": -INFINITY}.get(old or "0")
@@ -81,24 +84,27 @@ def update(
     daemon = sim.stacks[node].attributes if node else None
     if daemon is None:
         return
-    if (wait := get_delivery_delay(sim, node)) or is_frozen(sim, node, "attrd", "corosync"):
-        sim.schedule(wait, events.AttributeUpdateDelivered(daemon.pid, host, name, text, delay, set_delay, cause), node)
+    if (delivery_ms := get_delivery_delay(sim, node)) or is_frozen(sim, node, "attrd", "corosync"):
+        sim.schedule(
+            delivery_ms, events.AttributeUpdateDelivered(daemon.pid, host, name, text, delay, set_delay, cause), node
+        )
         return
     old = daemon.attributes.get(name)
     current = old or TransientAttribute(delay or 0)
     new_text = None if text is None else expand(text, current.values.get(host))
-    redelayed = set_delay and delay is not None and delay != current.delay
-    if redelayed and delay is not None:
+    has_new_delay = set_delay and delay is not None and delay != current.delay
+    if has_new_delay and delay is not None:
         current = replace(current, delay=delay)
+    # An unchanged value does not restart the timer, so a monitor that repeats it cannot postpone the write.
     if current.values.get(host) == new_text:
-        if redelayed:
+        if has_new_delay:
             _store(sim, node, name, current)
             write(sim, node, name)
         elif old is None and text is not None:
             _store(sim, node, name, current)
         return
-    _log(sim, node, host, name, current.values.get(host), new_text, current.delay)
-    _set(sim, node, host, name, new_text, current, cause)
+    _log_update(sim, node, host, name, current.values.get(host), new_text, current.delay)
+    _set_value(sim, node, host, name, new_text, current, cause)
 
 
 @on(events.AttributeUpdateDelivered)
@@ -119,10 +125,11 @@ def on_update_delivered(sim: Simulation, event: ScheduledEvent[events.AttributeU
         )
 
 
-def _set(
+def _set_value(
     sim: Simulation, node: str, host: str, name: str, text: str | None, current: TransientAttribute, cause: str
 ) -> None:
-    values = {owner: kept for owner, kept in current.values.items() if owner != host}
+    """Store a changed value. Write it to the CIB at once or, if it is dampened, restart the attribute's timer."""
+    values = {owner: value for owner, value in current.values.items() if owner != host}
     if text is not None:
         values[host] = text
     if current.delay == 0:
@@ -142,7 +149,7 @@ def _store(sim: Simulation, node: str, name: str, attribute: TransientAttribute)
             update_stack(sim, peer, attributes=replace(daemon, attributes={**daemon.attributes, name: attribute}))
 
 
-def _log(sim: Simulation, node: str, host: str, name: str, old: str | None, new: str | None, delay: int) -> None:
+def _log_update(sim: Simulation, node: str, host: str, name: str, old: str | None, new: str | None, delay: int) -> None:
     wait = f"{delay // 1000}s" if delay else "no"
     text = f"Setting {name}[{host}]: {old or '(unset)'} -> {new or '(unset)'} | from {host} with {wait} write delay"
     for peer in list_attrd_nodes(sim, node):
@@ -169,22 +176,22 @@ def write(sim: Simulation, node: str, name: str, cause: str = "lost") -> None:
     if daemon is None or cib is None or _is_writer_frozen(sim, node):
         return
     values = daemon.attributes.get(name, TransientAttribute()).values
-    known = {*values, *list_attrd_nodes(sim, node)}
-    states = [state for state in cib.status.all("node_state") if state.get("uname") in known or is_remote(state)]
-    hosts: dict[str, str] = {state.get("uname") or "": state.id for state in states}
-    before = _read_from_cib(states, name)
-    wanted = {host: values.get(host) for host in hosts}
-    if before == wanted:
+    known_hosts = {*values, *list_attrd_nodes(sim, node)}
+    states = [state for state in cib.status.all("node_state") if state.get("uname") in known_hosts or is_remote(state)]
+    node_ids: dict[str, str] = {state.get("uname") or "": state.id for state in states}
+    old_values = _read_from_cib(states, name)
+    new_values = {host: values.get(host) for host in node_ids}
+    if old_values == new_values:
         return
 
     def edit(section: Element) -> Element:
-        for host, node_id in hosts.items():
-            section = status_edits.put_attribute(section, node_id, name, wanted[host])
+        for host, node_id in node_ids.items():
+            section = status_edits.put_attribute(section, node_id, name, new_values[host])
         return section
 
     update_status(sim, node, edit)
-    changes = {host: text for host, text in wanted.items() if before[host] != text}
-    _record(sim, node, name, changes, cause)
+    changes = {host: text for host, text in new_values.items() if old_values[host] != text}
+    _record_changes(sim, node, name, changes, cause)
     sim.emit(events.AttributeWritten(name=name, changes=changes), node)
 
 
@@ -200,16 +207,19 @@ def _read_from_cib(states: list[Element], name: str) -> dict[str, str | None]:
     for state in states:
         pairs = state.find("transient_attributes", "instance_attributes")
         children = pairs.children if pairs is not None else ()
-        values[state.get("uname") or ""] = next((p.get("value") for p in children if p.get("name") == name), None)
+        values[state.get("uname") or ""] = next(
+            (pair.get("value") for pair in children if pair.get("name") == name), None
+        )
     return values
 
 
-def _record(sim: Simulation, node: str, name: str, changes: Mapping[str, str | None], cause: str) -> None:
-    attribute = parse_name(name)
-    if attribute and attribute.is_count:
+def _record_changes(sim: Simulation, node: str, name: str, changes: Mapping[str, str | None], cause: str) -> None:
+    """Add changed attributes to the event records, except for the times of last failures."""
+    failure = parse_name(name)
+    if failure and failure.is_count:
         for host, text in changes.items():
-            record_fail_count(sim, node, host, attribute.resource, "failure" if text is not None else cause)
-    elif attribute is None:
+            record_fail_count(sim, node, host, failure.resource, "failure" if text is not None else cause)
+    elif failure is None:
         for host, text in changes.items():
             message = f"attribute {name} of {host} " + ("was deleted" if text is None else f"is now {text}")
             sim.record(AttributeRecord(sim.time, host, message, name=name, value=text))
@@ -267,7 +277,8 @@ def _elect_writer(sim: Simulation, node: str) -> None:
 
     def rank(name: str) -> tuple[int, str]:
         process = sim.machines[name].processes.by_pid.get(running[name].pid)
-        return (process.started if process else sim.time) // 1000, name.lower()
+        started_ms = process.started if process else sim.time
+        return started_ms // 1000, name.lower()
 
     winner = min(running, key=rank)
     for name, daemon in running.items():
@@ -283,12 +294,12 @@ def on_start(sim: Simulation, event: ScheduledEvent[events.AttrdStarted]) -> Non
     be stale. Agents on the node will set their attributes again.
     """
     merge(sim, event.node)
-    _clear(sim, event.node)
+    _remove_stale_values(sim, event.node)
     _elect_writer(sim, event.node)
     sim.wake_dormant(event.node)
 
 
-def _clear(sim: Simulation, node: str) -> None:
+def _remove_stale_values(sim: Simulation, node: str) -> None:
     """Rewrite all of a node's attributes in the CIB, which removes any that no daemon holds."""
     cib = sim.stacks[node].cib
     if cib is None:
@@ -305,15 +316,16 @@ def _clear(sim: Simulation, node: str) -> None:
 
 def merge(sim: Simulation, node: str) -> None:
     """Synchronize the daemons of a partition. Each daemon is authoritative for the values of its node."""
-    names = list_attrd_nodes(sim, node)
+    peers = list_attrd_nodes(sim, node)
     merged: dict[str, TransientAttribute] = {}
-    for peer in names:
+    for peer in peers:
         daemon = sim.stacks[peer].attributes
         for name, attribute in (daemon.attributes if daemon else {}).items():
             known = merged.get(name, TransientAttribute(attribute.delay, {}, attribute.timer))
-            own = {host: text for host, text in attribute.values.items() if host == peer or host not in names}
-            merged[name] = replace(known, values={**known.values, **own})
-    for peer in names:
+            # Values of hosts without a daemon, such as remote nodes, are accepted from any peer.
+            trusted = {host: text for host, text in attribute.values.items() if host == peer or host not in peers}
+            merged[name] = replace(known, values={**known.values, **trusted})
+    for peer in peers:
         daemon = sim.stacks[peer].attributes
         if daemon is not None:
             update_stack(sim, peer, attributes=replace(daemon, attributes=merged))
@@ -326,10 +338,10 @@ def on_exit(sim: Simulation, event: ScheduledEvent[events.AttrdExited]) -> None:
     The node's attributes remain in the CIB until a new daemon clears them, so a node that is shutting down is not asked
     to shut down again.
     """
-    for peer in list_attrd_nodes(sim, event.node):
-        forget_host(sim, peer, event.node)
-        _elect_writer(sim, peer)
-        break
+    if peers := list_attrd_nodes(sim, event.node):
+        # Both calls act on the whole partition.
+        forget_host(sim, peers[0], event.node)
+        _elect_writer(sim, peers[0])
 
 
 @on(events.MembershipChanged)

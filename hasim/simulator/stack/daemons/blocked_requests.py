@@ -8,15 +8,17 @@ The controller handles nothing else until the daemon continues or the request ti
 
 from __future__ import annotations
 
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.process import finish
+from hasim.simulator.stack.agents.ocf import ERROR
 from hasim.simulator.stack.daemons import events, executor
 from hasim.simulator.stack.daemons.backlog import requires
 from hasim.simulator.stack.daemons.controller import is_dc, log
 from hasim.simulator.stack.daemons.daemon_state import OperationRequest, get_controller, set_controller
-from hasim.simulator.stack.daemons.executor import NOT_CONNECTED, OperationResult
+from hasim.simulator.stack.daemons.executor import OperationResult
 from hasim.simulator.stack.daemons.exit_log import format_recovery_exit
-from hasim.simulator.stack.daemons.pacemakerd import FATAL, log_child
+from hasim.simulator.stack.daemons.pacemakerd import EXIT_ERROR, FATAL, log_child
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
 
@@ -24,23 +26,28 @@ IPC_TIMEOUT_MS = 5000
 """The default request timeout in ms."""
 CANCEL_TIMEOUT_MS = IPC_TIMEOUT_MS + 1000
 """The measured time in ms until the cancellation of a recurring operation fails."""
-TIMED_OUT = "Connection timed out"
+TIMEOUT_TEXT = "Connection timed out"
 
 
 def wait_for_executor(sim: Simulation, node: str, request: OperationRequest, *, known: bool, canceled: bool) -> None:
     """Send an operation to a frozen executor. ``canceled`` indicates that recurring operations were canceled first."""
-    frozen = executor.get_executor(sim, node)
-    request = replace(request, call=frozen.next_call if frozen else 0)  # The call ID to record on failure.
-    _begin_wait(sim, node, "execd", request.timeout + (CANCEL_TIMEOUT_MS if canceled else 0), request)
+    frozen_executor = executor.get_executor(sim, node)
+    request = replace(
+        request, call=frozen_executor.next_call if frozen_executor else 0
+    )  # The call ID to record on failure.
+    timeout = request.timeout + (CANCEL_TIMEOUT_MS if canceled else 0)
+    _begin_wait(sim, node, "execd", timeout, request)
+    # This event stays in the backlog until the executor continues or is replaced.
     sim.emit(events.OperationSubmitted(get_controller(sim, node).pid, request, known), node)
 
 
 def wait_for_attrd(sim: Simulation, dc: str) -> None:
     """Block the DC, which has sent an update to its frozen attribute daemon."""
-    _begin_wait(sim, dc, "attrd", IPC_TIMEOUT_MS, None)
+    _begin_wait(sim, dc, "attrd", IPC_TIMEOUT_MS, request=None)
 
 
 def _begin_wait(sim: Simulation, node: str, role: str, timeout: int, request: OperationRequest | None) -> None:
+    """Block a controller on the daemon with this role, and start the timeout (ms) of its request."""
     timer = sim.schedule(timeout, events.RequestTimeout(request), node)
     set_controller(sim, node, waiting_for=role, request_timer=timer)
 
@@ -58,15 +65,17 @@ def on_executor_back(sim: Simulation, event: ScheduledEvent[events.OperationSubm
     node, controller = event.node, sim.stacks[event.node].controller
     if controller is None or controller.pid != event.data.pid:
         return
+    is_in_time = controller.request_timer != 0  # The timeout clears the timer.
     end_wait(sim, node)
-    if controller.request_timer:
+    if is_in_time:
         executor.submit(sim, node, event.data.request, known=event.data.known)
     else:
         sim.emit(events.OperationCompleted(_build_failure(sim, event.data.request)), node)
 
 
 def _build_failure(sim: Simulation, request: OperationRequest) -> OperationResult:
-    return OperationResult(request, 1, NOT_CONNECTED, TIMED_OUT, sim.time, 0)
+    """Return the result of an operation that never reached the executor."""
+    return OperationResult(request, ERROR, ExecutionStatus.NOT_CONNECTED, TIMEOUT_TEXT, sim.time, exec_ms=0)
 
 
 @on(events.RequestTimeout)
@@ -76,22 +85,39 @@ def on_timeout(sim: Simulation, event: ScheduledEvent[events.RequestTimeout]) ->
     if controller is None or controller.request_timer != event.number:
         return
     set_controller(sim, node, request_timer=0)
-    channel, timeout = ("lrmd", request.timeout) if request else ("attrd", IPC_TIMEOUT_MS)
-    text = f"{channel} IPC request {controller.updates} failed: {TIMED_OUT} after {timeout}ms | rc=-110"
-    log(sim, node, "crm_ipc_send", text, "warning")
-    if request is None:
-        log(sim, node, "update_attrd_list", f"Could not update multiple node attributes: {TIMED_OUT} | rc=110", "crit")
+    if request is None:  # The request went to the attribute daemon.
+        _log_attrd_timeout(sim, node)
         finish(sim, node, controller.pid, FATAL)
         return
-    text = f"Couldn't perform lrmd_rsc_exec operation (timeout={timeout}): -110: {TIMED_OUT} (110)"
-    log(sim, node, "lrmd_send_command", text, "error")
-    text = f"Could not initiate {request.operation} action for resource {request.resource} locally"
-    log(sim, node, "do_lrm_rsc_op", f"{text}: {TIMED_OUT} | rc=110", "error")
-    if is_dc(sim, node):
+    _log_executor_timeout(sim, node, request)
+    if is_dc(sim, node):  # The DC stays blocked, and `on_executor_back` reports the failure.
         log(sim, node, "do_log", f"Input I_FAIL received in state {controller.state} from do_lrm_rsc_op", "warning")
         return
-    text = f"Result of {request.operation} operation for {request.resource} on {node}"
-    log(sim, node, "log_executor_event", f"{text}: Internal communication failure ({TIMED_OUT})", "error")
-    log_child(sim, node, "controld", format_recovery_exit(controller.state, "do_lrm_rsc_op", "I_FAIL"))
-    finish(sim, node, controller.pid, 1)
+    _log_controller_exit(sim, node, request, controller.state)
+    finish(sim, node, controller.pid, EXIT_ERROR)
     sim.emit(events.OperationResultRecorded(result=_build_failure(sim, request), host=node), node)
+
+
+def _log_ipc_timeout(sim: Simulation, node: str, channel: str, timeout_ms: int) -> None:
+    request_id = get_controller(sim, node).updates
+    text = f"{channel} IPC request {request_id} failed: {TIMEOUT_TEXT} after {timeout_ms}ms | rc=-110"
+    log(sim, node, "crm_ipc_send", text, "warning")
+
+
+def _log_attrd_timeout(sim: Simulation, node: str) -> None:
+    _log_ipc_timeout(sim, node, "attrd", IPC_TIMEOUT_MS)
+    log(sim, node, "update_attrd_list", f"Could not update multiple node attributes: {TIMEOUT_TEXT} | rc=110", "crit")
+
+
+def _log_executor_timeout(sim: Simulation, node: str, request: OperationRequest) -> None:
+    _log_ipc_timeout(sim, node, "lrmd", request.timeout)
+    text = f"Couldn't perform lrmd_rsc_exec operation (timeout={request.timeout}): -110: {TIMEOUT_TEXT} (110)"
+    log(sim, node, "lrmd_send_command", text, "error")
+    text = f"Could not initiate {request.operation} action for resource {request.resource} locally"
+    log(sim, node, "do_lrm_rsc_op", f"{text}: {TIMEOUT_TEXT} | rc=110", "error")
+
+
+def _log_controller_exit(sim: Simulation, node: str, request: OperationRequest, state: str) -> None:
+    text = f"Result of {request.operation} operation for {request.resource} on {node}"
+    log(sim, node, "log_executor_event", f"{text}: Internal communication failure ({TIMEOUT_TEXT})", "error")
+    log_child(sim, node, "controld", format_recovery_exit(state, "do_lrm_rsc_op", "I_FAIL"))

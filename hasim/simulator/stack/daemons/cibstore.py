@@ -46,19 +46,19 @@ def start_manager(sim: Simulation, node: str) -> None:
     """
     saved = sim.stacks[node].disk
     file = sim.machines[node].find_file(PATH)
-    if saved is None or file is None or str(file.content) != _load_saved(saved):
+    if saved is None or file is None or str(file.content) != _format_for_disk(saved):
         saved = create_empty_cib(sim.dialect, sim.machines[node].os.default_stickiness)
     root = saved.root.with_attributes({"dc-uuid": None, "have-quorum": None})
     update_stack(sim, node, cib=Cib(root).with_section(Element("status")))
 
 
-def _load_saved(cib: Cib) -> str:
+def _format_for_disk(cib: Cib) -> str:
     return cib.with_section(Element("status")).text()
 
 
 def _save(sim: Simulation, nodes: list[str], cib: Cib) -> None:
     """Write the CIB to disk on the given nodes, as the CIB manager does after every configuration change."""
-    text = _load_saved(cib)
+    text = _format_for_disk(cib)
     for name in nodes:
         update_stack(sim, name, disk=cib)
         with suppress(OSError):
@@ -73,11 +73,11 @@ def list_synced_nodes(sim: Simulation, node: str) -> list[str]:
 
 def store(sim: Simulation, node: str, cib: Cib) -> None:
     """Store a changed CIB on every node that shares this node's copy."""
-    save = cib.configuration is not get_cib(sim, node).configuration
+    has_new_configuration = cib.configuration is not get_cib(sim, node).configuration
     nodes = list_synced_nodes(sim, node)
     for name in nodes:
         update_stack(sim, name, cib=cib)
-    if save:
+    if has_new_configuration:
         _save(sim, nodes, cib)
 
 
@@ -87,8 +87,8 @@ def update_status(sim: Simulation, node: str, edit: Callable[[Element], Element]
     status = edit(cib.status)
     if status is cib.status:
         return
-    updates = str(cib.version[2] + 1)
-    store(sim, node, Cib(cib.root.with_attributes({"num_updates": updates})).with_section(status))
+    _, _, updates = cib.version
+    store(sim, node, Cib(cib.root.with_attributes({"num_updates": str(updates + 1)})).with_section(status))
 
 
 def update_root(sim: Simulation, node: str, **values: str) -> None:
@@ -96,8 +96,8 @@ def update_root(sim: Simulation, node: str, **values: str) -> None:
     cib = get_cib(sim, node)
     changes: dict[str, str | None] = {name.replace("_", "-"): value for name, value in values.items()}
     if any(cib.root.get(name) != value for name, value in changes.items()):
-        updates = str(cib.version[2] + 1)
-        store(sim, node, cib.with_root_attributes({**changes, "num_updates": updates}))
+        _, _, updates = cib.version
+        store(sim, node, cib.with_root_attributes({**changes, "num_updates": str(updates + 1)}))
 
 
 def update_configuration(sim: Simulation, node: str, cib: Cib, client: str, user: str, *, rejoin: bool = True) -> bool:
@@ -108,31 +108,36 @@ def update_configuration(sim: Simulation, node: str, cib: Cib, client: str, user
     """
     old = get_cib(sim, node)
     if cib.configuration == old.configuration:
-        if cib.status == old.status and _plain(cib) == _plain(old):
+        if cib.status == old.status and _get_unversioned_attributes(cib) == _get_unversioned_attributes(old):
             return False
         update_status(sim, node, lambda _: cib.status)
         sim.emit(events.StatusChanged(), node)
         return True
-    admin, epoch, _ = old.version
-    wanted = cib.version
-    number = wanted[1] if wanted[0] > admin or wanted[1] > epoch else epoch + 1
-    versions = {"admin_epoch": str(max(admin, wanted[0])), "epoch": str(number), "num_updates": "0"}
-    noted = {
+    old_admin_epoch, old_epoch, _ = old.version
+    admin_epoch, epoch, _ = cib.version
+    if admin_epoch <= old_admin_epoch and epoch <= old_epoch:  # The client has not raised the version itself.
+        epoch = old_epoch + 1
+    versions = {"admin_epoch": str(max(old_admin_epoch, admin_epoch)), "epoch": str(epoch), "num_updates": "0"}
+    authorship = {
         "cib-last-written": _format_last_written(sim),
         "update-origin": node,
         "update-client": client,
         "update-user": user,
     }
-    properties = cib.crm_config != old.crm_config
-    store(sim, node, cib.with_root_attributes({**versions, **noted}))
+    has_new_properties = cib.crm_config != old.crm_config
+    store(sim, node, cib.with_root_attributes({**versions, **authorship}))
     if rejoin and old.status.children and cib.status is not old.status and cib.status != old.status:
         sim.emit(events.StatusReplaced(), node)
-    sim.emit(events.ConfigurationChanged(properties), node)
+    sim.emit(events.ConfigurationChanged(has_new_properties), node)
     return True
 
 
-def _plain(cib: Cib) -> dict[str, str]:
-    return {k: v for k, v in cib.root.attributes.items() if k not in ("epoch", "num_updates", "admin_epoch")}
+def _get_unversioned_attributes(cib: Cib) -> dict[str, str]:
+    return {
+        name: value
+        for name, value in cib.root.attributes.items()
+        if name not in ("epoch", "num_updates", "admin_epoch")
+    }
 
 
 def _format_last_written(sim: Simulation) -> str:

@@ -2,27 +2,29 @@
 
 from __future__ import annotations
 
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.transition import PrimitiveReference
 from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.stack.agents.ocf import ERROR, OK
 from hasim.simulator.stack.daemons import events, executor
 from hasim.simulator.stack.daemons.backlog import requires
 from hasim.simulator.stack.daemons.cibstore import get_cib, update_configuration
 from hasim.simulator.stack.daemons.controller import list_controllers
 from hasim.simulator.stack.daemons.daemon_state import OperationRequest, get_controller, list_peers, update_stack
 from hasim.simulator.stack.daemons.election import put_property
-from hasim.simulator.stack.daemons.executor import COMPLETE, OperationResult
+from hasim.simulator.stack.daemons.executor import OperationResult
 from hasim.simulator.stack.daemons.operation_history import drop_history, drop_recorded_history, get_history
 from hasim.simulator.stack.remote.router_node import find_router_node
 from hasim.simulator.stack.status.records import CleanupRecord
 from hasim.simulator.stack.world import Simulation
 
-REPLY_DELAY_MS = 40
-"""Time in ms from a request to the controller's reply."""
+MESSAGE_DELAY_MS = 20
+"""Time in ms that a request takes to reach a controller, and that its reply takes to return."""
 
 
 def request_delete(sim: Simulation, asker: str, resource: str, node: str) -> None:
     """Ask a node's controller to delete a resource's history and send one reply."""
-    sim.schedule(REPLY_DELAY_MS // 2, events.HistoryDeletionRequested(resource=resource, asker=asker), node)
+    sim.schedule(MESSAGE_DELAY_MS, events.HistoryDeletionRequested(resource=resource, asker=asker), node)
 
 
 @on(events.HistoryDeletionRequested)
@@ -48,9 +50,9 @@ def delete_history(sim: Simulation, event: ScheduledEvent[events.HistoryDeletion
         section = put_property(cib.crm_config, "last-lrm-refresh", str(int(sim.now)))
         if section is not cib.crm_config:
             update_configuration(sim, host, cib.with_section(section), "crmd", "hacluster")
-        else:
+        else:  # A second cleanup within one second leaves the property unchanged.
             sim.emit(events.StatusChanged(), host)
-    sim.schedule(REPLY_DELAY_MS // 2, events.ControllerReplied(), event.data.asker)
+    sim.schedule(MESSAGE_DELAY_MS, events.ControllerReplied(), event.data.asker)
 
 
 @on(events.ControllerReplied)
@@ -61,7 +63,7 @@ def on_reply(sim: Simulation, event: ScheduledEvent[events.ControllerReplied]) -
 
 def request_failure(sim: Simulation, asker: str, reference: PrimitiveReference, node: str) -> None:
     """Ask a node's controller to record a failed ``asyncmon`` operation of a resource."""
-    sim.schedule(REPLY_DELAY_MS // 2, events.ResourceFailureRequested(reference=reference, asker=asker), node)
+    sim.schedule(MESSAGE_DELAY_MS, events.ResourceFailureRequested(reference=reference, asker=asker), node)
 
 
 @on(events.ResourceFailureRequested)
@@ -72,13 +74,21 @@ def record_failure(sim: Simulation, event: ScheduledEvent[events.ResourceFailure
     host = find_router_node(sim, node)
     controller = sim.stacks[host].controller if host else None
     if controller is not None:
-        key = f"0:-1:0:{controller.uuid}"
+        key = f"0:-1:0:{controller.uuid}"  # The transition number is -1, because no transition asked for this.
         request = OperationRequest(
-            reference.id, reference.agent_class, reference.provider, reference.type, "asyncmon", 0, 0, key, 0
+            reference.id,
+            reference.agent_class,
+            reference.provider,
+            reference.type,
+            "asyncmon",
+            interval=0,
+            timeout=0,
+            key=key,
+            target=OK,
         )
-        outcome = OperationResult(request, 1, COMPLETE, "Simulated failure", sim.time, 0)
+        outcome = OperationResult(request, ERROR, ExecutionStatus.DONE, "Simulated failure", sim.time, exec_ms=0)
         sim.emit(events.OperationCompleted(result=outcome), node)
-    sim.schedule(REPLY_DELAY_MS // 2, events.ControllerReplied(), event.data.asker)
+    sim.schedule(MESSAGE_DELAY_MS, events.ControllerReplied(), event.data.asker)
 
 
 def request_reprobe(sim: Simulation, asker: str, node: str | None) -> None:
@@ -86,11 +96,12 @@ def request_reprobe(sim: Simulation, asker: str, node: str | None) -> None:
 
     The requester receives a single reply, from its local controller if that was asked, or else from the first one.
     """
+    # A controller also serves the Pacemaker Remote nodes that it is connected to.
     served = [name for host in list_controllers(sim, asker) for name in (host, *get_controller(sim, host).connections)]
     chosen = [name for name in served if node in (None, name)]
-    first = asker if asker in chosen else next(iter(chosen), "")
+    replier = asker if asker in chosen else next(iter(chosen), "")
     for name in chosen:
-        sim.schedule(REPLY_DELAY_MS // 2, events.ReprobeRequested(asker=asker if name == first else ""), name)
+        sim.schedule(MESSAGE_DELAY_MS, events.ReprobeRequested(asker=asker if name == replier else ""), name)
 
 
 @on(events.ReprobeRequested)
@@ -105,4 +116,4 @@ def delete_all_histories(sim: Simulation, event: ScheduledEvent[events.ReprobeRe
             sim.imported_status = sim.imported_status.without(node, resource)
         sim.emit(events.StatusChanged(), host)
     if event.data.asker:
-        sim.schedule(REPLY_DELAY_MS // 2, events.ControllerReplied(), event.data.asker)
+        sim.schedule(MESSAGE_DELAY_MS, events.ControllerReplied(), event.data.asker)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from hashlib import md5
 
 from hasim.core.cib import Element
 from hasim.core.cib.duration import parse_duration
@@ -30,6 +29,7 @@ from hasim.simulator.stack.daemons.daemon_state import (
 from hasim.simulator.stack.daemons.membership_log import log_initial_membership
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name, fail_controller, get_child_pid
 from hasim.simulator.stack.remote.router_node import find_router_node
+from hasim.simulator.stack.uuids import derive_uuid
 from hasim.simulator.stack.world import Simulation
 
 STARTUP_MS, CIB_RETRY_MS = 130, 1100
@@ -86,12 +86,12 @@ def is_dc(sim: Simulation, node: str) -> bool:
 
 def list_controllers(sim: Simulation, node: str) -> list[str]:
     """Return the nodes of the partition whose controllers have started, by node id."""
-    ranked = []
+    started = []
     for name in list_peers(sim, node):
         controller = sim.stacks[name].controller
         if controller is not None and controller.state != "S_STARTING":
-            ranked.append(name)
-    return ranked
+            started.append(name)
+    return started
 
 
 def find_dc(sim: Simulation, node: str) -> str:
@@ -163,24 +163,20 @@ def track_quorum(sim: Simulation, node: str) -> bool:
 def on_start(sim: Simulation, event: ScheduledEvent[events.ControllerStarted]) -> None:
     """Initialize a new controller process and schedule its connection to the other daemons."""
     node = event.node
-    seed = md5(f"{node} {sim.time} {event.data.pid}".encode(), usedforsecurity=False).hexdigest()
-    uuid = f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
+    uuid = derive_uuid(f"{node} {sim.time} {event.data.pid}")
     update_stack(sim, node, controller=ControllerState(event.data.pid, sim.time, uuid))
     log(sim, node, "main", "Starting Pacemaker controller")
     log(sim, node, "crm_cluster_connect", "Connecting to corosync cluster infrastructure")
-    sim.schedule(
-        STARTUP_MS + (CIB_RETRY_MS if _is_too_early(sim, node) else 0), events.ControllerReady(pid=event.data.pid), node
-    )
+    delay_ms = STARTUP_MS + (CIB_RETRY_MS if _is_cib_manager_restarting(sim, node) else 0)
+    sim.schedule(delay_ms, events.ControllerReady(pid=event.data.pid), node)
 
 
-def _is_too_early(sim: Simulation, node: str) -> bool:
+def _is_cib_manager_restarting(sim: Simulation, node: str) -> bool:
     """Return whether the CIB manager died together with the controller and is still restarting."""
-    launcher, based = (
-        sim.stacks[node].launcher,
-        sim.machines[node].find_process(get_child_pid(sim, node, "based")),
-    )
-    again = launcher is not None and launcher.respawns.get("based", 0) > 0
-    return again and (based is None or sim.time - based.started < STARTUP_MS)
+    launcher = sim.stacks[node].launcher
+    based = sim.machines[node].find_process(get_child_pid(sim, node, "based"))
+    was_respawned = launcher is not None and launcher.respawns.get("based", 0) > 0
+    return was_respawned and (based is None or sim.time - based.started < STARTUP_MS)
 
 
 @on(events.ControllerReady)
@@ -216,21 +212,25 @@ def add_nodes(sim: Simulation, node: str) -> None:
     if corosync is None:
         return
     cib = get_cib(sim, node)
-    known = {element.id for element in cib.nodes.children}
-    names = {seen.node_id: name for name, seen in corosync.seen.items()}
+    configured_ids = {element.id for element in cib.nodes.children}
+    names = {peer.node_id: name for name, peer in corosync.seen.items()}
     for entry in corosync.conf.nodes:
         if entry.node_id:
             machines = (name for name in sim.nodes if is_entry_for(sim, node, entry, name))
             names.setdefault(entry.node_id, next(machines, entry.name or entry.address))
-    new = [Element("node", {"id": str(i), "uname": names[i]}) for i in sorted(names) if str(i) not in known]
-    current = {str(i): name for i, name in names.items() if name in sim.machines}
+    added = [
+        Element("node", {"id": str(node_id), "uname": names[node_id]})
+        for node_id in sorted(names)
+        if str(node_id) not in configured_ids
+    ]
+    machine_names = {str(node_id): name for node_id, name in names.items() if name in sim.machines}
     kept = tuple(
-        element.with_attributes({"uname": current[element.id]}) if element.id in current else element
+        element.with_attributes({"uname": machine_names[element.id]}) if element.id in machine_names else element
         for element in cib.nodes.children
-        if element.id in current or element.get("uname") not in current.values()
+        if element.id in machine_names or element.get("uname") not in machine_names.values()
     )
-    if new or kept != cib.nodes.children:
-        section = cib.nodes.with_children((*kept, *new))
+    if added or kept != cib.nodes.children:
+        section = cib.nodes.with_children((*kept, *added))
         epoch = str(cib.version[1] + 1)
         store(sim, node, cib.with_section(section).with_root_attributes({"epoch": epoch, "num_updates": "0"}))
 
@@ -277,7 +277,7 @@ def shutdown(sim: Simulation, event: ScheduledEvent[events.ControllerShutdownReq
             request_shutdown(sim, node)
             return
         if controller.state == "S_ELECTION" or is_dc(sim, node):
-            return
+            return  # The request is made at the end of the join round.
     sim.schedule(EXIT_DELAY_MS, events.ControllerExitDue(controller.pid), node)
 
 

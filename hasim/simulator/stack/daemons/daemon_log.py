@@ -40,8 +40,8 @@ def write_corosync_log(
     sim: Simulation, node: str, logging: ConfSection, pid: int, subsystem: str, text: str, severity: str
 ) -> None:
     """Write a message of a corosync process to the destinations in a ``logging`` section."""
-    old = sim.dialect.has_corosync_2
-    sender = f"corosync{severity:<6}" if old else f"corosync {severity:<7}"
+    is_corosync_2 = sim.dialect.has_corosync_2
+    sender = f"corosync{severity:<6}" if is_corosync_2 else f"corosync {severity:<7}"
     line = f"{format_timestamp(sim)} [{pid}] {node} {sender} [{subsystem:<6}] {text}"
     if logfile := read_logfile(logging):
         append_log(sim, node, logfile, line)

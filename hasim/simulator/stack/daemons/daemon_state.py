@@ -70,6 +70,17 @@ class CorosyncState:
     """The (node, link number) pairs that are known to be down. Tracked only for nodes with redundant links."""
 
     @property
+    def has_ring(self) -> bool:
+        """Whether Corosync has finished starting, which it does by forming its first ring."""
+        _, sequence = self.ring
+        return sequence != 0
+
+    @property
+    def member_ids(self) -> list[int]:
+        """The node IDs of the members, in the order of ``members``."""
+        return [self.seen[name].node_id for name in self.members]
+
+    @property
     def is_quorum_withheld(self) -> bool:
         """Whether the votes would be enough for quorum, were it not for wait_for_all."""
         return self.waiting and self.total >= self.quorum
@@ -117,6 +128,16 @@ class OperationRequest:
     meta: Mapping[str, str] = field(default_factory=dict)
     call: int = 0
     lock_time: str = ""
+
+    @property
+    def is_probe(self) -> bool:
+        """Whether the operation is a probe, which is a monitor without an interval."""
+        return self.operation == "monitor" and self.interval == 0
+
+    @property
+    def primitive_id(self) -> str:
+        """The resource's ID without the instance number of a unique clone, such as ``app`` for ``app:1``."""
+        return self.resource.partition(":")[0]
 
     @property
     def name(self) -> str:
@@ -250,11 +271,11 @@ class ActiveTransition:
 def create_active_transition(number: int, graph: Transition, source: str) -> ActiveTransition:
     """Return the initial execution state of a transition."""
     followers: dict[int, list[int]] = {}
-    for place, synapse in enumerate(graph.synapses):
-        for number_before in synapse.inputs:
-            followers.setdefault(number_before, []).append(place)
-    frozen = {action_id: tuple(places) for action_id, places in followers.items()}
-    return ActiveTransition(number, graph, source, frozen, frozenset(range(len(graph.synapses))))
+    for index, synapse in enumerate(graph.synapses):
+        for input_id in synapse.inputs:
+            followers.setdefault(input_id, []).append(index)
+    frozen = {action_id: tuple(indexes) for action_id, indexes in followers.items()}
+    return ActiveTransition(number, graph, source, followers=frozen, open=frozenset(range(len(graph.synapses))))
 
 
 @dataclass(frozen=True, slots=True)

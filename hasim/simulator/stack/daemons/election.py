@@ -44,6 +44,8 @@ JOIN_DELAY_MS, REJOIN_DELAY_MS = 1050, 110
 NEW_CONTROLLER_AGE_MS = 2000
 POST_JOIN_DELAY_MS, POST_TAKEOVER_DELAY_MS, POST_LOSS_DELAY_MS = 60, 1000, 1000
 """Time in ms until the scheduler runs after a join, after a takeover by a new DC, and after the loss of a node."""
+POST_NONMEMBER_LOSS_DELAY_MS = 10
+"""The same after the loss of a node that had not joined the DC, or had already left it."""
 BUILDS = {Dialect.V1_1: "f14e36f", Dialect.V2_1: "2.1.5-a3f44794f94", Dialect.V3_0: "3.0.2"}
 _PACKAGES = {Dialect.V1_1: "1.1.21-1.el7"}
 """The default package release for dialects whose version string includes it."""
@@ -60,8 +62,8 @@ def on_controller_ready(sim: Simulation, event: ScheduledEvent[events.Controller
     if dc:
         _integrate(sim, dc)
         return
-    number = sim.schedule(get_dc_deadtime(sim, node), events.DcDeadtimeExpired(get_controller(sim, node).pid), node)
-    set_controller(sim, node, timer=number)
+    timer = sim.schedule(get_dc_deadtime(sim, node), events.DcDeadtimeExpired(get_controller(sim, node).pid), node)
+    set_controller(sim, node, timer=timer)
 
 
 @on(events.DcDeadtimeExpired)
@@ -70,13 +72,8 @@ def on_deadtime_expired(sim: Simulation, event: ScheduledEvent[events.DcDeadtime
     """Start an election if a controller has found no DC within `dc-deadtime`."""
     controller = sim.stacks[event.node].controller
     if controller and controller.timer == event.number and controller.state == "S_PENDING":
-        log(
-            sim,
-            event.node,
-            "do_log",
-            "Input I_DC_TIMEOUT received in state S_PENDING from crm_timer_popped",
-            "warning",
-        )
+        text = "Input I_DC_TIMEOUT received in state S_PENDING from crm_timer_popped"
+        log(sim, event.node, "do_log", text, "warning")
         hold_election(sim, event.node)
 
 
@@ -86,6 +83,7 @@ def hold_election(sim: Simulation, node: str, why: str = "") -> None:
         sim.cancel(get_controller(sim, name).timer)
         if not is_dc(sim, name):
             set_state(sim, name, "S_ELECTION", why)
+    # Several nodes may call for the election, but its votes are counted once.
     if not any(event.node in list_controllers(sim, node) for event in sim.list_pending(events.ElectionCountDue)):
         sim.schedule(ELECTION_DELAY_MS, events.ElectionCountDue(), node)
 
@@ -112,9 +110,15 @@ def restart_election(sim: Simulation, event: ScheduledEvent[events.StatusReplace
         write_all(sim, event.node)
 
 
+def _get_join_delay(sim: Simulation, dc: str) -> int:
+    """Return the duration in ms of a join round, which is longer if a controller has just started."""
+    ages = (sim.time - get_controller(sim, name).started for name in list_controllers(sim, dc))
+    return JOIN_DELAY_MS if any(age < NEW_CONTROLLER_AGE_MS for age in ages) else REJOIN_DELAY_MS
+
+
 def _take_over(sim: Simulation, dc: str) -> None:
+    """Make the winner of an election the DC. Any other DC steps down, and all controllers must join again."""
     members = list_controllers(sim, dc)
-    is_new = any(sim.time - get_controller(sim, name).started < NEW_CONTROLLER_AGE_MS for name in members)
     for name in members:
         if is_dc(sim, name) and name != dc:
             set_state(sim, name, "S_RELEASE_DC")
@@ -125,7 +129,7 @@ def _take_over(sim: Simulation, dc: str) -> None:
     set_state(sim, dc, "S_INTEGRATION")
     _drop_dc_work(sim, dc)
     sim.record(DcElectionRecord(sim.time, dc, f"{dc} was elected DC", dc=dc))
-    sim.schedule(JOIN_DELAY_MS if is_new else REJOIN_DELAY_MS, events.JoinRoundEndDue(takeover=True), dc)
+    sim.schedule(_get_join_delay(sim, dc), events.JoinRoundEndDue(takeover=True), dc)
 
 
 def _drop_dc_work(sim: Simulation, node: str) -> None:
@@ -140,8 +144,7 @@ def _integrate(sim: Simulation, dc: str) -> None:
     """Start a join round to integrate nodes under an existing DC."""
     set_state(sim, dc, "S_INTEGRATION")
     abort(sim, dc, "Node join", delay=None)
-    is_new = any(sim.time - get_controller(sim, n).started < NEW_CONTROLLER_AGE_MS for n in list_controllers(sim, dc))
-    sim.schedule(JOIN_DELAY_MS if is_new else REJOIN_DELAY_MS, events.JoinRoundEndDue(takeover=False), dc)
+    sim.schedule(_get_join_delay(sim, dc), events.JoinRoundEndDue(takeover=False), dc)
 
 
 @on(events.JoinRoundEndDue)
@@ -152,26 +155,29 @@ def join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None
     if not is_dc(sim, dc):
         return
     members = [name for name in list_controllers(sim, dc) if sim.stacks[name].cib is not None]
-    new = [name for name in members if not get_controller(sim, name).joined]
+    newcomers = [name for name in members if not get_controller(sim, name).joined]
     set_state(sim, dc, "S_FINALIZE_JOIN")
     source = cibstore.find_newest(sim, members, dc)
-    replaced = len({id(sim.stacks[name].cib) for name in members}) > 1
-    if replaced:
+    # Synchronized copies are one object.
+    have_copies_diverged = len({id(sim.stacks[name].cib) for name in members}) > 1
+    if have_copies_diverged:
         text = f"Finalizing join for {len(members)} nodes (sync'ing CIB from {source})"
         log(sim, dc, "do_dc_join_finalize", text)
         cibstore.synchronize(sim, members, source)
     set_controller(sim, dc, expected_members=get_controller(sim, dc).expected_members | set(members))
-    for name in new:
+    for name in newcomers:
         expected = get_controller(sim, name).expected_members | {dc}
         set_controller(sim, name, joined=True, dc=dc, expected_members=expected)
         if name != dc:
             set_state(sim, name, "S_NOT_DC")
             sim.record(JoinRecord(sim.time, name, f"{name} joined the cluster (DC: {dc})", dc=dc))
     add_nodes(sim, dc)
-    bare = not cibstore.get_cib(sim, dc).status.children
+    was_status_empty = not cibstore.get_cib(sim, dc).status.children
     _announce_dc(sim, dc, event.data.takeover)
-    _write_states(sim, dc, members, members if source != dc else new)
-    _write_attributes(sim, dc, new, replaced or bare)
+    # If the DC has adopted another node's CIB, the histories in it may be stale for any member.
+    reporting = members if source != dc else newcomers
+    _write_states(sim, dc, members, reporting)
+    _write_attributes(sim, dc, newcomers, have_copies_diverged or was_status_empty)
     abort(sim, dc, "Peer Cancelled", delay=POST_TAKEOVER_DELAY_MS if event.data.takeover else POST_JOIN_DELAY_MS)
 
 
@@ -184,6 +190,7 @@ def _announce_dc(sim: Simulation, dc: str, takeover: bool) -> None:
 
 
 def _add_dc_properties(sim: Simulation, dc: str) -> Cib:
+    """Return the CIB with the cluster properties that the DC itself maintains."""
     cib = cibstore.get_cib(sim, dc)
     wanted = {
         "have-watchdog": "false" if sim.stacks[dc].sbd is None else "true",
@@ -211,13 +218,13 @@ def put_property(config: Element, name: str, value: str) -> Element:
     first = sets[0] if sets else Element("cluster_property_set", {"id": "cib-bootstrap-options"})
     holder = next((element for element in sets if any(p.get("name") == name for p in element.all("nvpair"))), first)
     old = next((pair for pair in holder.all("nvpair") if pair.get("name") == name), None)
-    if old is not None and old.get("value") == value:
+    if old is None:
+        changed = holder.with_child(Element("nvpair", {"id": f"{holder.id}-{name}", "name": name, "value": value}))
+    elif old.get("value") == value:
         return config
-    new = Element("nvpair", {"id": f"{holder.id}-{name}", "name": name, "value": value})
-    if old is not None:
+    else:
         new = old.with_attributes({"value": value})
-    pairs = holder.with_children(new if element is old else element for element in holder.children)
-    changed = pairs if old is not None else holder.with_child(new)
+        changed = holder.with_children(new if element is old else element for element in holder.children)
     if holder in sets:
         return config.with_children(changed if element is holder else element for element in config.children)
     return config.with_child(changed)
@@ -233,29 +240,30 @@ def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) 
     A node that left together with the old DC and never joined the new DC is expected to be down. It is not unclean, and
     is fenced only if resources may be running there (`join_make_offer` in daemons/controld/controld_join_dc.c).
     """
-    last = dc if sim.dialect.publishes_feature_sets else ""
-    ids = {get_node_id(sim, name): name for name in sorted(members, key=lambda name: name == last)}
-    others = [
+    last_member = dc if sim.dialect.publishes_feature_sets else ""
+    names_by_id = {get_node_id(sim, name): name for name in sorted(members, key=lambda name: name == last_member)}
+    absent_states = [
         element
         for element in cibstore.get_cib(sim, dc).status.all("node_state")
-        if element.id not in ids and not is_remote(element)
+        if element.id not in names_by_id and not is_remote(element)
     ]
-    for state in others:
+    for state in absent_states:
         _record_lost_counts(sim, state)
-    own = get_controller(sim, dc)
-    unexpected = own.lost - own.expected_members
+    controller = get_controller(sim, dc)
+    never_joined = controller.lost - controller.expected_members
 
     def edit(section: Element) -> Element:
-        for node_id, name in ids.items():
-            values = {"uname": name} | _build_presence_attributes(sim, True) | {"join": "member", "expected": "member"}
+        for node_id, name in names_by_id.items():
+            presence = _build_presence_attributes(sim, present=True)
+            values = {"uname": name} | presence | {"join": "member", "expected": "member"}
             section = status_edits.put_state(section, node_id, values)
             if name in new:
                 history = get_controller(sim, name).history
                 if is_shutdown_lock_enabled(sim, dc):
                     history = {**status_edits.find_locked_histories(section, node_id), **history}
                 section = status_edits.put_section(section, node_id, "lrm", status_edits.build_lrm(node_id, history))
-        for state in others:
-            section = _mark_down(sim, dc, section, state, state.get("uname") in unexpected)
+        for state in absent_states:
+            section = _mark_down(sim, dc, section, state, state.get("uname") in never_joined)
         return section
 
     cibstore.update_status(sim, dc, edit)
@@ -266,13 +274,21 @@ def _build_presence_attributes(sim: Simulation, present: bool) -> dict[str, str 
     if sim.dialect.records_membership_time:
         since = str(int(sim.now)) if present else "0"
         return {"in_ccm": since, "crmd": since, "crm-debug-origin": "do_state_transition"}
-    word = {"in_ccm": "true" if present else "false", "crmd": "online" if present else "offline"}
-    return {**word, "crm-debug-origin": "do_state_transition"}
+    values = {"in_ccm": "true" if present else "false", "crmd": "online" if present else "offline"}
+    return {**values, "crm-debug-origin": "do_state_transition"}
 
 
-def _mark_down(sim: Simulation, dc: str, section: Element, state: Element, unexpected: bool) -> Element:
+def _build_down_attributes(sim: Simulation, is_expected_down: bool) -> dict[str, str | None]:
+    """Return the node_state attributes of a node that has left. Unless that was expected, the node is unclean."""
+    values = _build_presence_attributes(sim, present=False) | {"join": "down"}
+    if is_expected_down:
+        values["expected"] = "down"
+    return values
+
+
+def _mark_down(sim: Simulation, dc: str, section: Element, state: Element, is_expected_down: bool) -> Element:
     """Record that a node has no controller. It remains a member while its Corosync is in the ring."""
-    values = _build_presence_attributes(sim, False) | {"join": "down"} | ({"expected": "down"} if unexpected else {})
+    values = _build_down_attributes(sim, is_expected_down)
     if state.get("uname") in get_corosync(sim, dc).members and state.get("in_ccm"):
         del values["in_ccm"]
     section = status_edits.put_state(section, state.id, values)
@@ -316,6 +332,7 @@ def on_membership_change(sim: Simulation, event: ScheduledEvent[events.Membershi
 
 
 def _handle_as_dc(sim: Simulation, dc: str, event: ScheduledEvent[events.MembershipChanged]) -> None:
+    """Record lost nodes and the quorum, and integrate new nodes. If partitions have merged, elect a single DC."""
     rivals = [name for name in event.data.joined if name != dc and is_dc(sim, name)]
     for name in rivals:
         log(sim, dc, "crmd_ha_msg_filter", f"Another DC detected: {name} (op=noop)", "warning")
@@ -323,16 +340,13 @@ def _handle_as_dc(sim: Simulation, dc: str, event: ScheduledEvent[events.Members
         record_node_loss(sim, dc, name)
     if event.data.quorum_changed:
         quorate = get_corosync(sim, dc).quorate
-        sim.record(
-            QuorumRecord(
-                sim.time, dc, f"the partition with {dc} has {'quorum' if quorate else 'no quorum'}", quorate=quorate
-            )
-        )
+        quorum = "quorum" if quorate else "no quorum"
+        sim.record(QuorumRecord(sim.time, dc, f"the partition with {dc} has {quorum}", quorate=quorate))
         cibstore.update_root(sim, dc, have_quorum="1" if quorate else "0")
         abort(sim, dc, "Quorum change", delay=POST_JOIN_DELAY_MS)
     if rivals:
         hold_election(sim, dc)
-    elif any(n in list_controllers(sim, dc) and not get_controller(sim, n).joined for n in event.data.joined):
+    elif any(node in list_controllers(sim, dc) and not get_controller(sim, node).joined for node in event.data.joined):
         _integrate(sim, dc)
 
 
@@ -347,8 +361,8 @@ def record_node_loss(sim: Simulation, dc: str, name: str, *, process_only: bool 
         return
     was_up = state.get("join") == "member"
     _record_lost_counts(sim, state)
-    values = _build_presence_attributes(sim, False) | {"join": "down"} | ({"expected": "down"} if orderly else {})
-    if process_only:
+    values = _build_down_attributes(sim, is_expected_down=orderly)
+    if process_only:  # Corosync still runs there, so the node stays a member.
         values["in_ccm"] = state.get("in_ccm") or "true"
 
     def edit(section: Element) -> Element:
@@ -361,21 +375,14 @@ def record_node_loss(sim: Simulation, dc: str, name: str, *, process_only: bool 
         text = f"Stonith/shutdown of node {name} was not expected"
         log(sim, dc, "peer_update_callback", text, "warning")
     if was_up:
-        sim.record(
-            NodeLossRecord(
-                sim.time,
-                name,
-                f"{dc} confirmed that {name} left the cluster" if orderly else f"{dc} detected the loss of {name}",
-                orderly=orderly,
-                dc=dc,
-            )
-        )
-    abort(sim, dc, "Node failure", delay=POST_LOSS_DELAY_MS if was_up else 10)
+        text = f"{dc} confirmed that {name} left the cluster" if orderly else f"{dc} detected the loss of {name}"
+        sim.record(NodeLossRecord(sim.time, name, text, orderly=orderly, dc=dc))
+    abort(sim, dc, "Node failure", delay=POST_LOSS_DELAY_MS if was_up else POST_NONMEMBER_LOSS_DELAY_MS)
 
 
 def _find_node_id(sim: Simulation, dc: str, name: str) -> str:
-    seen = get_corosync(sim, dc).seen.get(name)
-    return str(seen.node_id) if seen else name
+    peer = get_corosync(sim, dc).seen.get(name)
+    return str(peer.node_id) if peer else name
 
 
 def _record_lost_counts(sim: Simulation, state: Element) -> None:
@@ -383,7 +390,8 @@ def _record_lost_counts(sim: Simulation, state: Element) -> None:
     pairs = state.find("transient_attributes", "instance_attributes")
     host = state.get("uname") or ""
     names = [pair.get("name") or "" for pair in pairs.children] if pairs is not None else []
-    for resource in dict.fromkeys(name.resource for name in map(parse_name, names) if name and name.is_count):
+    fail_counts = [failure for failure in map(parse_name, names) if failure and failure.is_count]
+    for resource in dict.fromkeys(failure.resource for failure in fail_counts):
         text = f"fail count of {resource} on {host} was discarded"
         sim.record(FailCountRecord(sim.time, host, text, resource=resource, value=0, cause="lost", forgotten=True))
 
@@ -392,16 +400,16 @@ def _record_lost_counts(sim: Simulation, state: Element) -> None:
 @requires("controld", "corosync", nodes=list_event_dc)
 def on_controller_exit(sim: Simulation, event: ScheduledEvent[events.ControllerExited]) -> None:
     """Handle the exit of a controller whose node is still a member. Its peers detect the exit immediately."""
-    node, gone = event.node, event.data.controller
-    rest = list_controllers(sim, node)
-    if not rest:
+    node, exited = event.node, event.data.controller
+    survivors = list_controllers(sim, node)
+    if not survivors:
         return
     dc = find_dc(sim, node)
     if dc:
-        if gone.joined:
-            record_node_loss(sim, dc, node, process_only=True, orderly=gone.stopping and not gone.escalated)
+        if exited.joined:
+            record_node_loss(sim, dc, node, process_only=True, orderly=exited.stopping and not exited.escalated)
         return
-    if any(get_controller(sim, name).dc == node for name in rest):
-        for name in rest:
+    if any(get_controller(sim, name).dc == node for name in survivors):
+        for name in survivors:
             log(sim, name, "peer_update_callback", f"Our peer on the DC ({node}) is dead")
-        hold_election(sim, rest[0], "I_ELECTION C_CRMD_STATUS_CALLBACK peer_update_callback")
+        hold_election(sim, survivors[0], "I_ELECTION C_CRMD_STATUS_CALLBACK peer_update_callback")

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 
 from hasim.core.cib import Unsupported
 from hasim.core.cib.value_parsing import parse_integer
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.packages.executables import AGENTS
 from hasim.simulator.stack.agents import (
@@ -40,8 +41,10 @@ from hasim.simulator.stack.support.unsupported import get_agent_path
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
 
-COMPLETE, CANCELED, TIMED_OUT, MISSING, NOT_CONNECTED = 0, 1, 2, 7, 8
-"""Execution statuses, as stored in the op-status attribute of the history."""
+CANCELED = 1
+"""The execution status of a canceled operation. `ExecutionStatus` has the others."""
+NO_CALL_ID = -1
+"""The call ID of an operation that no executor has accepted."""
 INSUFFICIENT_PRIVILEGES = 4
 """The exit status if the agent file is not executable."""
 KILL_DELAY_MS = 3
@@ -75,28 +78,29 @@ def get_executor(sim: Simulation, node: str) -> ExecutorState | None:
 
 
 def submit(sim: Simulation, node: str, request: OperationRequest, *, known: bool = True) -> int:
-    """Accept an operation and return its call ID, or -1 if no executor is running.
+    """Accept an operation and return its call ID, or `NO_CALL_ID` if no executor is running.
 
     ``known`` is False for the first operation of a resource.
     """
     executor = get_executor(sim, node)
     if executor is None:
-        return -1
-    call = executor.next_call + (0 if known else REGISTRATION_CALL_IDS)
-    request = replace(request, call=call)
-    executor = replace(executor, next_call=call + 1)
+        return NO_CALL_ID
+    call_id = executor.next_call + (0 if known else REGISTRATION_CALL_IDS)
+    request = replace(request, call=call_id)
+    executor = replace(executor, next_call=call_id + 1)
     if is_postponed(request):
+        # The operation waits as a recurring one, so that it does not hold up others of its resource.
         sim.cancel(executor.recurring.get(request.name, RecurringMonitor(request)).event)
         delay = _get_start_delay(request)
-        number = sim.schedule(delay, events.MonitorDue(request.name), node)
-        waiting = RecurringMonitor(request, number, last_run_at=sim.time + delay)
+        timer = sim.schedule(delay, events.MonitorDue(request.name), node)
+        waiting = RecurringMonitor(request, timer, last_run_at=sim.time + delay)
         update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: waiting}))
     elif request.resource in executor.in_flight:
         update_stack(sim, node, executor=replace(executor, queue=(*executor.queue, request)))
     else:
         update_stack(sim, node, executor=executor)
-        _begin(sim, node, request)
-    return call
+        _begin_operation(sim, node, request)
+    return call_id
 
 
 def _get_start_delay(request: OperationRequest) -> int:
@@ -114,8 +118,9 @@ def resume_recurring(sim: Simulation, node: str, request: OperationRequest, rc: 
     executor = get_executor(sim, node)
     if executor is not None:
         # The last run is in the past, so settling must wait for the next one.
-        kept = RecurringMonitor(request, _schedule_recurring(sim, node, request, 0), rc, status, "", sim.time - 1)
-        update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
+        timer = _schedule_recurring(sim, node, request, exec_ms=0)
+        monitor = RecurringMonitor(request, timer, rc, status, last_run_at=sim.time - 1)
+        update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: monitor}))
 
 
 def cancel(sim: Simulation, node: str, resource: str, name: str = "") -> list[OperationRequest]:
@@ -123,15 +128,19 @@ def cancel(sim: Simulation, node: str, resource: str, name: str = "") -> list[Op
     executor = get_executor(sim, node)
     if executor is None:
         return []
-    chosen = [r for r in executor.recurring.values() if r.request.resource == resource and name in ("", r.request.name)]
-    for monitor in chosen:
+    canceled = [
+        monitor
+        for monitor in executor.recurring.values()
+        if monitor.request.resource == resource and name in ("", monitor.request.name)
+    ]
+    for monitor in canceled:
         sim.cancel(monitor.event)
-    names = {monitor.request.name for monitor in chosen}
+    names = {monitor.request.name for monitor in canceled}
     kept = {key: monitor for key, monitor in executor.recurring.items() if key not in names}
-    call = executor.next_call + len(chosen)
-    update_stack(sim, node, executor=replace(executor, recurring=kept, next_call=call))
+    next_call = executor.next_call + len(canceled)
+    update_stack(sim, node, executor=replace(executor, recurring=kept, next_call=next_call))
     _abandon_operation(sim, node, resource, names)
-    return [monitor.request for monitor in chosen]
+    return [monitor.request for monitor in canceled]
 
 
 @on(events.ControllerExited)
@@ -169,18 +178,18 @@ def unregister(sim: Simulation, node: str, resource: str) -> None:
         update_stack(sim, node, executor=replace(executor, queue=rest))
 
 
-def _begin(sim: Simulation, node: str, request: OperationRequest, *, repeat: bool = False) -> None:
+def _begin_operation(sim: Simulation, node: str, request: OperationRequest, *, repeat: bool = False) -> None:
     """Run an operation. The first run waits for the start delay, which does not count toward the timeout."""
     delay = 0 if repeat else _get_start_delay(request)
-    flight = InFlightOperation(request, sim.time + delay, 0, "", repeat)
+    flight = InFlightOperation(request, started_at=sim.time + delay, event=0, repeat=repeat)
     if delay:
-        number = sim.schedule(delay, events.AgentStepDue(request.resource), node)
-        _set_in_flight(sim, node, replace(flight, event=number))
+        timer = sim.schedule(delay, events.AgentStepDue(request.resource), node)
+        _set_in_flight(sim, node, replace(flight, event=timer))
     else:
-        _advance(sim, node, flight)
+        _run_agent_step(sim, node, flight)
 
 
-def _advance(sim: Simulation, node: str, flight: InFlightOperation) -> None:
+def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> None:
     """Call the agent once, and schedule its next step or the timeout, whichever is earlier."""
     request = flight.request
     outcome = (
@@ -190,22 +199,23 @@ def _advance(sim: Simulation, node: str, flight: InFlightOperation) -> None:
     )
     if outcome.observation:
         flight = replace(flight, observation=outcome.observation)
-    left = flight.started_at + request.timeout - sim.time
-    if request.timeout and outcome.after > left:
-        number = sim.schedule(left + KILL_DELAY_MS, events.OperationTimeout(request.resource), node)
+    remaining_ms = flight.started_at + request.timeout - sim.time
+    if request.timeout and outcome.after > remaining_ms:
+        timer = sim.schedule(remaining_ms + KILL_DELAY_MS, events.OperationTimeout(request.resource), node)
         note = outcome.note if isinstance(outcome, ActionPending) else ""
-        _set_in_flight(sim, node, replace(flight, event=number, note=note))
+        _set_in_flight(sim, node, replace(flight, event=timer, note=note))
     elif isinstance(outcome, ActionPending):
-        number = sim.schedule(outcome.after, events.AgentStepDue(request.resource), node)
-        _set_in_flight(sim, node, replace(flight, event=number, phase=outcome.phase, progress=outcome.progress))
+        timer = sim.schedule(outcome.after, events.AgentStepDue(request.resource), node)
+        _set_in_flight(sim, node, replace(flight, event=timer, phase=outcome.phase, progress=outcome.progress))
     else:
         exited = events.AgentExited(request.resource, outcome.rc, outcome.reason, outcome.status)
-        number = sim.schedule(outcome.after, exited, node)
+        timer = sim.schedule(outcome.after, exited, node)
         inspected = sim.machines[node], sim.network
-        _set_in_flight(sim, node, replace(flight, event=number, is_volatile=outcome.is_volatile, inspected=inspected))
+        _set_in_flight(sim, node, replace(flight, event=timer, is_volatile=outcome.is_volatile, inspected=inspected))
 
 
 def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> ActionOutcome:
+    """Run the next phase of an action. An error in the agent fails the operation instead of the simulation."""
     request = flight.request
     names = request.agent_class, request.provider, request.type
     if not flight.phase:
@@ -224,18 +234,18 @@ def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> Action
 
 def _repeat_imported_failure(sim: Simulation, node: str, request: OperationRequest) -> ActionResult | None:
     """Reproduce a failure of this operation from the imported status, because its real cause is unknown."""
-    known = (
-        sim.imported_status.failures.get((node, request.resource, request.operation)) if not request.interval else None
-    )
-    if known is None:
+    if request.interval:
         return None
-    after = request.timeout + 1 if known.status == TIMED_OUT else known.exec_ms
-    return ActionResult(known.rc, known.reason, after, known.status)
+    failure = sim.imported_status.failures.get((node, request.resource, request.operation))
+    if failure is None:
+        return None
+    duration_ms = request.timeout + 1 if failure.status == ExecutionStatus.TIMEOUT else failure.exec_ms
+    return ActionResult(failure.rc, failure.reason, duration_ms, failure.status)
 
 
 def _fail_missing_agent(sim: Simulation, name: str) -> ActionResult:
     reason = f"{name}: No such file or directory" if sim.dialect.explains_missing_agents else ""
-    return ActionResult(NOT_INSTALLED, reason, 1, MISSING)
+    return ActionResult(NOT_INSTALLED, reason, after=1, status=ExecutionStatus.NOT_INSTALLED)
 
 
 def _check_agent_file(sim: Simulation, node: str, flight: InFlightOperation) -> ActionResult | None:
@@ -246,17 +256,17 @@ def _check_agent_file(sim: Simulation, node: str, flight: InFlightOperation) -> 
     """
     request = flight.request
     agent = find_agent(request.agent_class, request.provider, request.type, sim.stub_agents)
-    packaged = request.type in AGENTS.get(request.provider, ()) or (agent is not None and not agent.has_metadata)
-    if request.agent_class != "ocf" or not packaged or flight.phase in ScriptAgent.phases:
+    needs_file = request.type in AGENTS.get(request.provider, ()) or (agent is not None and not agent.has_metadata)
+    if request.agent_class != "ocf" or not needs_file or flight.phase in ScriptAgent.phases:
         return None
     path = get_agent_path(request.agent_class, request.provider, request.type) or ""
     file = sim.machines[node].find_file(path)
     if file is None:
         return _fail_missing_agent(sim, path if flight.repeat else request.type)
-    if file.mode & 0o111:
+    if file.is_executable:
         return None
     reason = "Child process was unable to execute file" if sim.dialect.explains_missing_agents else ""
-    return ActionResult(INSUFFICIENT_PRIVILEGES, reason, 10)
+    return ActionResult(INSUFFICIENT_PRIVILEGES, reason, after=10)
 
 
 def _set_in_flight(sim: Simulation, node: str, flight: InFlightOperation) -> None:
@@ -280,7 +290,7 @@ def on_agent_step(sim: Simulation, event: ScheduledEvent[events.AgentStepDue]) -
     """Resume the agent after the delay that it requested."""
     flight = _get_in_flight(sim, event)
     if flight:
-        _advance(sim, event.node, flight)
+        _run_agent_step(sim, event.node, flight)
 
 
 @on(events.AgentExited)
@@ -302,12 +312,13 @@ def on_timeout(sim: Simulation, event: ScheduledEvent[events.OperationTimeout]) 
         limit = f"{timeout // 1000}s" if timeout >= 1000 else f"{timeout}ms"
         kind = "Fence" if flight.request.agent_class == "stonith" else "Resource"
         reason = flight.note or f"{kind} agent did not complete within {limit}"
-        _complete_operation(sim, event.node, flight, 1, TIMED_OUT, reason)
+        _complete_operation(sim, event.node, flight, ERROR, ExecutionStatus.TIMEOUT, reason)
 
 
 def _complete_operation(
     sim: Simulation, node: str, flight: InFlightOperation, rc: int, status: int, reason: str
 ) -> None:
+    """End an operation, report its result unless a monitor has merely repeated it, and start the next one."""
     executor = get_executor(sim, node)
     if executor is None:
         return
@@ -318,8 +329,8 @@ def _complete_operation(
     result = OperationResult(
         request, rc, status, reason, flight.started_at, duration, flight.repeat, flight.observation
     )
-    news = _update_recurring(sim, node, flight, result) if request.interval else True
-    if news:
+    should_report = _update_recurring(sim, node, flight, result) if request.interval else True
+    if should_report:
         sim.emit(events.OperationCompleted(result), node)
     _start_next(sim, node, request.resource)
 
@@ -331,16 +342,17 @@ def _update_recurring(sim: Simulation, node: str, flight: InFlightOperation, res
         return False
     request = result.request
     old = executor.recurring.get(request.name)
-    if flight.repeat and old is None:
+    if flight.repeat and old is None:  # The operation was canceled while it ran.
         return False
-    same = old is not None and flight.repeat and (old.rc, old.status) == (result.rc, result.status)
+    is_unchanged = old is not None and flight.repeat and (old.rc, old.status) == (result.rc, result.status)
     if flight.is_volatile or _is_outdated(sim, node, flight):
-        number = sim.schedule(request.interval, events.MonitorDue(request.name), node)
+        # The next result may differ without a further change, so that run must not be skipped.
+        timer = sim.schedule(request.interval, events.MonitorDue(request.name), node)
     else:
-        number = _schedule_recurring(sim, node, request, result.exec_ms)
-    kept = RecurringMonitor(request, number, result.rc, result.status, result.reason, flight.started_at)
-    update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: kept}))
-    return not same
+        timer = _schedule_recurring(sim, node, request, result.exec_ms)
+    monitor = RecurringMonitor(request, timer, result.rc, result.status, result.reason, flight.started_at)
+    update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: monitor}))
+    return not is_unchanged
 
 
 def _is_outdated(sim: Simulation, node: str, flight: InFlightOperation) -> bool:
@@ -368,11 +380,11 @@ def on_recurring_due(sim: Simulation, event: ScheduledEvent[events.MonitorDue]) 
     if executor is None or recurring is None or recurring.event != event.number:
         return
     if recurring.request.resource in executor.in_flight:
-        number = sim.schedule(recurring.request.interval, events.MonitorDue(name=event.data.name), event.node)
-        changed = {**executor.recurring, event.data.name: replace(recurring, event=number)}
+        timer = sim.schedule(recurring.request.interval, events.MonitorDue(name=event.data.name), event.node)
+        changed = {**executor.recurring, event.data.name: replace(recurring, event=timer)}
         update_stack(sim, event.node, executor=replace(executor, recurring=changed))
         return
-    _begin(sim, event.node, recurring.request, repeat=True)
+    _begin_operation(sim, event.node, recurring.request, repeat=True)
 
 
 def _start_next(sim: Simulation, node: str, resource: str) -> None:
@@ -382,4 +394,4 @@ def _start_next(sim: Simulation, node: str, resource: str) -> None:
     if executor and waiting and resource not in executor.in_flight:
         rest = tuple(request for request in executor.queue if request is not waiting)
         update_stack(sim, node, executor=replace(executor, queue=rest))
-        _begin(sim, node, waiting)
+        _begin_operation(sim, node, waiting)

@@ -23,6 +23,8 @@ from hasim.simulator.stack.world import Simulation, World
 
 FREEZABLE_SERVICES = frozenset({"httpd", "apache2", "sbd"})
 """The programs, besides the cluster daemons, for which SIGSTOP is simulated."""
+PAUSE_WARNING_FRACTION = 0.8
+"""The fraction of the token timeout above which Corosync warns that it was paused."""
 
 
 def _get_role(sim: Simulation, name: str) -> str:
@@ -93,7 +95,10 @@ def on_thaw(sim: Simulation, event: ScheduledEvent[ProcessContinued]) -> None:
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     """Retry the events that were deferred for a frozen daemon that has been killed."""
-    if event.data.process.stopped and _unfreeze(sim, event.node, role := _get_role(sim, event.data.name)):
+    if not event.data.process.stopped:
+        return
+    role = _get_role(sim, event.data.name)
+    if _unfreeze(sim, event.node, role):
         # The clients of the attribute daemon survive it, and reconnect to its successor.
         sim.schedule(RESPAWN_DELAY_MS + 1 if role == "attrd" else 0, events.BacklogDue())
 
@@ -122,7 +127,7 @@ def _unfreeze(sim: Simulation, node: str, role: str) -> bool:
 def _resume_corosync(sim: Simulation, node: str, paused: int) -> None:
     """Rejoin after a pause of ``paused`` ms. A node that was dropped from the ring first sees its peers leave."""
     corosync = get_corosync(sim, node)
-    threshold = corosync.conf.token * 0.8
+    threshold = corosync.conf.token * PAUSE_WARNING_FRACTION
     if paused > threshold:
         text = f"Corosync main process was not scheduled (@{int(sim.now * 1000)}) for {paused:.4f} ms"
         advice = f"(threshold is {threshold:.4f} ms). Consider token timeout increase."

@@ -26,7 +26,10 @@ def start_liveness_checks(sim: Simulation, node: str) -> None:
     process = sim.machines[node].find_process(launcher.pid) if launcher else None
     if launcher is None or process is None or sim.stacks[node].frozen.isdisjoint(ROLES):
         return
-    if not any(e.node == node and e.data.pid == launcher.pid for e in sim.list_pending(events.LivenessCheckDue)):
+    if not any(
+        check.node == node and check.data.pid == launcher.pid for check in sim.list_pending(events.LivenessCheckDue)
+    ):
+        # Continue the sequence as if the checks had been running since pacemakerd started.
         turn, elapsed = divmod(sim.time - process.started, CHECK_INTERVAL_MS)
         sim.schedule(CHECK_INTERVAL_MS - elapsed, events.LivenessCheckDue(launcher.pid, turn, is_overdue=False), node)
 
@@ -47,6 +50,7 @@ def check_daemon(sim: Simulation, event: ScheduledEvent[events.LivenessCheckDue]
     if role in stack.frozen and not check.is_overdue:
         sim.schedule(CHECK_TIMEOUT_MS, check._replace(is_overdue=True), node)
         return
+    # Only consecutive failures count, so a daemon that has resumed starts over.
     failures = {name: count for name, count in stack.launcher.failed_checks.items() if name in stack.frozen}
     if role in stack.frozen:
         failures[role] = failures.get(role, 0) + 1
@@ -59,15 +63,20 @@ def check_daemon(sim: Simulation, event: ScheduledEvent[events.LivenessCheckDue]
 
 
 def _handle_failed_check(sim: Simulation, node: str, role: str, count: int) -> None:
+    """Log a daemon's `count`-th failed check in a row, and kill the daemon if that was its last chance."""
     pid, is_last = get_child_pid(sim, node, role), count >= MAX_ATTEMPTS
-    name = f"{daemon_name(sim.dialect, role)}[{pid}]"
+    _log_failed_check(sim, node, f"{daemon_name(sim.dialect, role)}[{pid}]", count, is_last)
+    if is_last and pid:
+        kill(sim, node, pid, KILL)
+
+
+def _log_failed_check(sim: Simulation, node: str, name: str, count: int, is_last: bool) -> None:
     if sim.dialect.has_revised_log_messages:
-        text = f"Subdaemon {name} is unresponsive to IPC after {count} attempt{'s' if count > 1 else ''}"
+        attempts = "attempts" if count > 1 else "attempt"
+        text = f"Subdaemon {name} is unresponsive to IPC after {count} {attempts}"
         end, severity = (" and will now be killed", "crit") if is_last else (" (will recheck later)", "notice")
     else:
         text = f"{name} is unresponsive to ipc after {count} tries"
         killed = " but we found the pid so have it killed that we can restart"
         end, severity = (killed, "error") if is_last else ("", "notice")
     log(sim, node, text + end, severity, "check_next_subdaemon")
-    if is_last and pid:
-        kill(sim, node, pid, KILL)

@@ -18,12 +18,12 @@ PEER_LOGGING_ROLES = ("attrd", "fenced", "based")
 def log_peers(sim: Simulation, event: ScheduledEvent[events.MembershipChanged]) -> None:
     """Log a membership change from every daemon on a node."""
     node, left, joined = event.node, event.data.left, event.data.joined
-    come = [] if joined == (node,) else [name for name in joined if name != node]
+    new_peers = [name for name in joined if name != node]
     if event.data.quorum_changed:
         _log_quorum(sim, node)
     for name in left:
         _log_all_daemons(sim, node, name, "lost")
-    for name in come:
+    for name in new_peers:
         _log_all_daemons(sim, node, name, "member")
 
 
@@ -36,8 +36,8 @@ def log_initial_membership(sim: Simulation, node: str) -> None:
     severity = "notice" if corosync.quorate else "warning"
     _log_peer_state(sim, node, "controld", "pcmk__corosync_quorum_connect", message, severity)
     for name in corosync.members:
-        number = corosync.seen[name].node_id
-        text = f"Node {name} state is now member | nodeid={number} previous=unknown source=quorum_notification_cb"
+        node_id = corosync.seen[name].node_id
+        text = f"Node {name} state is now member | nodeid={node_id} previous=unknown source=quorum_notification_cb"
         _log_peer_state(sim, node, "controld", "update_peer_state_iter", text)
 
 
@@ -45,31 +45,28 @@ def _log_quorum(sim: Simulation, node: str) -> None:
     corosync = sim.stacks[node].corosync
     if corosync is None:
         return
-    end = f"membership={corosync.ring[1]} members={len(corosync.members)}"
+    details = f"membership={corosync.ring[1]} members={len(corosync.members)}"
     severity, message = ("notice", "Quorum acquired") if corosync.quorate else ("warning", "Quorum lost")
-    _log_peer_state(sim, node, "controld", "quorum_notification_cb", f"{message} | {end}", severity)
+    _log_peer_state(sim, node, "controld", "quorum_notification_cb", f"{message} | {details}", severity)
 
 
 def _log_all_daemons(sim: Simulation, node: str, name: str, state: str) -> None:
+    """Log in each daemon on `node` that the peer `name` is now "lost" or a "member"."""
     corosync = sim.stacks[node].corosync
     if corosync is None or name not in corosync.seen:
         return
-    number, lost = corosync.seen[name].node_id, state == "lost"
-    text = f"Node {name} state is now {state} | nodeid={number} previous="
+    node_id, lost = corosync.seen[name].node_id, state == "lost"
+    text = f"Node {name} state is now {state} | nodeid={node_id} previous="
     source = "member source=pcmk__reap_unseen_nodes" if lost else "lost source=quorum_notification_cb"
     _log_peer_state(sim, node, "controld", "update_peer_state_iter", text + source)
+    previous = "member" if lost else "unknown"
     for role in PEER_LOGGING_ROLES:
-        _log_peer_state(
-            sim, node, role, "update_peer_state_iter", f"{text}{'member' if lost else 'unknown'} {BY_PROCESS}"
-        )
+        _log_peer_state(sim, node, role, "update_peer_state_iter", f"{text}{previous} source=crm_update_peer_proc")
         if lost and role == "attrd":
             _log_peer_state(sim, node, role, "attrd_peer_remove", f"Removing all {name} attributes for peer loss")
         if lost:
-            gone = f"Purged 1 peer with id={number} and/or uname={name} from the membership cache"
-            _log_peer_state(sim, node, role, "reap_crm_member", gone)
-
-
-BY_PROCESS = "source=crm_update_peer_proc"
+            purged = f"Purged 1 peer with id={node_id} and/or uname={name} from the membership cache"
+            _log_peer_state(sim, node, role, "reap_crm_member", purged)
 
 
 def _log_peer_state(sim: Simulation, node: str, role: str, function: str, text: str, severity: str = "notice") -> None:

@@ -7,6 +7,7 @@ from types import MappingProxyType
 
 from hasim.core.cib import Dialect, Element
 from hasim.core.scheduler.history.digest import compute_parameter_digest
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.stack.agents import find_installed_agent
 from hasim.simulator.stack.agents.ocf import NOT_RUNNING, OK, find_result_text
 from hasim.simulator.stack.agents.script import ScriptAgent, read_metadata
@@ -19,8 +20,8 @@ from hasim.simulator.stack.remote.router_node import find_router_node
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
 
-PENDING, PENDING_RC = -1, 193
-"""Execution status and exit status of an operation that has not ended."""
+PENDING_RC = 193
+"""The exit status that is recorded for an operation that has not ended."""
 LAST_FAILURE = "_last_failure_0"
 SECRET_PARAMETERS = ("passwd", "password")
 """Parameters that are always treated as secret."""
@@ -28,9 +29,9 @@ SECRET_PARAMETERS = ("passwd", "password")
 
 def is_failure(result: OperationResult) -> bool:
     """Return whether a result is a failure, meaning a failed execution or an unexpected exit status."""
-    if result.status in (PENDING, CANCELED):
+    if result.status in (ExecutionStatus.PENDING, CANCELED):
         return False
-    return result.status != 0 or result.rc != result.request.target
+    return result.status != ExecutionStatus.DONE or result.rc != result.request.target
 
 
 def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, call: int, host: str = "") -> Element:
@@ -73,7 +74,8 @@ def _normalize_request(result: OperationResult) -> OperationRequest:
     request = result.request
     if request.operation not in ("reload", "reload-agent"):
         return request
-    return replace(request, operation="start" if (result.status, result.rc) == (0, 0) else "monitor")
+    has_succeeded = (result.status, result.rc) == (ExecutionStatus.DONE, OK)
+    return replace(request, operation="start" if has_succeeded else "monitor")
 
 
 def _get_migration_nodes(request: OperationRequest) -> dict[str, str]:
@@ -128,16 +130,17 @@ def get_entry_id(dialect: Dialect, request: OperationRequest) -> str:
     Each recurring operation has a separate entry, and all other operations share the last-operation entry. In dialect
     3.0, live migration operations also have separate entries.
     """
-    apart = dialect.keeps_last_migration and request.operation in ("migrate_to", "migrate_from")
-    return request.name if request.interval or apart else f"{request.resource}_last_0"
+    is_kept_migration = dialect.keeps_last_migration and request.operation in ("migrate_to", "migrate_from")
+    return request.name if request.interval or is_kept_migration else f"{request.resource}_last_0"
 
 
 def list_entry_ids(dialect: Dialect, result: OperationResult) -> list[str]:
     """Return the IDs of the entries that store a result, including the last-failure entry for a failure."""
     usual = get_entry_id(dialect, result.request)
-    if is_failure(result):
-        return ([] if result.request.interval else [usual]) + [f"{result.request.resource}{LAST_FAILURE}"]
-    return [usual]
+    if not is_failure(result):
+        return [usual]
+    last_failure = f"{result.request.resource}{LAST_FAILURE}"
+    return [last_failure] if result.request.interval else [usual, last_failure]
 
 
 def store_result(sim: Simulation, node: str, result: OperationResult, host: str = "") -> None:
@@ -149,7 +152,7 @@ def store_result(sim: Simulation, node: str, result: OperationResult, host: str 
     if request.operation == "notify":
         return
     host = host or find_router_node(sim, node)
-    history = get_history(sim, node, host).get(request.resource) or _create_history(request)
+    history = get_history(sim, node, host).get(request.resource) or create_history(request)
     if request.operation == "stop":
         # A status imported from Pacemaker 1.0 has one entry per action, which later results would not replace.
         legacy = frozenset(f"{request.resource}_{action}_0" for action in ("start", "promote", "monitor"))
@@ -177,7 +180,8 @@ def _update_lock(sim: Simulation, node: str, host: str, result: OperationResult)
         sim.emit(events.StatusChanged(), host)
 
 
-def _create_history(request: OperationRequest) -> Element:
+def create_history(request: OperationRequest) -> Element:
+    """Return an empty operation history for the resource of a request."""
     names = {"id": request.resource, "type": request.type, "class": request.agent_class}
     return Element("lrm_resource", names | ({"provider": request.provider} if request.provider else {}))
 
@@ -208,14 +212,15 @@ def _store_history(
     controller = sim.stacks[host].controller if host else None
     if controller is None:
         return
-    if host == node:
-        kept = {
-            name: element for name, element in controller.history.items() if name != resource or history is not None
-        }
-        if history is not None:
-            kept[resource] = history
-        set_controller(sim, node, history=kept)
+    if host == node:  # The history of a Pacemaker Remote node exists only in the CIB.
+        histories = dict(controller.history)
+        if history is None:
+            histories.pop(resource, None)
+        else:
+            histories[resource] = history
+        set_controller(sim, node, history=histories)
     node_id = get_node_id(sim, node)
+    # A controller that has not joined yet reports its whole history when it does.
     if sim.stacks[host].cib is not None and controller.joined:
         update_status(sim, host, lambda section: status_edits.put_resource(section, node_id, resource, history, state))
 

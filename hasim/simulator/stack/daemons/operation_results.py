@@ -21,7 +21,13 @@ from hasim.simulator.stack.daemons.controller import (
 from hasim.simulator.stack.daemons.daemon_state import OperationRequest, get_controller
 from hasim.simulator.stack.daemons.executor import OperationResult
 from hasim.simulator.stack.daemons.operation_history import describe_rc, is_failure
-from hasim.simulator.stack.daemons.transition_engine import abort, confirm, schedule_recheck, skip_idle_rechecks
+from hasim.simulator.stack.daemons.transition_engine import (
+    SCHEDULER_DELAY_MS,
+    abort,
+    confirm,
+    schedule_recheck,
+    skip_idle_rechecks,
+)
 from hasim.simulator.stack.remote.router_node import find_router_node
 from hasim.simulator.stack.status.records import KillRecord
 from hasim.simulator.stack.world import Simulation
@@ -36,31 +42,38 @@ def process_result(sim: Simulation, event: ScheduledEvent[events.OperationResult
     if not dc:
         return
     request = outcome.request
-    if is_frozen(sim, dc, "attrd") and is_failure(outcome) and _change(sim, dc, request):
+    if is_frozen(sim, dc, "attrd") and is_failure(outcome) and _get_fail_count_update(sim, dc, request):
+        # Counting the failure needs the attribute daemon.
         wait_for_attrd(sim, dc)
         defer(sim, process_result, event)
         return
+    _match_to_transition(sim, dc, node, outcome)
+
+
+def _match_to_transition(sim: Simulation, dc: str, node: str, outcome: OperationResult) -> None:
+    """Confirm the action that waits for a result. A failure or an unplanned result calls for a new transition."""
+    request = outcome.request
     action, transition, _, uuid = request.key.split(":", 3)
     controller = get_controller(sim, dc)
     run = controller.run
-    current = run is not None and uuid == controller.uuid and int(transition) == run.number
-    if current and outcome.repeat:
+    is_current = run is not None and uuid == controller.uuid and int(transition) == run.number
+    if is_current and outcome.repeat:
         # The DC ignores further results of a confirmed action until its transition ends (`process_graph_event`), so
         # there is no fail count, and only the next run of the scheduler sees the change.
         if not controller.recheck:
             schedule_recheck(sim, dc)
         return
-    current = current and run is not None and int(action) not in run.confirmed
+    is_awaited = is_current and run is not None and int(action) not in run.confirmed
     # A notification always counts as successful (`pcmk__create_history_xml`). Otherwise, it would be repeated forever.
-    bad = is_failure(outcome) and request.operation != "notify"
-    ignored = current and request.meta.get("CRM_meta_on_fail") == "ignore"
-    if bad:
-        _log_unexpected(sim, dc, node, outcome, "" if current else "arrived after initial scheduling")
-        count_failure(sim, dc, node, request, noted_only=ignored)
-    if current and bad and not ignored:
+    has_failed = is_failure(outcome) and request.operation != "notify"
+    is_ignored = is_awaited and request.meta.get("CRM_meta_on_fail") == "ignore"
+    if has_failed:
+        _log_unexpected(sim, dc, node, outcome, "" if is_awaited else "arrived after initial scheduling")
+        count_failure(sim, dc, node, request, noted_only=is_ignored)
+    if is_awaited and has_failed and not is_ignored:
         abort(sim, dc, "Event failed")
         confirm(sim, dc, int(transition), int(action), failed=True)
-    elif current:
+    elif is_awaited:
         confirm(sim, dc, int(transition), int(action))
     else:
         abort(sim, dc, "Change in recurring result" if request.interval else "Inactive graph")
@@ -71,8 +84,10 @@ def _log_unexpected(sim: Simulation, dc: str, node: str, outcome: OperationResul
     action, transition, _ = request.key.split(":", 2)
     what = f"Transition {transition} action {action} ({request.name} on {node})"
     text = f"{what}: expected '{describe_rc(request.target)}' but got '{describe_rc(outcome.rc)}'"
-    end = f"target-rc={request.target} rc={outcome.rc} call-id={request.call}" + (f" event='{event}'" if event else "")
-    log(sim, dc, "process_graph_event", f"{text} | {end}")
+    details = f"target-rc={request.target} rc={outcome.rc} call-id={request.call}"
+    if event:
+        details += f" event='{event}'"
+    log(sim, dc, "process_graph_event", f"{text} | {details}")
 
 
 def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest, *, noted_only: bool = False) -> None:
@@ -81,7 +96,7 @@ def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest
     With `noted_only`, only the time of the failure is stored. This is used for a failure with on-fail=ignore during its
     transition. (Failures that a recurring monitor finds later are counted, regardless of on-fail.)
     """
-    change = _change(sim, dc, request)
+    change = _get_fail_count_update(sim, dc, request)
     if not change:
         return
     key = request.resource, request.operation, request.interval
@@ -90,7 +105,8 @@ def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest
         attributes.update(sim, dc, node, format_name(*key), change, cause="failure")
 
 
-def _change(sim: Simulation, dc: str, request: OperationRequest) -> str:
+def _get_fail_count_update(sim: Simulation, dc: str, request: OperationRequest) -> str:
+    """Return the attribute value that counts a failure of this operation, or "" if it does not count."""
     start_failure_is_fatal = get_flag(read_cluster_options(sim, dc), "start-failure-is-fatal")
     if is_fatal_failure(request.operation, start_failure_is_fatal=start_failure_is_fatal):
         return "INFINITY"
@@ -116,7 +132,7 @@ def on_configuration_change(sim: Simulation, event: ScheduledEvent[events.Config
     """Run the scheduler again after a change of the configuration."""
     dc = find_dc(sim, event.node)
     if dc:
-        delay = PROPERTIES_DELAY_MS if event.data.properties else 15
+        delay = PROPERTIES_DELAY_MS if event.data.properties else SCHEDULER_DELAY_MS
         abort(sim, dc, "Configuration change", delay=delay)
 
 
@@ -143,13 +159,7 @@ def on_service_killed(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> N
     process = event.data.process
     unit = sim.machines[event.node].units.get(process.unit)
     is_leftover = unit is not None and unit.active != "active" and process.user != "root"  # systemd removes workers.
-    if event.data.signal == KILL and process.name in PROCESS_NAMES and process.parent == 1 and not is_leftover:
-        sim.record(
-            KillRecord(
-                sim.time,
-                event.node,
-                f"{process.name} on {event.node} was killed (PID {process.pid})",
-                process=process.name,
-                pid=process.pid,
-            )
-        )
+    is_child_of_init = process.parent == 1  # This excludes the workers of a running server.
+    if event.data.signal == KILL and process.name in PROCESS_NAMES and is_child_of_init and not is_leftover:
+        text = f"{process.name} on {event.node} was killed (PID {process.pid})"
+        sim.record(KillRecord(sim.time, event.node, text, process=process.name, pid=process.pid))

@@ -10,7 +10,7 @@ from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded, ProcessReady, ProcessSignaled, ProcessStarted, ProcessTimer
 from hasim.simulator.linux.power import power_reset
-from hasim.simulator.linux.process import KILL, TERM, finish, kill, spawn
+from hasim.simulator.linux.process import INT, KILL, TERM, finish, kill, spawn
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import requires
 from hasim.simulator.stack.daemons.cibstore import start_manager
@@ -33,7 +33,9 @@ RESPAWN_DELAY_MS = 20
 RECONNECT_DELAY_MS = 850
 """Time in ms from a Corosync restart until pacemakerd, which retries once a second, reconnects."""
 CHILD_STOP_MS = 15
+EXIT_ERROR = 1
 NOT_CONNECTED = 102
+"""The exit status of a daemon that has lost a connection that it needs."""
 NO_CLUSTER = 76
 """The exit status of a pacemakerd that does not find Corosync when it starts."""
 MAX_RESPAWN = 100
@@ -41,7 +43,7 @@ FATAL = 100
 """The exit status of a daemon that must not be restarted."""
 _EXIT_TEXTS = {
     0: "OK",
-    1: "Error occurred",
+    EXIT_ERROR: "Error occurred",
     NOT_CONNECTED: "Not connected",
 }
 
@@ -88,7 +90,7 @@ def fail_controller(sim: Simulation, node: str, server: str, origin: str) -> Non
     if controller is not None:
         _log_lost_connection(sim, node, "controld", server)
         log_child(sim, node, "controld", format_recovery_exit(controller.state, origin))
-        finish(sim, node, controller.pid, 1)
+        finish(sim, node, controller.pid, EXIT_ERROR)
 
 
 @on(ProcessStarted)
@@ -100,25 +102,26 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
     table = sim.machines[node].processes
     orphans = {role: table.find_by_name(daemon_name(sim.dialect, role)) for role in ROLES}
     children = {role: processes[0].pid for role, processes in orphans.items() if processes}
-    launcher = PacemakerdState(pid, children, connected=bool(children), fail_fast=_fail_fast(sim, node))
+    launcher = PacemakerdState(pid, children, connected=bool(children), fail_fast=_is_fail_fast_enabled(sim, node))
     update_stack(sim, node, launcher=launcher)
     sim.schedule(STARTUP_MS, events.PacemakerdReady(pid), node)
 
 
-def _fail_fast(sim: Simulation, node: str) -> bool:
+def _is_fail_fast_enabled(sim: Simulation, node: str) -> bool:
     """Return whether PCMK_fail_fast is enabled in the unit's environment files. The last assignment wins."""
-    answer = ""
+    setting = ""
     for path in ("/etc/sysconfig/pacemaker", "/etc/default/pacemaker"):
         file = sim.machines[node].find_file(path)
         lines = str(file.content).splitlines() if file else []
         values = [line.partition("=")[2].strip().strip("\"'") for line in lines if line.startswith("PCMK_fail_fast=")]
-        answer = values[-1] if values else answer
-    return is_true(answer)
+        setting = values[-1] if values else setting
+    return is_true(setting)
 
 
 def _get_active_pacemakerd(
     sim: Simulation, event: ScheduledEvent[ProcessTimer | ProcessSignaled | events.RespawnDue]
 ) -> PacemakerdState | None:
+    """Return the pacemakerd that an event belongs to, or None if it has exited."""
     launcher = sim.stacks[event.node].launcher
     return launcher if launcher and launcher.pid == event.data.pid else None
 
@@ -131,7 +134,7 @@ def on_ready(sim: Simulation, event: ScheduledEvent[events.PacemakerdReady]) -> 
     if launcher is None or launcher.stopping:
         return
     corosync = sim.stacks[event.node].corosync
-    if corosync is None or not corosync.ring[1]:
+    if corosync is None or not corosync.has_ring:
         _log_no_corosync(sim, event.node)
         update_stack(sim, event.node, launcher=None)
         finish(sim, event.node, launcher.pid, NO_CLUSTER)
@@ -184,13 +187,13 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     role = get_daemon_role(sim.dialect, event.data.name)
     if not role or _is_replaced(sim, node, role, pid):
         return
-    watched = launcher is not None and launcher.children.get(role) == pid
-    if launcher is not None and watched:
-        rest = {child_role: number for child_role, number in launcher.children.items() if child_role != role}
+    is_child = launcher is not None and launcher.children.get(role) == pid
+    if launcher is not None and is_child:
+        rest = {child_role: child_pid for child_role, child_pid in launcher.children.items() if child_role != role}
         update_stack(sim, node, launcher=replace(launcher, children=rest))
     _record_kill(sim, event)
     discard_daemon_state(sim, node, role)
-    if watched:
+    if is_child:
         _handle_child_exit(sim, node, role, event)
 
 
@@ -251,6 +254,7 @@ def on_execd_exit(sim: Simulation, event: ScheduledEvent[events.ExecdExited]) ->
     """Terminate the controller when the executor that it is connected to exits."""
     controller = sim.stacks[event.node].controller
     if controller is not None and "execd" in sim.stacks[event.node].frozen:
+        # A controller that gave up on the frozen executor, or is still connecting to it, waits for its successor.
         has_given_up = controller.waiting_for == "execd" and not controller.request_timer
         if has_given_up or controller.state == "S_STARTING":
             return
@@ -281,6 +285,7 @@ def _log_no_corosync(sim: Simulation, node: str) -> None:
 
 
 def _exit_child(sim: Simulation, node: str, role: str) -> None:
+    """Make a daemon exit because it has lost a connection, whether or not pacemakerd tracks it."""
     pid = get_child_pid(sim, node, role)
     if pid:
         finish(sim, node, pid, NOT_CONNECTED)
@@ -294,6 +299,7 @@ def _exit_orphan(sim: Simulation, node: str, role: str) -> None:
 
 
 def _handle_child_exit(sim: Simulation, node: str, role: str, event: ScheduledEvent[ProcessEnded]) -> None:
+    """React to the exit of a child: continue a shutdown, begin one, reset the node, or respawn the child."""
     launcher = sim.stacks[node].launcher
     if launcher is None:
         return
@@ -301,7 +307,7 @@ def _handle_child_exit(sim: Simulation, node: str, role: str, event: ScheduledEv
     if launcher.stopping:
         if event.data.signal:
             _log_death(sim, node, name, event)
-        if role == "controld":
+        if role == "controld":  # The other daemons are stopped only after the controller.
             sim.schedule(CHILD_STOP_MS, events.PacemakerdStopDue(launcher.pid), node)
         return
     if event.data.status == FATAL:
@@ -319,8 +325,8 @@ def _handle_child_exit(sim: Simulation, node: str, role: str, event: ScheduledEv
         log(sim, node, f"{name} exceeded maximum respawn count", "error")
     else:
         log(sim, node, f"Respawning {name} subdaemon after unexpected exit")
-        count = {**launcher.respawns, role: launcher.respawns.get(role, 0) + 1}
-        update_stack(sim, node, launcher=replace(launcher, respawns=count))
+        respawns = {**launcher.respawns, role: launcher.respawns.get(role, 0) + 1}
+        update_stack(sim, node, launcher=replace(launcher, respawns=respawns))
         sim.schedule(RESPAWN_DELAY_MS, events.RespawnDue(pid=launcher.pid, role=role), node)
 
 
@@ -328,9 +334,9 @@ def _log_death(sim: Simulation, node: str, name: str, event: ScheduledEvent[Proc
     pid = event.data.pid
     if event.data.signal:
         names = {9: "Killed", 15: "Terminated", 11: "Segmentation fault", 6: "Aborted"}
-        number = event.data.signal
-        text = f"{name}[{pid}] terminated with signal {number} ({names.get(number, 'Unknown')})"
-        log(sim, node, text, "warning" if number == KILL else "error", "pcmk_child_exit")
+        signal = event.data.signal
+        text = f"{name}[{pid}] terminated with signal {signal} ({names.get(signal, 'Unknown')})"
+        log(sim, node, text, "warning" if signal == KILL else "error", "pcmk_child_exit")
     else:
         status = event.data.status or 0
         text = f"{name}[{pid}] exited with status {status} ({_EXIT_TEXTS.get(status, 'Unknown exit status')})"
@@ -379,8 +385,8 @@ def respawn(sim: Simulation, event: ScheduledEvent[events.RespawnDue]) -> None:
 def on_corosync_ready(sim: Simulation, event: ScheduledEvent[ProcessReady]) -> None:
     """Schedule the reconnection of a pacemakerd that is waiting for Corosync."""
     launcher = sim.stacks[event.node].launcher
-    trying = any(pending.node == event.node for pending in sim.list_pending(events.PacemakerdReady))
-    if launcher and not launcher.connected and not trying:
+    is_connecting = any(pending.node == event.node for pending in sim.list_pending(events.PacemakerdReady))
+    if launcher and not launcher.connected and not is_connecting:
         sim.schedule(RECONNECT_DELAY_MS, events.PacemakerdReady(launcher.pid), event.node)
 
 
@@ -388,7 +394,7 @@ def on_corosync_ready(sim: Simulation, event: ScheduledEvent[ProcessReady]) -> N
 def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignaled]) -> None:
     """Shut Pacemaker down on SIGTERM or SIGINT: the controller first, then the other daemons."""
     launcher = _get_active_pacemakerd(sim, event)
-    if event.data.name != "pacemakerd" or event.data.signal not in (2, 15) or launcher is None:
+    if event.data.name != "pacemakerd" or event.data.signal not in (INT, TERM) or launcher is None:
         return
     if launcher.stopping:
         return

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from hasim.core.cib.duration import parse_duration
 from hasim.core.failcount import get_fail_count
@@ -30,9 +29,6 @@ from hasim.simulator.stack.daemons.unclean_log import format_fencing_reason, for
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
 
-if TYPE_CHECKING:
-    from hasim.simulator.stack.world import Simulation
-
 
 def choose_input_series(decision: Decision) -> str:
     """Return the series in which the input of a decision is saved: ``pe-error``, ``pe-warn`` or ``pe-input``."""
@@ -50,6 +46,7 @@ _SERIES = {
     "pe-error": (" (with errors)", "error"),
 }
 """The text and severity of a decision's final log message, by input series."""
+_MIN_COLUMN_WIDTHS = 5, 5
 
 
 def log_decision(sim: Simulation, dc: str, decision: Decision, number: int, source: str) -> None:
@@ -57,9 +54,11 @@ def log_decision(sim: Simulation, dc: str, decision: Decision, number: int, sour
     if not sim.logs:
         return
     cluster, launcher = decision.cluster, sim.stacks[dc].launcher
-    careless = not (cluster.options.fencing_enabled and cluster.options.startup_fencing)
-    if careless and launcher and launcher.columns[0] != get_child_pid(sim, dc, "schedulerd"):
-        _write(sim, dc, "unpack_config", "Blind faith: not fencing unseen nodes", "warning")  # Logged once per process.
+    skips_startup_fencing = not (cluster.options.fencing_enabled and cluster.options.startup_fencing)
+    # The column widths are stored with the PID of the last scheduler that logged a decision.
+    is_first_run = launcher and launcher.columns[0] != get_child_pid(sim, dc, "schedulerd")
+    if skips_startup_fencing and is_first_run:
+        _write(sim, dc, "unpack_config", "Blind faith: not fencing unseen nodes", "warning")
     if cluster.options.no_quorum_policy == "ignore":
         _write(sim, dc, "unpack_config", "On loss of quorum: Ignore")
     elif not cluster.quorate:
@@ -98,7 +97,9 @@ def _format_diagnostics(sim: Simulation, cluster: WorkingSet) -> Iterator[LogMes
 def _update_column_widths(sim: Simulation, dc: str, decision: Decision) -> tuple[int, int]:
     """Return the log column widths, which never shrink while the scheduler is running."""
     launcher, pid = sim.stacks[dc].launcher, get_child_pid(sim, dc, "schedulerd")
-    known = launcher.columns[1:] if launcher and launcher.columns[0] == pid else (5, 5)
+    known = _MIN_COLUMN_WIDTHS
+    if launcher and launcher.columns[0] == pid:  # The stored widths are those of this scheduler process.
+        known = launcher.columns[1:]
     widths = compute_column_widths(decision.summary, known)
     if launcher and (pid, *widths) != launcher.columns:
         update_stack(sim, dc, launcher=replace(launcher, columns=(pid, *widths)))
@@ -116,6 +117,7 @@ _LEGACY_FUNCTION_NAMES = {
 
 
 def _write(sim: Simulation, dc: str, function: str, text: str, severity: str = "notice") -> None:
+    """Write a log line of the scheduler, in the wording of the dialect."""
     name, pid = daemon_name(sim.dialect, "schedulerd"), get_child_pid(sim, dc, "schedulerd")
     if sim.dialect.uses_legacy_daemon_names:
         function, text = _LEGACY_FUNCTION_NAMES.get(function, function), text.replace("Actions:", " *")
@@ -130,20 +132,20 @@ def _format_failure(sim: Simulation, failure: FailureDiagnostic) -> LogMessage:
     outcome = describe_rc(entry.rc) + (f": {entry.exit_reason}" if entry.exit_reason else "")
     operation = "probe" if entry.operation == "monitor" and not entry.interval_ms else entry.operation
     banned = (resource if resource.unique else resource.top).id
-    end = f"| rc={entry.rc} id={entry.id}"
+    details = f"| rc={entry.rc} id={entry.id}"
     match failure.effect:
         case FailureEffect.RECORDED:
             text = f"Unexpected result ({outcome}) was recorded for {operation} of {resource.name} on {node} at {when}"
-            return LogMessage("unpack_rsc_op_failure", f"{text} {end}", "warning")
+            return LogMessage("unpack_rsc_op_failure", f"{text} {details}", "warning")
         case FailureEffect.BANNED_FROM_NODE:
             text = f"Preventing {banned} from restarting on {node} because of hard failure ({outcome})"
-            return LogMessage("unpack_rsc_op", text + end, "notice" if entry.rc == NOT_INSTALLED else "error")
+            return LogMessage("unpack_rsc_op", text + details, "notice" if entry.rc == NOT_INSTALLED else "error")
         case FailureEffect.BANNED_EVERYWHERE:
             text = f"Preventing {banned} from restarting anywhere because of fatal failure ({outcome})"
-            return LogMessage("unpack_rsc_op", f"{text} {end}", "error")
+            return LogMessage("unpack_rsc_op", f"{text} {details}", "error")
         case FailureEffect.UNRECOVERABLE:
             text = f"No further recovery can be attempted for {resource.id} because {operation} on {node} failed"
-            return LogMessage("remap_operation", f"{text} ({outcome}) at {when} {end}", "error")
+            return LogMessage("remap_operation", f"{text} ({outcome}) at {when} {details}", "error")
 
 
 def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
@@ -155,8 +157,8 @@ def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
             count = get_fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
                 why = "due to reaching migration threshold (clean up resource to allow again)"
-                end = f"failures={count} migration-threshold={leaf.migration_threshold}"
-                yield f"{leaf.name} cannot run on {node.name} {why}| {end}"
+                details = f"failures={count} migration-threshold={leaf.migration_threshold}"
+                yield f"{leaf.name} cannot run on {node.name} {why}| {details}"
 
 
 def _format_multiple_active(cluster: WorkingSet) -> Iterator[str]:
@@ -164,6 +166,7 @@ def _format_multiple_active(cluster: WorkingSet) -> Iterator[str]:
     for leaf in cluster.leaves():
         places = [node for node in leaf.active_on if node.online and not node.unclean]
         if len(places) > 1 and leaf.managed and leaf.multiple_active is MultipleActive.STOP_START:
+            # A resource in the middle of a live migration is expected on two nodes.
             if leaf.partial_source is None and leaf.partial_target is None:
                 text = f"{leaf.agent_class} resource {leaf.name} might be active on {len(places)} nodes"
                 yield f"{text} (attempting recovery)"
@@ -191,6 +194,7 @@ def log_terminated(sim: Simulation, dc: str, run: ActiveTransition) -> None:
 
 
 def _format_synapses(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
+    """Yield a log line for each action of a synapse, with the inputs that it still waits for."""
     waiting = " ".join(str(input_id) for input_id in synapse.inputs if input_id not in run.confirmed) or "none"
     for action in synapse.actions:
         state = "Completed" if action.id in run.confirmed else "Pending"

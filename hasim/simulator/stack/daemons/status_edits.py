@@ -82,17 +82,17 @@ def put_resource(
     if state is None:
         return status
     section = state.first("lrm") or build_lrm(node_id, {})
-    inner = section.first("lrm_resources") or Element("lrm_resources")
-    old = next((element for element in inner.children if element.id == resource), None)
+    resources = section.first("lrm_resources") or Element("lrm_resources")
+    old = next((element for element in resources.children if element.id == resource), None)
     if old is not None and history is not None and LOCK in old.attributes and LOCK not in history.attributes:
         history = history.with_attributes({LOCK: old.get(LOCK)})
-    changed = _replace_child(inner, old, history)
-    if changed is inner:
+    changed = _replace_child(resources, old, history)
+    if changed is resources:
         return status
-    new = _replace_child(state, state.first("lrm"), _replace_child(section, section.first("lrm_resources"), changed))
-    return _replace_child(
-        status, state, new if values.items() <= new.attributes.items() else new.with_attributes(values)
-    )
+    new_section = _replace_child(section, section.first("lrm_resources"), changed)
+    new_state = _replace_child(state, state.first("lrm"), new_section)
+    has_values = values.items() <= new_state.attributes.items()
+    return _replace_child(status, state, new_state if has_values else new_state.with_attributes(values))
 
 
 def put_operation(history: Element, operation: Element) -> Element:
@@ -126,10 +126,8 @@ def put_attribute(status: Element, node_id: str, name: str, value: str | None) -
     old = next((pair for pair in pairs.children if pair.get("name") == name), None)
     if (old.get("value") if old is not None else None) == value:
         return status
-    new = (
-        None
-        if value is None
-        else Element("nvpair", {"id": make_attribute_id(node_id, name), "name": name, "value": value})
-    )
+    new = None
+    if value is not None:
+        new = Element("nvpair", {"id": make_attribute_id(node_id, name), "name": name, "value": value})
     changed = _replace_child(section, section.first("instance_attributes"), _replace_child(pairs, old, new))
     return put_section(status, node_id, "transient_attributes", changed)

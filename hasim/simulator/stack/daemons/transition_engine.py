@@ -66,7 +66,8 @@ def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     sim.cancel(get_controller(sim, dc).recheck)
     set_controller(sim, dc, recheck=0)
     if cluster.recheck_by is not None and sim.dialect.uses_dynamic_recheck:
-        schedule_recheck(sim, dc, max(0, int((cluster.recheck_by - sim.now) * 1000)) + RECHECK_MARGIN_MS)
+        remaining_ms = max(0, int((cluster.recheck_by - sim.now) * 1000))
+        schedule_recheck(sim, dc, within=remaining_ms + RECHECK_MARGIN_MS)
     elif cluster.recheck_by is not None or any(
         leaf.multiple_active is MultipleActive.STOP_ONLY and len(leaf.active_on) > 1 for leaf in cluster.leaves()
     ):
@@ -101,7 +102,8 @@ def skip_idle_rechecks(sim: Simulation, dc: str) -> bool:
     if first.recheck_by is None or not _is_idle(first):
         return False
     interval_ms = _get_recheck_interval(sim, dc)
-    count = min(quiet_ms, int((first.recheck_by - sim.now) * 1000)) // interval_ms - 1
+    until_change_ms = int((first.recheck_by - sim.now) * 1000)
+    count = min(quiet_ms, until_change_ms) // interval_ms - 1
     skipped_ms = count * interval_ms
     if skipped_ms < MIN_SKIPPED_MS:
         return False
@@ -140,10 +142,11 @@ _cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {
 def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
     """Call :func:`hasim.core.scheduler.decision.schedule` with caching. The result must not be modified."""
     key = cib.version, now, zone
-    known = _cache.get(key)
-    if known is not None and known[0] == cib:
-        charge_cluster(known[1].cluster)  # The count must not depend on earlier sessions.
-        return known[1]
+    if cached := _cache.get(key):
+        cached_cib, decision = cached
+        if cached_cib == cib:  # Different CIBs can have the same version.
+            charge_cluster(decision.cluster)  # The work that is counted must not depend on earlier sessions.
+            return decision
     decision = schedule(cib, now, zone=zone)
     if len(decision.actions) < LARGE_DECISION_ACTIONS:
         if len(_cache) >= MAX_ENTRIES:
@@ -180,18 +183,22 @@ def abort(sim: Simulation, dc: str, reason: str, delay: int | None = SCHEDULER_D
         set_controller(sim, dc, run=replace(controller.run, aborted=reason))
         sim.schedule(0, events.GraphExecutionDue(), dc)
     if delay is not None:
-        _schedule_calculation(sim, dc, delay + (0 if reason in _UNDELAYED_REASONS else _get_transition_delay(sim, dc)))
+        if reason not in _UNDELAYED_REASONS:
+            delay += _get_transition_delay(sim, dc)
+        _schedule_calculation(sim, dc, delay)
 
 
 def _get_transition_delay(sim: Simulation, dc: str) -> int:
+    """Return transition-delay in ms, which may be set under its former name."""
     older = get_cluster_option(sim, dc, "crmd-transition-delay")
     return parse_duration(get_cluster_option(sim, dc, "transition-delay", older))
 
 
 def _schedule_calculation(sim: Simulation, dc: str, delay: int) -> None:
+    """Schedule one run of the scheduler in `delay` ms. A run that is already planned is never brought forward."""
     controller = get_controller(sim, dc)
     pending = sim.list_pending(events.SchedulerRunDue)
-    planned = next((e for e in pending if e.number == controller.scheduler_timer), None)
+    planned = next((event for event in pending if event.number == controller.scheduler_timer), None)
     when = max(sim.time + delay, planned.time if planned else sim.time)
     if planned and planned.time == when:
         return
@@ -211,9 +218,10 @@ def calculate(sim: Simulation, event: ScheduledEvent[events.SchedulerRunDue]) ->
     if _is_joining(sim, dc) or sim.stacks[dc].cib is None:
         return
     if controller.run is not None and controller.run.in_flight():
+        # The end of an aborted transition calls the scheduler again.
         set_controller(sim, dc, run=replace(controller.run, aborted=controller.run.aborted or "new calculation"))
         return
-    _decide(sim, dc)
+    _start_transition(sim, dc)
 
 
 def _is_joining(sim: Simulation, dc: str) -> bool:
@@ -223,13 +231,15 @@ def _is_joining(sim: Simulation, dc: str) -> bool:
 
 
 def _read_scheduler_input(sim: Simulation, dc: str) -> Cib:
+    """Return the DC's CIB, with a mark for the scheduler if the partition must fence itself."""
     cib = get_cib(sim, dc)
     if must_self_fence(sim, dc):
         return cib.with_root_attributes({"no-quorum-panic": "1"})
     return cib
 
 
-def _decide(sim: Simulation, dc: str) -> None:
+def _start_transition(sim: Simulation, dc: str) -> None:
+    """Run the scheduler, log and record its decision, and begin to execute the graph."""
     set_state(sim, dc, "S_POLICY_ENGINE")
     cib = _read_scheduler_input(sim, dc)
     decision = schedule_cached(cib, int(sim.now), get_timezone(sim.timezone))
@@ -286,6 +296,7 @@ def fire(sim: Simulation, event: ScheduledEvent[events.GraphExecutionDue]) -> No
 
 
 def _is_post_notification(synapse: Synapse) -> bool:
+    """Return whether a synapse notifies clone instances of a completed action. Only those have infinite priority."""
     return synapse.priority >= INFINITY and all(action.operation == "notify" for action in synapse.actions)
 
 
@@ -294,39 +305,45 @@ def _has_post_notifications(run: ActiveTransition) -> bool:
 
     Pseudo-actions and synapses of infinite priority survive an abort (`should_fire_synapse` in Pacemaker).
     """
-    has_fenced = all(run.graph.actions[number].kind == "rsc_op" for number in run.failed)
-    return has_fenced and any(_is_post_notification(synapse) for synapse in run.graph.synapses)
+    only_operations_failed = all(run.graph.actions[number].kind == "rsc_op" for number in run.failed)
+    return only_operations_failed and any(_is_post_notification(synapse) for synapse in run.graph.synapses)
 
 
 def _fire_ready(sim: Simulation, dc: str, run: ActiveTransition) -> ActiveTransition:
     """Start all actions that are ready; pseudo-actions are confirmed at once, which may make further actions ready."""
-    crowds, limits = _ActionCounts.from_transition(run), _ActionLimits.from_cluster(sim, dc)
+    counts, limits = _ActionCounts.from_transition(run), _ActionLimits.from_cluster(sim, dc)
     waiting, fired, pending, confirmed = set(run.open), set(run.fired), set(run.pending), set(run.confirmed)
-    progress, held = True, set[int]()
-    while progress:
-        progress, held = False, set()
-        for place in sorted(waiting):
-            synapse = run.graph.synapses[place]
+    has_progressed, throttled = True, set[int]()
+    while has_progressed:
+        has_progressed, throttled = False, set()
+        for index in sorted(waiting):
+            synapse = run.graph.synapses[index]
             if not confirmed.issuperset(synapse.inputs) or synapse.actions[0].id in fired:
                 continue
             if run.aborted and synapse.actions[0].kind != "pseudo_event" and not _is_post_notification(synapse):
                 continue
-            if any(_is_throttled(run, crowds, limits, action) for action in synapse.actions):
-                held.add(place)
+            if any(_is_throttled(run, counts, limits, action) for action in synapse.actions):
+                throttled.add(index)
                 continue
-            _start(sim, dc, run, synapse)
-            waiting.discard(place)
+            _dispatch_synapse(sim, dc, run, synapse)
+            waiting.discard(index)
             for action in synapse.actions:
-                crowds.add(action)
+                counts.add(action)
                 fired.add(action.id)
                 if action.kind == "pseudo_event":
                     confirmed.add(action.id)
                     waiting.update(run.followers.get(action.id, ()))
                 else:
                     pending.add(action.id)
-            progress = True
-    sets = {"open": held, "fired": fired, "pending": pending, "confirmed": confirmed}
-    return replace(run, **{name: frozenset(numbers) for name, numbers in sets.items()})
+            has_progressed = True
+    # Only throttled synapses stay open. `confirm` reopens the others when one of their inputs completes.
+    return replace(
+        run,
+        open=frozenset(throttled),
+        fired=frozenset(fired),
+        pending=frozenset(pending),
+        confirmed=frozenset(confirmed),
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -358,10 +375,10 @@ class _ActionCounts:
     @classmethod
     def from_transition(cls, run: ActiveTransition) -> _ActionCounts:
         """Count the actions that were started and have no result yet."""
-        crowds = cls()
+        counts = cls()
         for action in run.in_flight():
-            crowds.add(action)
-        return crowds
+            counts.add(action)
+        return counts
 
     def add(self, action: GraphAction) -> None:
         """Add an action to the counts."""
@@ -375,25 +392,27 @@ class _ActionCounts:
 _MIGRATIONS = ("migrate_to", "migrate_from")
 
 
-def _is_throttled(run: ActiveTransition, crowds: _ActionCounts, limits: _ActionLimits, action: GraphAction) -> bool:
+def _is_throttled(run: ActiveTransition, counts: _ActionCounts, limits: _ActionLimits, action: GraphAction) -> bool:
     """Return whether batch-limit or the node's limits delay this operation."""
     if action.kind != "rsc_op":
         return False
-    batch = parse_integer(run.graph.attributes.get("batch-limit")) or 0
+    batch_limit = parse_integer(run.graph.attributes.get("batch-limit")) or 0
     host = action.router_node or action.node
-    moving = crowds.migrations.get(host, 0)
-    if action.operation in _MIGRATIONS and 0 < limits.migrations <= moving:
+    migrations = counts.migrations.get(host, 0)
+    if action.operation in _MIGRATIONS and 0 < limits.migrations <= migrations:
         return True
-    is_full = crowds.operations.get(host, 0) >= limits.operations.get(host, DEFAULT_ACTION_LIMIT)
-    return is_full or 0 < batch <= sum(crowds.operations.values())
+    is_full = counts.operations.get(host, 0) >= limits.operations.get(host, DEFAULT_ACTION_LIMIT)
+    return is_full or 0 < batch_limit <= sum(counts.operations.values())
 
 
-def _start(sim: Simulation, dc: str, run: ActiveTransition, synapse: Synapse) -> None:
+def _dispatch_synapse(sim: Simulation, dc: str, run: ActiveTransition, synapse: Synapse) -> None:
+    """Send the actions of a synapse to their nodes."""
     for action in synapse.actions:
         if action.kind != "pseudo_event":
             _log_start(sim, dc, action)
             sim.schedule(DISPATCH_DELAY_MS, events.ActionDispatched(transition=run.number, action=action), dc)
         elif action.operation == "stonith":
+            # Fencing a guest node is a pseudo-action, because stopping its machine or fencing its host did the work.
             sim.emit(events.GuestsFenced(nodes=action.downed), dc)
 
 
@@ -410,12 +429,15 @@ def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: b
     if run is None or run.number != transition or action not in run.graph.actions:
         return
     waiting, check_at = run.open.union(run.followers.get(action, ())), run.next_check_at
+    # Results that arrive close together share one pass over the graph.
     if check_at is None or check_at < sim.time:
         sim.schedule(CONFIRM_DELAY_MS, events.GraphExecutionDue(), dc)
         check_at = sim.time + CONFIRM_DELAY_MS
-    marks = run.failed | {action} if failed else run.failed
+    failed_actions = run.failed | {action} if failed else run.failed
     pending, confirmed = run.pending - {action}, run.confirmed | {action}
-    run = replace(run, open=waiting, pending=pending, confirmed=confirmed, failed=marks, next_check_at=check_at)
+    run = replace(
+        run, open=waiting, pending=pending, confirmed=confirmed, failed=failed_actions, next_check_at=check_at
+    )
     set_controller(sim, dc, run=run)
 
 
@@ -430,31 +452,30 @@ def fail_actions_on(sim: Simulation, dc: str, node: str) -> None:
             confirm(sim, dc, run.number, action.id, failed=True)
 
 
-def _finish_transition(sim: Simulation, dc: str, run: ActiveTransition) -> None:
-    left = len(run.graph.actions) - len(run.fired)
-    if not left:
-        word = "Complete"
-    elif run.aborted:
-        word = "Stopped"
+def _report_transition_end(sim: Simulation, dc: str, run: ActiveTransition) -> None:
+    """Log and record how a transition ended."""
+    incomplete = len(run.graph.actions) - len(run.fired)
+    is_stuck = incomplete > 0 and not run.aborted
+    if is_stuck:
+        outcome, severity = "Terminated", "warning"
+    elif incomplete:
+        outcome, severity = "Stopped", "notice"
     else:
-        word = "Terminated"
-    counts = f"Complete={len(run.confirmed)}, Pending=0, Fired=0, Skipped=0, Incomplete={left}, Source={run.source}"
-    severity = "warning" if word == "Terminated" else "notice"
-    log(sim, dc, "pcmk__execute_graph", f"Transition {run.number} ({counts}): {word}", severity)
-    if word == "Terminated":
+        outcome, severity = "Complete", "notice"
+    counts = f"Complete={len(run.confirmed)}, Pending=0, Fired=0, Skipped=0, Incomplete={incomplete}"
+    log(sim, dc, "pcmk__execute_graph", f"Transition {run.number} ({counts}, Source={run.source}): {outcome}", severity)
+    if is_stuck:
         log_terminated(sim, dc, run)
-    if run.fired - run.failed or word == "Terminated":
-        sim.record(
-            TransitionEndRecord(
-                sim.time,
-                dc,
-                translate(f"event.transition-end.{word.lower()}", "en", number=run.number),
-                number=run.number,
-                end=word.lower(),
-                confirmed=run.confirmed,
-                failed_actions=run.failed,
-            )
-        )
+    succeeded = run.fired - run.failed
+    if succeeded or is_stuck:
+        end = outcome.lower()
+        text = translate(f"event.transition-end.{end}", "en", number=run.number)
+        sim.record(TransitionEndRecord(sim.time, dc, text, run.number, end, run.confirmed, run.failed))
+
+
+def _finish_transition(sim: Simulation, dc: str, run: ActiveTransition) -> None:
+    """End a transition. The DC then exits if it is shutting down, calculates again after an abort, or goes idle."""
+    _report_transition_end(sim, dc, run)
     set_controller(sim, dc, run=None)
     if run.last and not run.aborted:
         schedule_exit(sim, dc)

@@ -14,6 +14,7 @@ from hasim.core.scheduler.decision import Decision
 from hasim.core.scheduler.diagnostics import FencingDiagnostic
 from hasim.core.scheduler.reason import ReasonKind
 from hasim.core.scheduler.unclean_nodes import can_fence, is_unstarted_guest
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.simulator.stack.daemons.daemon_log import LogMessage
 
 _MEMBERSHIP_REASONS = frozenset(
@@ -58,35 +59,40 @@ def format_fencing_reason(item: FencingDiagnostic, dialect: Dialect) -> Iterator
 def format_unclean_nodes(decision: Decision, dialect: Dialect) -> Iterator[LogMessage]:
     """Yield the messages about stops that cannot run on offline nodes, and about the fencing of each unclean node."""
     yield from _format_unrunnable_actions(decision, dialect)
-    cluster, old = decision.cluster, dialect.uses_legacy_daemon_names
-    function = "stage6" if old else "schedule_fencing_and_shutdowns"
+    cluster, is_legacy = decision.cluster, dialect.uses_legacy_daemon_names
+    function = "stage6" if is_legacy else "schedule_fencing_and_shutdowns"
     has_managed = any(leaf.managed for leaf in cluster.leaves())
     unclean = [node for node in cluster.nodes if node.unclean and not node.is_guest]
     fenced = [node for node in unclean if has_managed and can_fence(cluster, node)]
     for node in unclean:
-        if node in fenced and old:
+        if node in fenced and is_legacy:
             yield LogMessage(function, f"Scheduling Node {node.name} for STONITH", "warning")
         elif node in fenced:
             yield LogMessage("schedule_fencing", f"Scheduling node {node.name} for fencing", "warning")
+        elif is_legacy:
+            yield LogMessage(function, f"Node {node.name} is unclean!", "warning")
         else:
-            yield LogMessage(
-                function, f"Node {node.name} is unclean{'!' if old else ' but cannot be fenced'}", "warning"
-            )
-    if unclean == fenced:
-        return
-    if not cluster.options.fencing_enabled and old:
+            yield LogMessage(function, f"Node {node.name} is unclean but cannot be fenced", "warning")
+    if unclean != fenced:
+        yield from _format_fencing_obstacle(cluster, function, is_legacy)
+
+
+def _format_fencing_obstacle(cluster: WorkingSet, function: str, is_legacy: bool) -> Iterator[LogMessage]:
+    """Yield the messages that say why unclean nodes are not fenced."""
+    if not cluster.options.fencing_enabled and is_legacy:
         yield LogMessage(function, "YOUR RESOURCES ARE NOW LIKELY COMPROMISED", "warning")
         yield LogMessage(function, "ENABLE STONITH TO KEEP YOUR RESOURCES SAFE", "error")
     elif not cluster.options.fencing_enabled:
         text = "Resource functionality and data integrity cannot be guaranteed"
         yield LogMessage(function, f"{text} (configure, enable, and test fencing to correct this)", "warning")
     elif not cluster.quorate:
-        text = "Cannot fence unclean nodes" if old else "Unclean nodes will not be fenced"
-        remedy = "(or no-quorum-policy is set to ignore)" if old else "or no-quorum-policy is set to ignore"
+        text = "Cannot fence unclean nodes" if is_legacy else "Unclean nodes will not be fenced"
+        remedy = "(or no-quorum-policy is set to ignore)" if is_legacy else "or no-quorum-policy is set to ignore"
         yield LogMessage(function, f"{text} until quorum is attained {remedy}")
 
 
 def _format_unrunnable_actions(decision: Decision, dialect: Dialect) -> Iterator[LogMessage]:
+    """Yield a warning for each required stop or demotion of a primitive on an offline node."""
     for action in decision.actions:
         node = action.node
         if (

@@ -82,11 +82,8 @@ def _make_network_fault(
             sim.network = change(sim.network, sim, where)
         node = str(where.get("node", ""))
         details = ", ".join(f"link {value}" if key == "link" else str(value) for key, value in where.items())
-        sim.record(
-            FaultRecord(
-                sim.time, node, translate(f"event.fault.{fault}", "en", where=details), fault=fault, where=details
-            )
-        )
+        text = translate(f"event.fault.{fault}", "en", where=details)
+        sim.record(FaultRecord(sim.time, node, text, fault=fault, where=details))
         sim.emit(NetworkChanged(), node)
 
     return apply

@@ -59,10 +59,11 @@ def index_resources(cluster: WorkingSet) -> dict[str, Resource]:
 def find_kill_targets(world: World, resource: Resource, nodes: Sequence[str] = ()) -> Iterator[RunningPrimitive]:
     """Yield a resource's running primitives in stop order, or a bundle's containers, optionally only on `nodes`."""
     leaves = [replica.container for replica in resource.replicas] if isinstance(resource, Bundle) else resource.leaves()
-    if resource.in_clone is not None:
+    if resource.in_clone is not None:  # The resource stands for its counterparts in all instances of the clone.
         members = {leaf.configured_id for leaf in leaves}
         leaves = [leaf for leaf in resource.in_clone.leaves() if leaf.configured_id in members]
-    for primitive in reversed({leaf.name: leaf for leaf in leaves}.values()):
+    by_name = {leaf.name: leaf for leaf in leaves}  # The instances of an anonymous clone share one name.
+    for primitive in reversed(by_name.values()):
         targets = (RunningPrimitive(primitive, node) for node in nodes or world.machines)
         yield from (target for target in targets if can_kill(world, target))
 
@@ -95,7 +96,9 @@ def measure_time_to_mid_interval(world: World, target: RunningPrimitive, *, afte
             # The skipped runs of a dormant monitor take time, too.
             events = (*world.dormant.values(), *world.agenda)
             period_ms = next((event.period for event in events if event.number == monitor.event), 0) or interval_ms
-            return (monitor.last_run_at + interval_ms // 2 - world.time - round(1000 * after)) % period_ms / 1000
+            midpoint_ms = monitor.last_run_at + interval_ms // 2
+            start_ms = world.time + round(1000 * after)
+            return (midpoint_ms - start_ms) % period_ms / 1000
     return 0
 
 
@@ -125,12 +128,12 @@ def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
             return _prepend_unmount(machine, device, quote_command("drbdadm", "down", name))
         case LvmActivate() | Lvm():
             group, volume = parameters.get("vgname") or parameters.get("volgrpname", ""), parameters.get("lvname", "")
-            command = (
-                quote_command("lvchange", "-an", f"{group}/{volume}")
-                if volume
-                else quote_command("vgchange", "-an", group)
-            )
-            devices = re.escape(get_mapper_path(group, volume)) + ("" if volume else "[^-].*")
+            devices = re.escape(get_mapper_path(group, volume))
+            if volume:
+                command = quote_command("lvchange", "-an", f"{group}/{volume}")
+            else:
+                command = quote_command("vgchange", "-an", group)
+                devices += "[^-].*"  # Any volume. A second hyphen would belong to the name of another group.
             return _prepend_unmount(machine, devices, command)
         case Exportfs() | IscsiAgent() | NfsServer():
             return None  # This is kernel state, not a process.

@@ -19,7 +19,7 @@ from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.linux.storage.mount_table import list_mounts, remove_mount
 from hasim.simulator.stack.agents import find_agent, is_running, resolve_agent
 from hasim.simulator.stack.agents.systemd import resolve_unit
-from hasim.simulator.stack.primitive_lookup import list_instance_parameters
+from hasim.simulator.stack.primitive_lookup import list_instance_parameters, read_agent_names
 from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unique_instances
 from hasim.simulator.stack.world import World
 from hasim.util.fast_replace import replace
@@ -60,7 +60,7 @@ def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarge
 
     Return None if the resource is not running or has no such target.
     """
-    names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+    names = read_agent_names(primitive)
     agent = find_agent(*names, world.stub_agents)
     if agent is None or agent.in_executor:
         return None
@@ -73,10 +73,11 @@ def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarge
     if primitive.get("class") in ("systemd", "service"):
         return _find_main_process(machine, primitive.get("type") or "")
     agent = resolve_agent(machine, agent, parameters)
-    idle = replace(machine, processes=ProcessTable())
-    processes = () if agent.is_running(idle, parameters) else _list_process_candidates(machine)
-    without = chain(processes, _list_candidates(machine, parameters))
-    return next((thing for thing, rest in without if not agent.is_running(rest, parameters)), None)
+    # If the resource runs without any process, there is no need to try them one by one.
+    without_processes = replace(machine, processes=ProcessTable())
+    processes = () if agent.is_running(without_processes, parameters) else _list_process_candidates(machine)
+    candidates = chain(processes, _list_candidates(machine, parameters))
+    return next((target for target, damaged in candidates if not agent.is_running(damaged, parameters)), None)
 
 
 def _find_main_process(machine: Machine, name: str) -> Process | None:
@@ -112,7 +113,8 @@ def find_pid_file(machine: Machine, process: Process) -> str:
     """Return the file that contains a process's ID, preferably one named in its command line, or ""."""
     text = str(process.pid)
     words = (word.strip("\"'") for word in process.command.split())
-    for path in (*(word for word in words if word.startswith("/")), *sorted(machine.files.entries)):
+    named_paths = [word for word in words if word.startswith("/")]
+    for path in named_paths + sorted(machine.files.entries):
         entry = machine.find_file(path) if "pid" in path.rpartition("/")[2] else None
         if entry is not None and entry.kind is FileType.FILE and str(entry.content).strip() == text:
             return path
@@ -138,6 +140,7 @@ def build_tree_kill(machine: Machine, process: Process) -> str:
     workers = {other.pid for other in machine.processes.by_pid.values() if other.parent == process.pid}
     if not workers:
         return build_signal_command(process, machine, "9")
+    # Killing by name is safe only if no other process has that name.
     if {other.pid for other in machine.processes.find_by_name(process.name)} == {process.pid, *workers}:
         return quote_command("pkill", "-9", "-x", process.name)
     path = find_pid_file(machine, process)
@@ -147,12 +150,12 @@ def build_tree_kill(machine: Machine, process: Process) -> str:
 
 def build_signal_command(process: Process, machine: Machine, signal: str) -> str:
     """Return the command that an administrator would use to send a signal (``9``, ``STOP``) to a process."""
-    alike = machine.processes.find_by_name(process.name)
+    same_name = machine.processes.find_by_name(process.name)
     if path := find_pid_file(machine, process):
         return f"kill -{signal} $(cat {quote_command(path)})"
-    if alike == [process]:
+    if same_name == [process]:
         return f"kill -{signal} $(pidof {quote_command(process.name)})"
-    if sum(other.command == process.command for other in alike) == 1:
+    if sum(other.command == process.command for other in same_name) == 1:
         pattern = re.sub(r"([\\^$*+?()\[\]{}|])", r"\\\1", process.command)
         return f"pkill -{signal} -f -x {quote_command(pattern)}"
     return f"kill -{signal} {process.pid}"

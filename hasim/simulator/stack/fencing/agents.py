@@ -85,77 +85,77 @@ class FenceAgent:
     no_answer: ClassVar[str] = UNREACHABLE
     no_plug: ClassVar[str] = NO_PLUG
 
-    def find_parameter_error(self, use: FenceCall) -> str:
+    def find_parameter_error(self, call: FenceCall) -> str:
         """Return the error with which the agent rejects a device's parameters, or "".
 
         Parameters are checked only if the scenario defines the hardware. Credentials may be omitted, because shared
         configurations often lack them.
         """
-        if not self.checks or use.sim.network.power_switch_login is None:
+        if not self.checks or call.sim.network.power_switch_login is None:
             return ""
-        parameters = {"username": "***", "password": "***", **use.parameters}
-        return next(iter(list_parameter_errors(self.checks, "monitor", parameters, use.sim.machines[use.node])), "")
+        parameters = {"username": "***", "password": "***", **call.parameters}
+        return next(iter(list_parameter_errors(self.checks, "monitor", parameters, call.sim.machines[call.node])), "")
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return the reason the device cannot be used from the calling node, or "" if it can."""
-        if error := self.find_parameter_error(use):
+        if error := self.find_parameter_error(call):
             return error
-        address = resolve(use.sim, use.node, use.get_parameter("ip", "ipaddr")) or ""
-        if address not in self.list_addresses(use.sim) or not use.sim.network.is_host_reachable(use.node, address):
+        address = resolve(call.sim, call.node, call.get_parameter("ip", "ipaddr")) or ""
+        if address not in self.list_addresses(call.sim) or not call.sim.network.is_host_reachable(call.node, address):
             return self.no_answer
         return ""
 
-    def find_victim(self, use: FenceCall) -> str:
+    def find_victim(self, call: FenceCall) -> str:
         """Return the machine that would be powered off, or "" if there is none.
 
         With an OS profile, users choose the outlet and VM names, so an unknown name is assumed to mean the target.
         """
-        is_assumed = use.sim.machines[use.node].os != DEFAULT_PROFILE and use.target in use.sim.nodes
-        return hardware.find_server_by_outlet(use.sim, use.plug) or (use.target if is_assumed else "")
+        is_assumed = call.sim.machines[call.node].os != DEFAULT_PROFILE and call.target in call.sim.nodes
+        return hardware.find_server_by_outlet(call.sim, call.plug) or (call.target if is_assumed else "")
 
     def list_addresses(self, sim: Simulation) -> list[str]:
         """Return the addresses of the simulated hardware that the agent controls, or [] if it needs no address."""
         return []
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return the names of the nodes that the device lists."""
-        numbered = enumerate(use.sim.nodes, 1)
+        numbered = enumerate(call.sim.nodes, 1)
         return [text for number, name in numbered for text in (str(number), name)]
 
-    def get_login_wait(self, use: FenceCall) -> int:
+    def get_login_wait(self, call: FenceCall) -> int:
         """Return the time in ms after which the agent gives up on a device that it cannot use."""
-        return use.get_milliseconds("login_timeout", LOGIN_TIMEOUT_SECONDS)
+        return call.get_milliseconds("login_timeout", LOGIN_TIMEOUT_SECONDS)
 
-    def monitor(self, use: FenceCall) -> FenceResult:
+    def monitor(self, call: FenceCall) -> FenceResult:
         """Check whether the device responds."""
-        if error := self.find_parameter_error(use):
+        if error := self.find_parameter_error(call):
             return FenceResult(LOGIN_MS, error)
-        reason = self.find_problem(use)
-        return FenceResult(self.get_login_wait(use), reason) if reason else FenceResult(LOGIN_MS)
+        reason = self.find_problem(call)
+        return FenceResult(self.get_login_wait(call), reason) if reason else FenceResult(LOGIN_MS)
 
-    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+    def plan_action(self, call: FenceCall, action: str) -> FenceResult:
         """Plan an off, on or reboot action. :meth:`switch` executes it when the planned time has passed."""
-        if error := self.find_parameter_error(use):
+        if error := self.find_parameter_error(call):
             return FenceResult(LOGIN_MS, error)
-        pause = use.get_milliseconds("delay")
-        reason = self.find_problem(use)
+        delay_ms = call.get_milliseconds("delay")
+        reason = self.find_problem(call)
         if reason:
-            return FenceResult(pause + self.get_login_wait(use), reason)
-        if not self.find_victim(use):
-            return FenceResult(pause + LOGIN_MS, self.no_plug)
-        turns = 2 if action == "reboot" else 1
-        return FenceResult(pause + turns * (POWER_OFF_MS + use.get_milliseconds("power_wait")))
+            return FenceResult(delay_ms + self.get_login_wait(call), reason)
+        if not self.find_victim(call):
+            return FenceResult(delay_ms + LOGIN_MS, self.no_plug)
+        switchings = 2 if action == "reboot" else 1
+        return FenceResult(delay_ms + switchings * (POWER_OFF_MS + call.get_milliseconds("power_wait")))
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Execute the action. Return an error message, or "" on success."""
-        reason = self.find_problem(use)
-        victim = self.find_victim(use)
+        reason = self.find_problem(call)
+        victim = self.find_victim(call)
         if reason or not victim:
             return reason or self.no_plug
         if action in ("off", "reboot"):
-            hardware.cut_power(use.sim, victim)
+            hardware.cut_power(call.sim, victim)
         if action in ("on", "reboot"):
-            power_on(use.sim, victim)
+            power_on(call.sim, victim)
         return ""
 
 
@@ -165,7 +165,7 @@ class MissingFenceAgent(FenceAgent):
 
     name: str
 
-    def find_parameter_error(self, use: FenceCall) -> str:
+    def find_parameter_error(self, call: FenceCall) -> str:
         """Fail every action at once."""
         return f"/usr/sbin/{self.name}: {NOT_INSTALLED}"
 
@@ -188,27 +188,28 @@ class LoginPowerSwitchAgent(PowerSwitchAgent):
 
     checks = "fence_apc"
 
-    def find_victim(self, use: FenceCall) -> str:
+    def find_victim(self, call: FenceCall) -> str:
         """Return the machine on a numbered outlet. The agent lists the outlets' names, but accepts only numbers."""
-        return super().find_victim(use) if re.fullmatch(r"[0-9:,]+", use.plug) else ""
+        return super().find_victim(call) if re.fullmatch(r"[0-9:,]+", call.plug) else ""
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Also reject wrong credentials. A value that is omitted, masked, or stored by cibsecret is not checked."""
-        given = use.get_parameter("username", "login"), use.get_parameter("password", "passwd")
-        for value, expected in zip(given, use.sim.network.power_switch_login or given, strict=True):
-            if value not in ("", "lrm://", expected) and not value.startswith("***"):
+        given = call.get_parameter("username", "login"), call.get_parameter("password", "passwd")
+        for value, expected in zip(given, call.sim.network.power_switch_login or given, strict=True):
+            is_hidden = value in ("", "lrm://") or value.startswith("***")
+            if not is_hidden and value != expected:
                 return UNREACHABLE
-        return super().find_problem(use)
+        return super().find_problem(call)
 
-    def get_login_wait(self, use: FenceCall) -> int:
+    def get_login_wait(self, call: FenceCall) -> int:
         """Wait indefinitely after a failed connection or login if ``disable_timeout`` is in effect.
 
         The agent waits for a prompt from telnet, which keeps running in both cases. ssh exits.
         """
-        setting = use.get_parameter("disable_timeout")
-        is_unlimited = is_true(setting) if setting else use.sim.dialect.disables_fence_agent_timeouts
-        uses_telnet = not is_true(use.get_parameter("ssh", "secure"))
-        return HANG_MS if is_unlimited and uses_telnet else super().get_login_wait(use)
+        setting = call.get_parameter("disable_timeout")
+        is_unlimited = is_true(setting) if setting else call.sim.dialect.disables_fence_agent_timeouts
+        uses_telnet = not is_true(call.get_parameter("ssh", "secure"))
+        return HANG_MS if is_unlimited and uses_telnet else super().get_login_wait(call)
 
 
 class HypervisorAgent(FenceAgent):
@@ -217,32 +218,32 @@ class HypervisorAgent(FenceAgent):
     checks = "fence_virsh"
     no_plug = "Failed: You have to enter existing name/UUID of virtual machine!"
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Also require root and an installed key, if the session defines the hypervisor's domains."""
-        problem, network = super().find_problem(use), use.sim.network
+        problem, network = super().find_problem(call), call.sim.network
         if problem or not network.domains:
             return problem
-        files, path = use.sim.machines[use.node].files, use.get_parameter("identity_file")
+        files, path = call.sim.machines[call.node].files, call.get_parameter("identity_file")
         words = files.read(path).split() if path and files.is_file(path) else []
         is_private_key = bool(words) and words[-1] in network.hypervisor_keys
-        return "" if is_private_key and use.get_parameter("username", "login") == "root" else UNREACHABLE
+        return "" if is_private_key and call.get_parameter("username", "login") == "root" else UNREACHABLE
 
-    def get_login_wait(self, use: FenceCall) -> int:
+    def get_login_wait(self, call: FenceCall) -> int:
         """Fail at once if the hypervisor rejects the login, because ssh then exits."""
-        return super().get_login_wait(use) if super().find_problem(use) else LOGIN_MS
+        return super().get_login_wait(call) if super().find_problem(call) else LOGIN_MS
 
-    def find_victim(self, use: FenceCall) -> str:
+    def find_victim(self, call: FenceCall) -> str:
         """Return the machine behind a domain name."""
-        domains = use.sim.network.domains
-        return domains.get(use.plug, "") if domains else super().find_victim(use)
+        domains = call.sim.network.domains
+        return domains.get(call.plug, "") if domains else super().find_victim(call)
 
     def list_addresses(self, sim: Simulation) -> list[str]:
         """Return the address of the hypervisor."""
         return [sim.network.hypervisor]
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return the domain names, which are the node names by default."""
-        return list(use.sim.network.domains or use.sim.nodes)
+        return list(call.sim.network.domains or call.sim.nodes)
 
 
 class BmcAgent(FenceAgent):
@@ -253,21 +254,22 @@ class BmcAgent(FenceAgent):
     def list_addresses(self, sim: Simulation) -> list[str]:
         """Return the addresses of all BMCs and of the session's shared device, which acts as a chassis manager."""
         network = sim.network
-        return [*network.bmcs.values(), *([network.power_switch] if network.power_switch == network.hypervisor else [])]
+        shared = [network.power_switch] if network.power_switch == network.hypervisor else []
+        return [*network.bmcs.values(), *shared]
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return the reason the BMC cannot be used (it is unreachable or its server has failed), or ""."""
-        server = use.sim.machines.get(self.find_victim(use))
-        return self.no_answer if server is not None and server.is_bmc_down else super().find_problem(use)
+        server = call.sim.machines.get(self.find_victim(call))
+        return self.no_answer if server is not None and server.is_bmc_down else super().find_problem(call)
 
-    def find_victim(self, use: FenceCall) -> str:
+    def find_victim(self, call: FenceCall) -> str:
         """Return the server that the BMC belongs to, or the target if the device is a chassis manager."""
-        address = resolve(use.sim, use.node, use.get_parameter("ip", "ipaddr")) or ""
-        if address == use.sim.network.power_switch:
-            return use.target
-        return hardware.find_server_by_bmc(use.sim.network, address)
+        address = resolve(call.sim, call.node, call.get_parameter("ip", "ipaddr")) or ""
+        if address == call.sim.network.power_switch:
+            return call.target
+        return hardware.find_server_by_bmc(call.sim.network, address)
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return an empty list, because a BMC has no port names."""
         return []
 
@@ -284,9 +286,9 @@ class NamedBmcAgent(BmcAgent):
 
     lists = True
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return the configured host name."""
-        return use.parameters.get("hostname", "").split()
+        return call.parameters.get("hostname", "").split()
 
 
 class SshFenceAgent(FenceAgent):
@@ -294,50 +296,50 @@ class SshFenceAgent(FenceAgent):
 
     in_two_steps = False
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return "" because there is no device that could fail."""
         return ""
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return the configured host names."""
-        return use.parameters.get("hostlist", "").replace(",", " ").split()
+        return call.parameters.get("hostlist", "").replace(",", " ").split()
 
-    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+    def plan_action(self, call: FenceCall, action: str) -> FenceResult:
         """Plan the action; it fails if the target does not answer."""
-        reason = self._refusal(use)
+        reason = self._find_error(call)
         return FenceResult(LOGIN_TIMEOUT_SECONDS * 1000, reason) if reason else FenceResult(POWER_OFF_MS)
 
-    def _refusal(self, use: FenceCall) -> str:
-        address = use.sim.network.addresses.get(use.target, "")
-        connection = connect_ssh(use.sim, use.node, address) if address else ConnectFailure.NO_ROUTE
-        return f"ssh: {use.target}: {connection}" if isinstance(connection, ConnectFailure) else ""
+    def _find_error(self, call: FenceCall) -> str:
+        address = call.sim.network.addresses.get(call.target, "")
+        connection = connect_ssh(call.sim, call.node, address) if address else ConnectFailure.NO_ROUTE
+        return f"ssh: {call.target}: {connection}" if isinstance(connection, ConnectFailure) else ""
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Reset or power off the target. This agent cannot power a machine on."""
-        reason = self._refusal(use)
+        reason = self._find_error(call)
         if not reason and action in ("off", "reboot"):
-            hardware.cut_power(use.sim, use.target)
+            hardware.cut_power(call.sim, call.target)
             if action == "reboot":
-                power_on(use.sim, use.target)
+                power_on(call.sim, call.target)
         return reason
 
 
 class NoOpFenceAgent(FenceAgent):
     """An agent that reports success without acting, so the cluster wrongly considers the target powered off."""
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return "" because there is no device that could fail."""
         return ""
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return the configured host names."""
-        return use.parameters.get("hostlist", "").replace(",", " ").split()
+        return call.parameters.get("hostlist", "").replace(",", " ").split()
 
-    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+    def plan_action(self, call: FenceCall, action: str) -> FenceResult:
         """Plan a successful result after a short delay."""
-        return FenceResult(LOGIN_MS + use.get_milliseconds("delay"))
+        return FenceResult(LOGIN_MS + call.get_milliseconds("delay"))
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Do nothing, and report success."""
         return ""
 
@@ -347,17 +349,17 @@ class FenceDummy(NoOpFenceAgent):
 
     lists = False
 
-    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+    def plan_action(self, call: FenceCall, action: str) -> FenceResult:
         """Plan the result; ``random_sleep_range`` adds half of its value to the duration."""
-        pause = use.get_milliseconds("random_sleep_range") // 2
-        return FenceResult(LOGIN_MS + pause + use.get_milliseconds("delay"), self._refusal(use))
+        delay_ms = call.get_milliseconds("random_sleep_range") // 2
+        return FenceResult(LOGIN_MS + delay_ms + call.get_milliseconds("delay"), self._find_error(call))
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Do nothing, and report success or the configured failure."""
-        return self._refusal(use)
+        return self._find_error(call)
 
-    def _refusal(self, use: FenceCall) -> str:
-        return "Failed: Timed out waiting to power OFF" if use.parameters.get("type") == "fail" else ""
+    def _find_error(self, call: FenceCall) -> str:
+        return "Failed: Timed out waiting to power OFF" if call.parameters.get("type") == "fail" else ""
 
 
 class WatchdogAgent(NoOpFenceAgent):
@@ -372,52 +374,52 @@ class SbdFenceAgent(FenceAgent):
 
     in_two_steps = False
 
-    def disks(self, use: FenceCall) -> tuple[str, ...]:
+    def disks(self, call: FenceCall) -> tuple[str, ...]:
         """Return the disk paths from the device parameters, or else from /etc/sysconfig/sbd."""
-        paths = use.get_parameter("sbd_device", "devices")
-        files = use.sim.machines[use.node].files
+        paths = call.get_parameter("sbd_device", "devices")
+        files = call.sim.machines[call.node].files
         return parse_devices(paths.replace(",", ";") if paths else read_sysconfig(files).get("SBD_DEVICE", ""))
 
-    def _readable(self, use: FenceCall) -> list[SbdDisk]:
-        disks = (find_initialized_disk(use.sim, use.node, path) for path in self.disks(use))
+    def _list_readable_disks(self, call: FenceCall) -> list[SbdDisk]:
+        disks = (find_initialized_disk(call.sim, call.node, path) for path in self.disks(call))
         return [disk for disk in disks if disk is not None]
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return the reason the disks are unusable, or "" if they can be used."""
-        if not self.disks(use):
+        if not self.disks(call):
             return "No sbd device(s) found in the configuration."
-        return "" if self._readable(use) else "sbd list failed: == disk unreadable!"
+        return "" if self._list_readable_disks(call) else "sbd list failed: == disk unreadable!"
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return the nodes that have a slot."""
-        return sorted({slot.node for disk in self._readable(use) for slot in disk.slots})
+        return sorted({slot.node for disk in self._list_readable_disks(call) for slot in disk.slots})
 
-    def monitor(self, use: FenceCall) -> FenceResult:
+    def monitor(self, call: FenceCall) -> FenceResult:
         """Check that all disks are readable and that the fencing timeout is long enough to deliver a message."""
-        reason = self.find_problem(use) or self._check_timeout(use)
-        if not reason and len(self._readable(use)) < len(self.disks(use)):
+        reason = self.find_problem(call) or self._check_timeout(call)
+        if not reason and len(self._list_readable_disks(call)) < len(self.disks(call)):
             reason = "sbd list failed: == disk unreadable!"
         return FenceResult(LOGIN_MS, reason)
 
-    def _check_timeout(self, use: FenceCall) -> str:
+    def _check_timeout(self, call: FenceCall) -> str:
         """Return an error message if stonith-timeout is too short, or else "". On error, the agent increases it."""
         return ""
 
-    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+    def plan_action(self, call: FenceCall, action: str) -> FenceResult:
         """Write the message immediately. The write must succeed on a majority of the disks."""
-        disks = self.disks(use)
-        reason = self.find_problem(use) or self._check_timeout(use)
+        disks = self.disks(call)
+        reason = self.find_problem(call) or self._check_timeout(call)
         if reason or action == "on":
-            return FenceResult(use.get_milliseconds("delay") + LOGIN_MS, reason or "sbd cannot switch a node on")
+            return FenceResult(call.get_milliseconds("delay") + LOGIN_MS, reason or "sbd cannot switch a node on")
         message = OFF if action == "off" else RESET
-        message = CRASHDUMP if is_true(use.get_parameter("crashdump")) else message
-        sent = sum(send(use.sim, use.node, path, use.plug, message) for path in disks)
-        wait = 1000 * max(disk.times.msgwait for disk in self._readable(use)) if sent else LOGIN_MS
-        return FenceResult(
-            wait, "" if is_majority(sent, len(disks)) else "Message is not delivered via more then a half of devices"
-        )
+        message = CRASHDUMP if is_true(call.get_parameter("crashdump")) else message
+        sent = sum(send(call.sim, call.node, path, call.plug, message) for path in disks)
+        wait_ms = 1000 * max(disk.times.msgwait for disk in self._list_readable_disks(call)) if sent else LOGIN_MS
+        if is_majority(sent, len(disks)):
+            return FenceResult(wait_ms)
+        return FenceResult(wait_ms, "Message is not delivered via more then a half of devices")
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Do nothing, because the target has already read its message or been reset by its watchdog."""
         return ""
 
@@ -425,14 +427,16 @@ class SbdFenceAgent(FenceAgent):
 class ExternalSbdAgent(SbdFenceAgent):
     """The cluster-glue SBD agent, which increases stonith-timeout if it is too short to deliver a message."""
 
-    def _check_timeout(self, use: FenceCall) -> str:
-        if is_true(use.get_parameter("timeout_bypass")):
+    def _check_timeout(self, call: FenceCall) -> str:
+        if is_true(call.get_parameter("timeout_bypass")):
             return ""
-        wait = max(disk.times.msgwait for disk in self._readable(use))
-        least = max(20, wait * 12 // 10)
-        if parse_duration(get_cluster_option(use.sim, use.node, "stonith-timeout", "20s")) // 1000 >= least:
+        msgwait = max(disk.times.msgwait for disk in self._list_readable_disks(call))
+        # The agent requires a margin of 20% over the delivery time, and adds another 20% to the value that it sets.
+        required_seconds = max(20, msgwait * 12 // 10)
+        timeout_ms = parse_duration(get_cluster_option(call.sim, call.node, "stonith-timeout", "20s"))
+        if timeout_ms // 1000 >= required_seconds:
             return ""
-        use.sim.schedule(0, events.StonithTimeoutTooLow(seconds=least * 12 // 10), use.node)
+        call.sim.schedule(0, events.StonithTimeoutTooLow(seconds=required_seconds * 12 // 10), call.node)
         return "The CIB property stonith-timeout is set too low for sbd to ever succeed"
 
 

@@ -23,7 +23,7 @@ class FencerClient:
     node: str
     error: Callable[[str, str], Exception]
 
-    def _fencer(self) -> FencerState:
+    def _require_fencer(self) -> FencerState:
         reject_hanging_command(self.sim, self.node, "fenced")
         fencer = self.sim.stacks[self.node].fencer
         if fencer is None:
@@ -32,40 +32,41 @@ class FencerClient:
 
     def fence_devices(self, target: str = "") -> list[str]:
         """Return the devices registered with the local fencer; with ``target``, only those that can fence it."""
-        self._fencer()
+        self._require_fencer()
         if not target:
             return [device.id for device in devices.list_registered_devices(self.sim, self.node)]
         return [device.id for device in devices.list_capable_devices(self.sim, self.node, target)]
 
     def fence_targets(self, device: str) -> list[str] | None:
         """Return the nodes that a device can fence, or None if the device is unknown or cannot be queried."""
-        self._fencer()
+        self._require_fencer()
         known = devices.find_device(self.sim, self.node, device)
         return devices.list_device_targets(self.sim, self.node, known) if known is not None else None
 
     def fence_device_problem(self, device: str) -> str | None:
         """Return a device's error message, "" if the device works, or None if it is unknown."""
-        self._fencer()
+        self._require_fencer()
         known = devices.find_device(self.sim, self.node, device)
         return devices.find_device_problem(self.sim, self.node, known) if known is not None else None
 
     def fence_history(self, target: str = "") -> list[FenceOperation]:
         """Return the fencing operations, optionally only for ``target``. Pending ones come first, then the newest."""
-        return self._fencer().history(target)
+        return self._require_fencer().history(target)
 
     def clear_fence_history(self, target: str = "") -> None:
         """Delete completed operations from the history."""
-        self._fencer()
+        self._require_fencer()
         clear_history(self.sim, self.node, target)
 
     def request_fencing(
         self, target: str, action: str, client: str, *, timeout: int, delay: int = 0, tolerance: int = 0
     ) -> str:
         """Request a reboot, off or on action, and return the operation's id. Times are in ms."""
-        self._fencer()
+        self._require_fencer()
         reject_hanging_command(self.sim, self.node, "corosync")
-        options = {"timeout": timeout, "delay": delay, "tolerance": tolerance}
-        return request(self.sim, self.node, target, action, client, **options).id
+        return request(
+            self.sim, self.node, target, action, client, timeout=timeout, delay=delay, tolerance=tolerance
+        ).id
 
     def fencing(self, number: str) -> FenceOperation | None:
         """Return the operation with this id, as the local fencer knows it."""
@@ -73,5 +74,5 @@ class FencerClient:
 
     def confirm_fencing(self, target: str, client: str) -> None:
         """Record a manual confirmation that a node is down."""
-        self._fencer()
+        self._require_fencer()
         confirm_manually(self.sim, self.node, target, client)

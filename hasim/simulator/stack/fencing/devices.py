@@ -58,10 +58,14 @@ class FenceDevice:
     @property
     def hosts(self) -> tuple[str, ...]:
         """The targets listed in pcmk_host_list."""
-        return tuple(re.split(r"[\s,;]+", self.parameters.get("pcmk_host_list", "").strip())) if self._listed else ()
+        return (
+            tuple(re.split(r"[\s,;]+", self.parameters.get("pcmk_host_list", "").strip()))
+            if self._has_host_list
+            else ()
+        )
 
     @property
-    def _listed(self) -> bool:
+    def _has_host_list(self) -> bool:
         return bool(self.parameters.get("pcmk_host_list", "").strip())
 
     @property
@@ -75,7 +79,7 @@ class FenceDevice:
         configured = self.parameters.get("pcmk_host_check", "")
         if configured:
             return configured
-        if self._listed or self.aliases:
+        if self._has_host_list or self.aliases:
             return "static-list"
         return "dynamic-list" if self.agent is not None and self.agent.lists else "status"
 
@@ -109,11 +113,12 @@ class FenceDevice:
 
         The random part is calculated from ``seed``, so that the same world always has the same delay.
         """
-        base, most = self.get_delay_range(target)
-        if most == base:
+        base, maximum = self.get_delay_range(target)
+        if maximum == base:
             return base
-        drawn = int(hashlib.md5(f"{seed} {self.id}".encode(), usedforsecurity=False).hexdigest()[:8], 16)
-        return base + drawn % ((most - base) // 1000 + 1) * 1000
+        random_number = int(hashlib.md5(f"{seed} {self.id}".encode(), usedforsecurity=False).hexdigest()[:8], 16)
+        spread_seconds = (maximum - base) // 1000
+        return base + 1000 * (random_number % (spread_seconds + 1))
 
 
 def parse_host_map(text: str) -> dict[str, str]:
@@ -124,8 +129,8 @@ def parse_host_map(text: str) -> dict[str, str]:
     """
     ports = {}
     for entry in re.split(r"[;\s]+", text.strip()):
-        name, mark, value = re.match(r"([^:=]*)([:=]?)(.*)", entry).groups()  # type: ignore[union-attr]
-        if name and mark:
+        name, separator, value = re.match(r"([^:=]*)([:=]?)(.*)", entry).groups()  # type: ignore[union-attr]
+        if name and separator:
             ports[name] = value
     return ports
 
@@ -140,11 +145,9 @@ def _parse_delay_base(text: str, target: str) -> int:
 def list_configured_devices(sim: Simulation, node: str) -> list[FenceDevice]:
     """Return the enabled devices in the node's copy of the CIB, by id."""
     cib = sim.stacks[node].cib
-    return (
-        list(_read_devices_cached(_CacheKey(cib), int(sim.now), sim.timezone, sim.stub_agents))
-        if cib is not None
-        else []
-    )
+    if cib is None:
+        return []
+    return list(_read_devices_cached(_ConfigurationKey(cib), int(sim.now), sim.timezone, sim.stub_agents))
 
 
 def list_disabled_devices(sim: Simulation, node: str) -> list[FenceDevice]:
@@ -159,10 +162,10 @@ def list_disabled_devices(sim: Simulation, node: str) -> list[FenceDevice]:
 
 def read_devices(cib: Cib, now: int) -> tuple[FenceDevice, ...]:
     """Return the enabled devices in an offline CIB, at a time in epoch seconds."""
-    return _read_devices_cached(_CacheKey(cib), now, "UTC", frozenset())
+    return _read_devices_cached(_ConfigurationKey(cib), now, "UTC", frozenset())
 
 
-class _CacheKey:
+class _ConfigurationKey:
     """A configuration as a cache key, compared by identity: unchanged configurations are shared between CIBs."""
 
     __slots__ = ("cib",)
@@ -174,13 +177,14 @@ class _CacheKey:
         return hash(id(self.cib.configuration))
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, _CacheKey) and other.cib.configuration is self.cib.configuration
+        return isinstance(other, _ConfigurationKey) and other.cib.configuration is self.cib.configuration
 
 
 @lru_cache(maxsize=32)
 def _read_devices_cached(
-    key: _CacheKey, now: int, timezone: str, stub_agents: frozenset[str]
+    key: _ConfigurationKey, now: int, timezone: str, stub_agents: frozenset[str]
 ) -> tuple[FenceDevice, ...]:
+    """Return the enabled devices, sorted by ID. Only the configuration counts: a device need not be started."""
     bare = key.cib.with_section(Element("status"))
     cluster = unpack_cluster(bare, now, zone=get_timezone(timezone))
     primitives = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.target_role is not Role.STOPPED]
@@ -199,8 +203,8 @@ def _build_device(leaf: Primitive, cluster: WorkingSet, stub_agents: frozenset[s
         if location.resource in iter_ancestry(leaf):
             for entry in location.entries:
                 scores[entry.node.name] = add(scores.get(entry.node.name, 0), entry.score)
-    unnamed = 0 if cluster.options.symmetric else -INFINITY
-    banned = frozenset(node.name for node in cluster.nodes if scores.get(node.name, unnamed) < 0)
+    default_score = 0 if cluster.options.symmetric else -INFINITY
+    banned = frozenset(node.name for node in cluster.nodes if scores.get(node.name, default_score) < 0)
     agent = find_fence_agent(leaf.type, stub_agents)
     return FenceDevice(leaf.configured_id, leaf.type, dict(get_parameters(leaf)), banned, agent)
 
@@ -247,7 +251,7 @@ def can_fence(sim: Simulation, node: str, device: FenceDevice, target: str) -> b
     if device.check == "none":
         return True
     if device.check == "static-list":
-        return target in device.aliases if device.aliases and not device.hosts else target in device.hosts
+        return target in (device.hosts or device.aliases)
     if device.check == "dynamic-list":
         return plug in (list_device_targets(sim, node, device) or ())
     return not device.agent.find_problem(build_call(sim, node, device, target))
@@ -276,7 +280,8 @@ def plan_next_level(sim: Simulation, operation: FenceOperation, after_level: int
     node = operation.owner
     levels = read_topology(sim, node, operation.target)
     if not levels:
-        return 0, _plan_without_topology(sim, operation) if not after_level else ()
+        steps = () if after_level else _plan_without_topology(sim, operation)
+        return 0, steps
     for index in sorted(index for index in levels if index > after_level):
         steps = _plan_level(sim, operation, levels[index])
         if steps:
@@ -296,6 +301,7 @@ def list_executioners(sim: Simulation, operation: FenceOperation) -> list[str]:
 
 
 def _plan_without_topology(sim: Simulation, operation: FenceOperation) -> Steps:
+    """Return a single step in which any device may succeed. Nodes with more capable devices try first."""
     capable = {name: list_capable_devices(sim, name, operation.target) for name in list_executioners(sim, operation)}
     ranked = sorted(capable, key=lambda name: -len(capable[name]))
     tries = tuple(FenceAttempt(name, device.id, operation.action) for name in ranked for device in capable[name])
@@ -325,9 +331,9 @@ def compute_total_timeout(sim: Simulation, operation: FenceOperation) -> int:
     """
     node, target = operation.owner, operation.target
     devices = {device.id: device for device in list_configured_devices(sim, node)}
-    names = [name for level in read_topology(sim, node, target).values() for name in level] or [
-        name for name, device in devices.items() if can_fence(sim, node, device, target)
-    ]
+    names = [name for level in read_topology(sim, node, target).values() for name in level]
+    if not names:
+        names = [name for name, device in devices.items() if can_fence(sim, node, device, target)]
     total = sum(devices[name].timeout(operation.action, operation.timeout) for name in names if name in devices)
     return max(total, operation.timeout)
 
@@ -359,16 +365,16 @@ def read_topology(sim: Simulation, node: str, target: str) -> dict[int, tuple[st
     levels = section.all("fencing-level") if section is not None else []
     for applies in (_matches_name, _matches_pattern, _matches_attribute):
         by_index = {
-            _index(level): tuple((level.get("devices") or "").split(","))
+            _read_level_index(level): tuple((level.get("devices") or "").split(","))
             for level in levels
-            if _index(level) and applies(sim, node, level, target)
+            if _read_level_index(level) and applies(sim, node, level, target)
         }
         if by_index:
             return dict(sorted(by_index.items()))
     return {}
 
 
-def _index(level: Element) -> int:
+def _read_level_index(level: Element) -> int:
     """Return a level's index, from 1 to 9. An invalid index is returned as 0, so that the level is ignored."""
     text = level.get("index") or ""
     return int(text) if len(text) == 1 and text in "123456789" else 0

@@ -39,20 +39,20 @@ DEFAULT_ATTEMPTS = int(DEFAULTS["stonith-max-attempts"])
 @requires("fenced")
 def fence(sim: Simulation, event: ScheduledEvent[events.FenceActionDispatched]) -> None:
     """Pass the fencing action of a transition to the DC's fencer."""
-    dc, action, number = event.node, event.data.action, event.data.transition
+    dc, action, transition = event.node, event.data.action, event.data.transition
     if not is_dc(sim, dc):
         return
     if sim.stacks[dc].fencer is None:
-        confirm(sim, dc, number, action.id, failed=True)
+        confirm(sim, dc, transition, action.id, failed=True)
         abort(sim, dc, "Stonith failed")
         return
-    wanted = _get_fence_action(action)
+    fence_action = _get_fence_action(action)
     timeout = parse_duration(get_cluster_option(sim, dc, "stonith-timeout")) or DEFAULT_TIMEOUT_MS
-    text = f"Requesting fencing ({wanted}) of node {action.node}"
+    text = f"Requesting fencing ({fence_action}) of node {action.node}"
     log(sim, dc, "controld_execute_fence_action", f"{text} | action={action.id} timeout={timeout}")
     client = f"{daemon_name(sim.dialect, 'controld')}.{get_controller(sim, dc).pid}"
-    operation = request(sim, dc, action.node, wanted, client, timeout=timeout, delay=_get_priority_delay(action))
-    waiting = {**get_controller(sim, dc).fencing, operation.id: (number, action.id)}
+    operation = request(sim, dc, action.node, fence_action, client, timeout=timeout, delay=_get_priority_delay(action))
+    waiting = {**get_controller(sim, dc).fencing, operation.id: (transition, action.id)}
     set_controller(sim, dc, fencing=waiting)
 
 
@@ -63,9 +63,8 @@ def _get_fence_action(action: GraphAction) -> str:
 
 def _get_priority_delay(action: GraphAction) -> int:
     """Return the delay in ms that the scheduler calculated from priority-fencing-delay for this target."""
-    text = action.attributes.get("CRM_meta_priority-fencing-delay") or action.attributes.get(
-        "CRM_meta_priority_fencing_delay", ""
-    )
+    meta = action.attributes
+    text = meta.get("CRM_meta_priority-fencing-delay") or meta.get("CRM_meta_priority_fencing_delay", "")
     return parse_duration(text) or 0
 
 
@@ -75,19 +74,19 @@ def on_fencing_result(sim: Simulation, event: ScheduledEvent[events.FencingEnded
     operation: FenceOperation = event.data.operation
     members = list_controllers(sim, event.node)
     for name in members:
-        _notify_controller(sim, name, operation)
-    done = operation.phase is FencePhase.DONE and operation.action != "on"
+        _log_notification(sim, name, operation)
+    is_fenced = operation.phase is FencePhase.DONE and operation.action != "on"
     dc = find_dc(sim, event.node)
-    if done and operation.target in members:
+    if is_fenced and operation.target in members:
         _handle_own_fencing(sim, operation)
-        dc = dc if dc != operation.target else ""
+        dc = dc if dc != operation.target else ""  # A fenced DC leaves the cleanup to its successor.
     if dc:
         _handle_as_dc(sim, dc, operation)
-    elif done:
+    elif is_fenced:
         _defer_cleanup(sim, event.node, operation.target)
 
 
-def _notify_controller(sim: Simulation, node: str, operation: FenceOperation) -> None:
+def _log_notification(sim: Simulation, node: str, operation: FenceOperation) -> None:
     verb = "was" if operation.phase is FencePhase.DONE else "was not"
     by = operation.delegate or "the cluster"
     if operation.phase is FencePhase.DONE:
@@ -101,62 +100,67 @@ def _notify_controller(sim: Simulation, node: str, operation: FenceOperation) ->
 
 
 def _handle_as_dc(sim: Simulation, dc: str, operation: FenceOperation) -> None:
-    done = operation.phase is FencePhase.DONE
+    """Record a fencing result, and continue or end the transition that requested it."""
+    has_succeeded = operation.phase is FencePhase.DONE
     target = operation.target
-    own = get_controller(sim, dc).fencing.get(operation.id)
-    if done and operation.action != "on":
+    graph_action = get_controller(sim, dc).fencing.get(operation.id)
+    if has_succeeded and operation.action != "on":
         mark_node_down(sim, dc, target)
-    if done:
-        _count(sim, dc, target, 0)
-    if own is None:
-        if done:
+    if has_succeeded:
+        _set_failure_count(sim, dc, target, 0)
+    if graph_action is None:  # Someone else requested the fencing, for example with stonith_admin.
+        if has_succeeded:
             log(sim, dc, "handle_fence_notification", f"External fencing operation fenced {target}", "info")
             abort(sim, dc, "External Fencing Operation", delay=EXTERNAL_FENCING_DELAY_MS)
         return
-    kept = {number: where for number, where in get_controller(sim, dc).fencing.items() if number != operation.id}
-    set_controller(sim, dc, fencing=kept)
-    if done:
+    still_waiting = {
+        operation_id: action
+        for operation_id, action in get_controller(sim, dc).fencing.items()
+        if operation_id != operation.id
+    }
+    set_controller(sim, dc, fencing=still_waiting)
+    if has_succeeded:
         if operation.action == "on":
-            _record_unfencing(sim, dc, target, *own)
-        confirm(sim, dc, *own)
+            _record_unfencing(sim, dc, target, *graph_action)
+        confirm(sim, dc, *graph_action)
         run = get_controller(sim, dc).run
         if run is not None and len(run.confirmed) == len(run.graph.actions):
             abort(sim, dc, "Resource state removal")  # The target's unmanaged resources can now start elsewhere.
     else:
-        _handle_failure(sim, dc, operation, *own)
+        _handle_failure(sim, dc, operation, *graph_action)
 
 
-def _record_unfencing(sim: Simulation, dc: str, target: str, transition: int, number: int) -> None:
+def _record_unfencing(sim: Simulation, dc: str, target: str, transition: int, action_id: int) -> None:
     """Store when a node was unfenced, and the digests of its devices' parameters.
 
     The scheduler requests unfencing again only if the parameters change (`tengine_stonith_callback` in
     daemons/controld/controld_fencing.c).
     """
     run = get_controller(sim, dc).run
-    if run is None or run.number != transition or number not in run.graph.actions:
+    if run is None or run.number != transition or action_id not in run.graph.actions:
         return
     attributes.update(sim, dc, target, "#node-unfenced", str(int(sim.now)))
-    known = run.graph.actions[number].attributes
+    meta = run.graph.actions[action_id].attributes
     for name in ("digests_all", "digests_secure"):
-        attributes.update(sim, dc, target, f"#{name.replace('_', '-')}", known.get(f"CRM_meta_{name}"))
+        attributes.update(sim, dc, target, f"#{name.replace('_', '-')}", meta.get(f"CRM_meta_{name}"))
 
 
 def _handle_failure(sim: Simulation, dc: str, operation: FenceOperation, transition: int, action: int) -> None:
     """Retry failed fencing, unless there is no suitable device or it has failed too often."""
     target = operation.target
     failures = get_controller(sim, dc).fence_failures.get(target, 0) + 1
-    _count(sim, dc, target, failures)
+    _set_failure_count(sim, dc, target, failures)
     limit = get_cluster_option(sim, dc, "stonith-max-attempts")
-    most = int(limit) if is_number(limit) else DEFAULT_ATTEMPTS
-    hopeless = operation.reason == NO_DEVICE or failures >= most
-    end = " and giving up for now" if operation.reason == NO_DEVICE else ""
-    text = f"Fence operation for {target} failed: {operation.reason or GAVE_UP} (aborting transition{end})"
-    log(sim, dc, "tengine_stonith_callback", text, "warning" if hopeless else "notice")
-    if failures >= most:
+    max_attempts = int(limit) if is_number(limit) else DEFAULT_ATTEMPTS
+    gives_up = operation.reason == NO_DEVICE or failures >= max_attempts
+    remark = " and giving up for now" if operation.reason == NO_DEVICE else ""
+    text = f"Fence operation for {target} failed: {operation.reason or GAVE_UP} (aborting transition{remark})"
+    log(sim, dc, "tengine_stonith_callback", text, "warning" if gives_up else "notice")
+    if failures >= max_attempts:
         log(sim, dc, "too_many_st_failures", f"Too many failures ({failures}) to fence {target}, giving up", "warning")
     confirm(sim, dc, transition, action, failed=True)
-    _stop_transition(sim, dc, restart=not hopeless)
-    if failures >= most and not get_controller(sim, dc).recheck:
+    _stop_transition(sim, dc, restart=not gives_up)
+    if failures >= max_attempts and not get_controller(sim, dc).recheck:
         schedule_recheck(sim, dc)  # Each recheck makes one more attempt.
 
 
@@ -168,10 +172,12 @@ def _stop_transition(sim: Simulation, dc: str, *, restart: bool) -> None:
     run = get_controller(sim, dc).run
     if run is not None and not run.aborted:
         log(sim, dc, "abort_transition_graph", f"Transition {run.number} aborted: Stonith failed", "notice")
+        # Calling `abort` would run the scheduler again. Without open synapses, the transition just ends.
         set_controller(sim, dc, run=replace(run, open=frozenset()))
 
 
-def _count(sim: Simulation, dc: str, target: str, failures: int) -> None:
+def _set_failure_count(sim: Simulation, dc: str, target: str, failures: int) -> None:
+    """Store how often in a row the fencing of a target has failed."""
     known = {name: count for name, count in get_controller(sim, dc).fence_failures.items() if name != target}
     set_controller(sim, dc, fence_failures={**known, target: failures} if failures else known)
 
@@ -180,18 +186,18 @@ def mark_node_down(sim: Simulation, dc: str, target: str) -> None:
     """Set the state of a fenced node to down, and delete its history and its transient attributes."""
     if sim.stacks[dc].cib is None:
         return
-    if record_fencing(sim, dc, target):
+    if record_fencing(sim, dc, target):  # The target is a Pacemaker Remote node.
         return
     node_id = _find_node_id(sim, dc, target)
     if not node_id:
         return
-    gone: dict[str, str | None] = {"uname": target, "crm-debug-origin": "send_stonith_update"}
+    down_state: dict[str, str | None] = {"uname": target, "crm-debug-origin": "send_stonith_update"}
     absent = "0" if sim.dialect.records_membership_time else "false"
     offline = "0" if sim.dialect.records_membership_time else "offline"
-    gone |= {"in_ccm": absent, "crmd": offline, "join": "down", "expected": "down"}
+    down_state |= {"in_ccm": absent, "crmd": offline, "join": "down", "expected": "down"}
 
     def edit(section: Element) -> Element:
-        section = status_edits.put_state(section, node_id, gone)
+        section = status_edits.put_state(section, node_id, down_state)
         section = status_edits.put_section(section, node_id, "lrm", None)
         return status_edits.put_section(section, node_id, "transient_attributes", None)
 
@@ -229,6 +235,7 @@ def leave(sim: Simulation, event: ScheduledEvent[events.FatalExitDue]) -> None:
         return
     for role in ("controld", "schedulerd", "attrd", "execd", "fenced", "based"):
         stack = sim.stacks[event.node]
+        # A pacemakerd that is stopping does not respawn its children.
         if stack.launcher is not None:
             sim.stacks[event.node] = replace(stack, launcher=replace(stack.launcher, stopping=True))
         pid = launcher.children.get(role)

@@ -10,8 +10,6 @@ it (`check_watchdog_fencing_and_wait` in `daemons/fenced/fenced_remote.c`).
 
 from __future__ import annotations
 
-import hashlib
-
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import requires
@@ -40,6 +38,7 @@ from hasim.simulator.stack.status.records import (
     FenceRequestRecord,
     FenceSuccessRecord,
 )
+from hasim.simulator.stack.uuids import derive_uuid
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
 
@@ -110,58 +109,41 @@ def request(
     ``timeout``, ``delay`` and ``tolerance`` are in ms. If an identical operation is in progress or has succeeded within
     ``tolerance``, it is returned instead.
     """
-    log(
-        sim,
-        node,
-        "handle_fence_request",
-        f"Client {client} wants to fence ({action}) {target} using any device",
-    )
-    same = _is_duplicate(sim, node, target, action, tolerance)
-    if same is not None:
-        return same
+    log(sim, node, "handle_fence_request", f"Client {client} wants to fence ({action}) {target} using any device")
+    duplicate = _find_duplicate(sim, node, target, action, tolerance)
+    if duplicate is not None:
+        return duplicate
     owner = _choose_owner(sim, node, target)
     if owner == target and action != "on":
         log(sim, node, "check_alternate_host", "Will handle own fencing because no peer can", "warning")
-    number = _make_operation_id(sim, target, action, client)
-    operation = FenceOperation(number, target, action, client, node, timeout, sim.time, owner, delay)
+    operation_id = _make_operation_id(sim, target, action, client)
+    operation = FenceOperation(operation_id, target, action, client, node, timeout, sim.time, owner, delay)
     text = f"Requesting peer fencing ({action}) targeting {target}"
-    log(
-        sim,
-        owner,
-        "initiate_remote_stonith_op",
-        f"{text} | id={number[:8]} state=querying base_timeout={timeout // 1000}",
-    )
+    details = f"id={operation_id[:8]} state=querying base_timeout={timeout // 1000}"
+    log(sim, owner, "initiate_remote_stonith_op", f"{text} | {details}")
     store_operation(sim, owner, operation)
-    sim.record(
-        FenceRequestRecord(
-            sim.time,
-            target,
-            f"{node} requested fencing ({action}) of {target}",
-            target=target,
-            action=action,
-            client=client,
-            asker=node,
-            delays=_list_delays(sim, operation),
-        )
+    text, delays = f"{node} requested fencing ({action}) of {target}", _list_delays(sim, operation)
+    sim.record(FenceRequestRecord(sim.time, target, text, target, action, client, asker=node, delays=delays))
+    must_query_devices = any(
+        device.check in ("dynamic-list", "status") for device in list_configured_devices(sim, owner)
     )
-    asks = any(device.check in ("dynamic-list", "status") for device in list_configured_devices(sim, owner))
-    sim.schedule(QUERY_MS + (LIST_MS if asks else 0), events.FenceQueryCompleted(id=number), owner)
+    sim.schedule(QUERY_MS + (LIST_MS if must_query_devices else 0), events.FenceQueryCompleted(id=operation_id), owner)
     return operation
 
 
 def _list_delays(sim: Simulation, operation: FenceOperation) -> tuple[tuple[str, int], ...]:
     """Return the options that will postpone the first attempt of an operation, each with its share in ms."""
-    steps = plan_next_level(sim, operation)[1]
+    _, steps = plan_next_level(sim, operation)
     if not steps or operation.action == "on":
         return ()
     attempt = steps[0][0]
     if (device := find_device(sim, attempt.peer, attempt.device)) is None:
         return ()
     delays = {}
-    if operation.delay >= 0:
+    if operation.allows_delays:
         is_scheduled = operation.client.startswith(daemon_name(sim.dialect, "controld"))
         delays["priority-fencing-delay" if is_scheduled else "--delay"] = operation.delay
-        base = device.get_delay_range(operation.target)[0]
+        base, _ = device.get_delay_range(operation.target)
         delays["pcmk_delay_base"] = base
         delays["pcmk_delay_max"] = device.delay(operation.target, operation.id) - base
     if not isinstance(device.agent, SbdFenceAgent):  # That agent writes its message immediately.
@@ -169,7 +151,8 @@ def _list_delays(sim: Simulation, operation: FenceOperation) -> tuple[tuple[str,
     return tuple((name, ms) for name, ms in delays.items() if ms)
 
 
-def _is_duplicate(sim: Simulation, node: str, target: str, action: str, tolerance: int) -> FenceOperation | None:
+def _find_duplicate(sim: Simulation, node: str, target: str, action: str, tolerance: int) -> FenceOperation | None:
+    """Return an operation with this target and action that is in progress, or succeeded within `tolerance` ms."""
     fencer = sim.stacks[node].fencer
     if fencer is None:
         return None
@@ -189,9 +172,7 @@ def _choose_owner(sim: Simulation, node: str, target: str) -> str:
 
 
 def _make_operation_id(sim: Simulation, target: str, action: str, client: str) -> str:
-    text = f"{sim.time} {target} {action} {client} {len(sim.records)}"
-    seed = hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
-    return f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
+    return derive_uuid(f"{sim.time} {target} {action} {client} {len(sim.records)}")
 
 
 def get_active_operation(sim: Simulation, event: ScheduledEvent[_FenceStep]) -> FenceOperation | None:
@@ -221,26 +202,32 @@ def on_query_complete(sim: Simulation, event: ScheduledEvent[events.FenceQueryCo
 
 def _start_attempt(sim: Simulation, operation: FenceOperation) -> None:
     """Start the first attempt of the first step, after its delay."""
-    attempt = operation.steps[0][0]
+    attempt = operation.current_attempt
     device = find_device(sim, attempt.peer, attempt.device)
     if device is None:
         _handle_failure(sim, operation, "No such device")
         return
-    pause = RETRY_DELAY_MS if operation.attempt else 0
-    if not operation.attempt and not operation.delayed and attempt.action != "on" and operation.delay >= 0:
-        pause = operation.delay + device.delay(operation.target, operation.id)
+    delay_ms = RETRY_DELAY_MS if operation.attempt else 0
+    # The configured delays apply once per operation, and never to unfencing.
+    if not operation.attempt and not operation.delayed and attempt.action != "on" and operation.allows_delays:
+        delay_ms = operation.delay + device.delay(operation.target, operation.id)
     operation = replace(operation, attempt=operation.attempt + 1, delegate=attempt.peer, delayed=True)
     store_operation(sim, operation.owner, operation)
     if operation.attempt == 1:
-        limit = round(operation.timeout * TIMEOUT_FACTOR) // 1000
-        text = f"Requesting that {attempt.peer} perform '{attempt.action}' action targeting {operation.target}"
-        client = f"for client {operation.client} ({limit}s, {max(0, operation.delay) // 1000}s)"
-        log(sim, operation.owner, "request_peer_fencing", f"{text} | {client}")
-    if pause and operation.attempt == 1:
-        text = f"Delaying '{attempt.action}' action targeting {operation.target} using {attempt.device}"
-        text += f" for {pause // 1000}s"
+        _log_request(sim, operation, delay_ms)
+    sim.schedule(delay_ms, events.FenceAgentDue(id=operation.id, attempt=operation.attempt), operation.owner)
+
+
+def _log_request(sim: Simulation, operation: FenceOperation, delay_ms: int) -> None:
+    attempt = operation.current_attempt
+    action = f"'{attempt.action}' action targeting {operation.target}"
+    timeout_seconds = round(operation.timeout * TIMEOUT_FACTOR) // 1000
+    requested_delay_seconds = max(0, operation.delay) // 1000
+    details = f"for client {operation.client} ({timeout_seconds}s, {requested_delay_seconds}s)"
+    log(sim, operation.owner, "request_peer_fencing", f"Requesting that {attempt.peer} perform {action} | {details}")
+    if delay_ms:
+        text = f"Delaying {action} using {attempt.device} for {delay_ms // 1000}s"
         log(sim, attempt.peer, "schedule_stonith_command", text)
-    sim.schedule(pause, events.FenceAgentDue(id=operation.id, attempt=operation.attempt), operation.owner)
 
 
 @on(events.FenceAgentDue)
@@ -253,7 +240,7 @@ def run_agent(sim: Simulation, event: ScheduledEvent[events.FenceAgentDue]) -> N
     operation = get_active_operation(sim, event)
     if operation is None or operation.attempt != event.data.attempt:
         return
-    attempt = operation.steps[0][0]
+    attempt = operation.current_attempt
     device = find_device(sim, attempt.peer, attempt.device)
     if device is None or device.agent is None:
         _handle_failure(sim, operation, "No such device")
@@ -262,25 +249,27 @@ def run_agent(sim: Simulation, event: ScheduledEvent[events.FenceAgentDue]) -> N
         sim.schedule(BUSY_RETRY_MS, event.data, event.node)
         return
     action = device.action(attempt.action)
-    effect = device.agent.plan_action(build_call(sim, attempt.peer, device, operation.target), action)
+    planned = device.agent.plan_action(build_call(sim, attempt.peer, device, operation.target), action)
     # The device failed to start on the real node.
     if (attempt.peer, device.id, "start") in sim.imported_status.failures:
-        effect = replace(effect, reason=UNREACHABLE)
-    limit = device.timeout(attempt.action, operation.timeout)
+        planned = replace(planned, reason=UNREACHABLE)
+    timeout_ms = device.timeout(attempt.action, operation.timeout)
     call = operation.id, attempt.device, attempt.peer
-    if effect.after > limit:
-        reason = f"Timer expired: agent did not complete within {limit // 1000}s"
-        reason += f"; {effect.reason}" if effect.after >= HANG_MS else ""
-        sim.schedule(limit, events.FenceAgentExited(*call, reason, action="", may_retry=False), event.node)
-    elif effect.reason or action != "reboot" or not device.agent.in_two_steps:
-        may_retry = effect.after * operation.attempt < limit * RETRY_WINDOW
-        exited = events.FenceAgentExited(*call, effect.reason, action, may_retry=may_retry)
-        sim.schedule(effect.after, exited, event.node)
+    if planned.after > timeout_ms:
+        reason = f"Timer expired: agent did not complete within {timeout_ms // 1000}s"
+        reason += f"; {planned.reason}" if planned.after >= HANG_MS else ""
+        sim.schedule(timeout_ms, events.FenceAgentExited(*call, reason, action="", may_retry=False), event.node)
+    elif planned.reason or action != "reboot" or not device.agent.in_two_steps:
+        may_retry = planned.after * operation.attempt < timeout_ms * RETRY_WINDOW
+        exited = events.FenceAgentExited(*call, planned.reason, action, may_retry=may_retry)
+        sim.schedule(planned.after, exited, event.node)
     else:
-        sim.schedule(effect.after // 2, events.FencePowerCut(*call, effect.after - effect.after // 2), event.node)
+        off_ms = planned.after // 2
+        sim.schedule(off_ms, events.FencePowerCut(*call, rest=planned.after - off_ms), event.node)
 
 
 def _is_device_busy(sim: Simulation, attempt: FenceAttempt, limit: int) -> bool:
+    """Return whether a node already runs `limit` actions on the device. Each running action has one pending event."""
     calls = [(event.data.device, event.data.peer) for event in sim.list_pending(events.FencePowerCut)]
     calls += [(event.data.device, event.data.peer) for event in sim.list_pending(events.FenceAgentExited)]
     return 0 < limit <= calls.count((attempt.device, attempt.peer))
@@ -294,13 +283,13 @@ def on_power_cut(sim: Simulation, event: ScheduledEvent[events.FencePowerCut]) -
         return
     reason = _switch(sim, operation, "off")
     call = operation.id, event.data.device, event.data.peer
-    after = 0 if reason else event.data.rest
-    sim.schedule(after, events.FenceAgentExited(*call, reason, "" if reason else "on", cut=True), event.node)
+    delay_ms, next_action = (0, "") if reason else (event.data.rest, "on")
+    sim.schedule(delay_ms, events.FenceAgentExited(*call, reason, next_action, cut=True), event.node)
 
 
 def _switch(sim: Simulation, operation: FenceOperation, action: str) -> str:
     """Apply a power action to the target through the device. Return an error message, or "" on success."""
-    attempt = operation.steps[0][0]
+    attempt = operation.current_attempt
     device = find_device(sim, attempt.peer, attempt.device)
     if device is None or device.agent is None:
         return "No such device"
@@ -313,10 +302,11 @@ def on_agent_exit(sim: Simulation, event: ScheduledEvent[events.FenceAgentExited
     operation = get_active_operation(sim, event)
     if operation is None:
         return
-    attempt = operation.steps[0][0]
+    attempt = operation.current_attempt
     reason = event.data.reason
     if not reason and event.data.action:
         error = _switch(sim, operation, event.data.action)
+        # Once the power was cut, the target is fenced even if it cannot be switched on again.
         reason = "" if event.data.cut else error
     _log_attempt(sim, operation, attempt, reason)
     device = find_device(sim, attempt.peer, attempt.device)
@@ -333,13 +323,8 @@ def _log_attempt(sim: Simulation, operation: FenceOperation, attempt: FenceAttem
     status = f"returned 1 ({reason})" if reason else "returned 0"
     text = f"Operation '{attempt.action}' [{operation.attempt}] targeting {operation.target}"
     text += f" using {attempt.device} {status}"
-    log(
-        sim,
-        attempt.peer,
-        "log_async_result",
-        f"{text} | call 2 from {operation.client}",
-        "error" if reason else "notice",
-    )
+    severity = "error" if reason else "notice"
+    log(sim, attempt.peer, "log_async_result", f"{text} | call 2 from {operation.client}", severity)
     if reason:
         message = f"{attempt.device} on {attempt.peer} failed to fence {operation.target} ({attempt.action}): {reason}"
         target = operation.target
@@ -355,7 +340,8 @@ def _is_out_of_time(sim: Simulation, operation: FenceOperation) -> bool:
 
 
 def _handle_success(sim: Simulation, operation: FenceOperation) -> None:
-    used = (*operation.used, operation.steps[0][0].device)
+    """Continue with the next step of the topology level, or end the operation after the last one."""
+    used = (*operation.used, operation.current_attempt.device)
     operation = replace(operation, steps=operation.steps[1:], attempt=0, used=used)
     if operation.steps:
         _start_attempt(sim, operation)
@@ -399,19 +385,27 @@ def finish(
     phase = FencePhase.FAILED if reason else FencePhase.DONE
     ended = replace(operation, phase=phase, completed=sim.time, reason=reason, errno=errno, steps=())
     store_operation(sim, at, ended)
-    outcome = f"Error occurred ({reason})" if reason else "OK (complete)"
-    by = f"{ended.delegate}" if ended.delegate else "unknown node"
-    text = f"Operation '{ended.action}' targeting {ended.target} by {by} for {ended.client}@{ended.origin}: {outcome}"
-    log(sim, at, "finalize_op", f"{text} | id={ended.id[:8]}", "error" if reason else "notice")
-    record_type = FenceFailureRecord if reason else FenceSuccessRecord
-    if reason:
-        message = f"fencing ({ended.action}) of {ended.target} failed: {reason}"
-    else:
-        message = f"{ended.target} was fenced ({ended.action})" + (f" by {ended.delegate}" if ended.delegate else "")
-    result = ended.target, ended.action, ended.delegate, list(ended.used), ended.client, reason
-    sim.record(record_type(sim.time, ended.target, message, *result))
+    _report_result(sim, at, ended)
     sim.schedule(REPLY_MS, events.FencingEnded(operation=ended), at)
     return ended
+
+
+def _report_result(sim: Simulation, node: str, ended: FenceOperation) -> None:
+    """Log and record the result of an operation."""
+    if ended.reason:
+        outcome, severity = f"Error occurred ({ended.reason})", "error"
+        message = f"fencing ({ended.action}) of {ended.target} failed: {ended.reason}"
+    else:
+        outcome, severity = "OK (complete)", "notice"
+        message = f"{ended.target} was fenced ({ended.action})"
+        if ended.delegate:
+            message += f" by {ended.delegate}"
+    by = ended.delegate or "unknown node"
+    text = f"Operation '{ended.action}' targeting {ended.target} by {by} for {ended.client}@{ended.origin}: {outcome}"
+    log(sim, node, "finalize_op", f"{text} | id={ended.id[:8]}", severity)
+    record_type = FenceFailureRecord if ended.reason else FenceSuccessRecord
+    result = ended.target, ended.action, ended.delegate, list(ended.used), ended.client, ended.reason
+    sim.record(record_type(sim.time, ended.target, message, *result))
 
 
 def confirm_manually(sim: Simulation, node: str, target: str, client: str) -> FenceOperation:
@@ -420,6 +414,8 @@ def confirm_manually(sim: Simulation, node: str, target: str, client: str) -> Fe
     Nothing checks the confirmation: if it is wrong, resources may run on two nodes at once.
     """
     log(sim, node, "fenced_handle_manual_confirmation", f"Received manual confirmation that {target} has been fenced")
-    number = _make_operation_id(sim, target, "off", client)
-    operation = FenceOperation(number, target, "off", client, node, 0, sim.time, node, delegate=HUMAN)
+    operation_id = _make_operation_id(sim, target, "off", client)
+    operation = FenceOperation(
+        operation_id, target, "off", client, origin=node, timeout=0, started_at=sim.time, owner=node, delegate=HUMAN
+    )
     return finish(sim, operation)

@@ -65,6 +65,16 @@ class FenceOperation:
     used: tuple[str, ...] = ()
 
     @property
+    def current_attempt(self) -> FenceAttempt:
+        """The first remaining alternative of the first remaining step."""
+        return self.steps[0][0]
+
+    @property
+    def allows_delays(self) -> bool:
+        """Whether the requester has left the delays of the fencer enabled."""
+        return self.delay >= 0
+
+    @property
     def ended(self) -> bool:
         """Whether the operation has succeeded or failed."""
         return self.phase in (FencePhase.DONE, FencePhase.FAILED)
@@ -97,10 +107,10 @@ def list_fencers(sim: Simulation, node: str) -> list[str]:
 def store_operation(sim: Simulation, node: str, operation: FenceOperation) -> None:
     """Store the current state of an operation in every fencer that ``node`` reaches."""
     for name in dict.fromkeys((*list_fencers(sim, node), node)):
-        _put(sim, name, {operation.id: operation})
+        _merge_operations(sim, name, {operation.id: operation})
 
 
-def _put(sim: Simulation, node: str, operations: Mapping[str, FenceOperation]) -> None:
+def _merge_operations(sim: Simulation, node: str, operations: Mapping[str, FenceOperation]) -> None:
     stack = sim.stacks[node]
     if stack.fencer is not None:
         known = {**stack.fencer.operations, **operations}
@@ -119,7 +129,7 @@ def sync_history(sim: Simulation, node: str) -> None:
             if key not in merged or operation.ended:
                 merged[key] = operation
     for name in names:
-        _put(sim, name, merged)
+        _merge_operations(sim, name, merged)
 
 
 def clear_history(sim: Simulation, node: str, target: str = "") -> None:
@@ -135,7 +145,7 @@ def clear_history(sim: Simulation, node: str, target: str = "") -> None:
             sim.stacks[name] = replace(stack, fencer=replace(stack.fencer, operations=kept))
 
 
-def find_operation(sim: Simulation, node: str, number: str) -> FenceOperation | None:
+def find_operation(sim: Simulation, node: str, operation_id: str) -> FenceOperation | None:
     """Return the operation with the given ID from a node's fencer, or None if it is unknown."""
     fencer = sim.stacks[node].fencer
-    return fencer.operations.get(number) if fencer else None
+    return fencer.operations.get(operation_id) if fencer else None

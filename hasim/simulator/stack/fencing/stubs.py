@@ -45,39 +45,39 @@ class StubFenceAgent(FenceAgent):
     def __init__(self, name: str) -> None:
         self._is_plugin = not name.startswith("fence_")
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return an empty string, because the device does not depend on the network."""
         return ""
 
-    def find_victim(self, use: FenceCall) -> str:
+    def find_victim(self, call: FenceCall) -> str:
         """Return the target, unless ``port`` names another node: Pacemaker does not override a configured port."""
-        port = use.get_parameter("port")
-        return next((name for name in (port, use.target) if name in use.sim.nodes), "")
+        port = call.get_parameter("port")
+        return next((name for name in (port, call.target) if name in call.sim.nodes), "")
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return the nodes that a cluster-glue plugin is configured for, or else all nodes."""
-        listed = parse_hostlist(use.get_parameter(*HOST_PARAMETERS).strip()) if self._is_plugin else []
-        return [name for name in use.sim.nodes if not listed or name.lower() in map(str.lower, listed)]
+        listed = parse_hostlist(call.get_parameter(*HOST_PARAMETERS).strip()) if self._is_plugin else []
+        return [name for name in call.sim.nodes if not listed or name.lower() in map(str.lower, listed)]
 
 
 class NetworkStub(StubFenceAgent):
     """A power switch, hypervisor or cloud API that is reached through the node's network interface."""
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return an error message if the node is unplugged or the device's address does not respond."""
-        network, address = use.sim.network, use.get_parameter("ip", "ipaddr")
+        network, address = call.sim.network, call.get_parameter("ip", "ipaddr")
         if address in network.hosts:
-            return "" if network.is_host_reachable(use.node, address) else UNREACHABLE
-        return UNREACHABLE if {use.node, network.get_carrier(use.node)} & network.unplugged else ""
+            return "" if network.is_host_reachable(call.node, address) else UNREACHABLE
+        return UNREACHABLE if {call.node, network.get_carrier(call.node)} & network.unplugged else ""
 
 
 class BmcStub(NetworkStub):
     """A BMC, which fails together with its server."""
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return an error message if the device is unreachable or its server has a hardware failure."""
-        server = use.sim.machines.get(use.target or use.get_parameter("pcmk_host_list", *HOST_PARAMETERS))
-        return UNREACHABLE if server is not None and server.is_bmc_down else super().find_problem(use)
+        server = call.sim.machines.get(call.target or call.get_parameter("pcmk_host_list", *HOST_PARAMETERS))
+        return UNREACHABLE if server is not None and server.is_bmc_down else super().find_problem(call)
 
 
 class FabricStub(NetworkStub):
@@ -86,26 +86,26 @@ class FabricStub(NetworkStub):
     in_two_steps = False
     needs_unfencing = True
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Revoke or restore the target's access to shared storage."""
-        reason, victim = self.find_problem(use), self.find_victim(use)
+        reason, victim = self.find_problem(call), self.find_victim(call)
         if not reason and victim:
-            use.sim.machines[victim] = replace(use.sim.machines[victim], storage_fenced=action != "on")
+            call.sim.machines[victim] = replace(call.sim.machines[victim], storage_fenced=action != "on")
         return reason
 
 
 class ReservationStub(FabricStub):
     """SCSI persistent reservations, on storage that does not depend on the cluster network."""
 
-    def find_problem(self, use: FenceCall) -> str:
+    def find_problem(self, call: FenceCall) -> str:
         """Return an empty string, because the device does not depend on the network."""
         return ""
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Remove or register the target's key. Only a node with a registered key can remove another node's key."""
-        if action != "on" and use.sim.machines[use.node].storage_fenced:
-            return f"Failed: the key of {use.node} is not registered"
-        return super().switch(use, action)
+        if action != "on" and call.sim.machines[call.node].storage_fenced:
+            return f"Failed: the key of {call.node} is not registered"
+        return super().switch(call, action)
 
 
 class PassiveStub(StubFenceAgent):
@@ -113,16 +113,16 @@ class PassiveStub(StubFenceAgent):
 
     in_two_steps = False
 
-    def evaluate(self, use: FenceCall) -> FenceResult:
+    def evaluate(self, call: FenceCall) -> FenceResult:
         """Return the result of an off or reboot action."""
         raise NotImplementedError
 
-    def plan_action(self, use: FenceCall, action: str) -> FenceResult:
+    def plan_action(self, call: FenceCall, action: str) -> FenceResult:
         """Plan the result; "on" always succeeds."""
-        result = FenceResult(LOGIN_MS) if action == "on" else self.evaluate(use)
-        return replace(result, after=result.after + use.get_milliseconds("delay"))
+        result = FenceResult(LOGIN_MS) if action == "on" else self.evaluate(call)
+        return replace(result, after=result.after + call.get_milliseconds("delay"))
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Do nothing."""
         return ""
 
@@ -130,38 +130,38 @@ class PassiveStub(StubFenceAgent):
 class CrashKernelStub(PassiveStub):
     """An agent that waits for the target's crash kernel, which no simulated fault starts."""
 
-    def evaluate(self, use: FenceCall) -> FenceResult:
+    def evaluate(self, call: FenceCall) -> FenceResult:
         """Fail after the agent's timeout. The cluster-glue plugin has no timeout."""
-        wait = HANG_MS if self._is_plugin else use.get_milliseconds("timeout", KDUMP_TIMEOUT_SECONDS)
-        return FenceResult(wait, f"{use.target} is not running a crash kernel")
+        wait = HANG_MS if self._is_plugin else call.get_milliseconds("timeout", KDUMP_TIMEOUT_SECONDS)
+        return FenceResult(wait, f"{call.target} is not running a crash kernel")
 
 
 class OperatorStub(PassiveStub):
     """An agent that waits for an operator to confirm with ``stonith_admin --confirm``."""
 
-    def evaluate(self, use: FenceCall) -> FenceResult:
+    def evaluate(self, call: FenceCall) -> FenceResult:
         """Wait until Pacemaker's timeout."""
-        return FenceResult(HANG_MS, f"no operator has confirmed that {use.target} is off")
+        return FenceResult(HANG_MS, f"no operator has confirmed that {call.target} is off")
 
 
 class CrosslinkStub(PassiveStub):
     """An agent that reports the target as off if it does not respond on a direct cable, which never fails."""
 
-    def evaluate(self, use: FenceCall) -> FenceResult:
+    def evaluate(self, call: FenceCall) -> FenceResult:
         """Fail while the target is running."""
-        target = use.sim.machines.get(use.target)
-        return FenceResult(LOGIN_MS, f"{use.target} answers on the cross-link" if target and target.on else "")
+        target = call.sim.machines.get(call.target)
+        return FenceResult(LOGIN_MS, f"{call.target} answers on the cross-link" if target and target.on else "")
 
 
 class PingHeuristicStub(PassiveStub):
     """An agent that succeeds if its ping targets respond, which enables the next device in the topology level."""
 
-    def evaluate(self, use: FenceCall) -> FenceResult:
+    def evaluate(self, call: FenceCall) -> FenceResult:
         """Fail if there are no ping targets or more than ``ping_maxfail`` of them do not respond."""
-        sim, node = use.sim, use.node
-        hosts = re.findall(r"[^\s,]+", use.get_parameter("ping_targets"))
+        sim, node = call.sim, call.node
+        hosts = re.findall(r"[^\s,]+", call.get_parameter("ping_targets"))
         failed = sum(not can_ping(sim, node, resolve(sim, node, host) or host) for host in hosts)
-        tolerated = use.get_parameter("ping_maxfail")
+        tolerated = call.get_parameter("ping_maxfail")
         passed = hosts and failed <= (int(tolerated) if is_number(tolerated) else 0)
         return FenceResult(LOGIN_MS, "" if passed else f"{node} cannot reach its ping_targets")
 
@@ -171,21 +171,21 @@ class NotificationStub(NetworkStub):
 
     in_two_steps = False
 
-    def switch(self, use: FenceCall, action: str) -> str:
+    def switch(self, call: FenceCall, action: str) -> str:
         """Leave the target unchanged, and fail if the API is unreachable."""
-        return self.find_problem(use)
+        return self.find_problem(call)
 
 
 class SuicideStub(StubFenceAgent):
     """An agent that resets the local node and cannot fence any other node."""
 
-    def list_targets(self, use: FenceCall) -> list[str]:
+    def list_targets(self, call: FenceCall) -> list[str]:
         """Return the local node."""
-        return [use.node]
+        return [call.node]
 
-    def find_victim(self, use: FenceCall) -> str:
+    def find_victim(self, call: FenceCall) -> str:
         """Return the target if it is the local node."""
-        return use.node if use.target == use.node else ""
+        return call.node if call.target == call.node else ""
 
 
 _STUBS: Final[Mapping[tuple[FenceDependency, FenceEffect], type[StubFenceAgent]]] = {

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from hasim.core.cib import is_number
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.reachability import ConnectFailure, connect, resolve
 from hasim.simulator.stack.agents import (
@@ -26,8 +27,6 @@ from hasim.simulator.stack.remote.daemon import PORT, read_authkey
 from hasim.simulator.stack.remote.router_node import get_remoted, is_linked
 from hasim.util.fast_replace import replace
 
-TIMED_OUT, FAILED = 2, 4
-"""The execution statuses for a timeout and for an operation that could not be completed."""
 HANDSHAKE_MS = 550
 """The measured duration of the connection handshake, in milliseconds."""
 RETRY_INTERVAL_MS = 1000
@@ -60,16 +59,15 @@ class RemoteConnectionAgent(ResourceAgent):
             return UNKNOWN_HOST
         text = call.parameters.get("port", "")
         port = int(text) if is_number(text) else PORT
-        connection = connect(call.sim, call.node, address, port)
-        if isinstance(connection, ConnectFailure):
-            return connection.value
-        remoted = get_remoted(call.sim, connection)
-        if connection != name or remoted is None or remoted.port != port or remoted.leaving:
+        peer = connect(call.sim, call.node, address, port)
+        if isinstance(peer, ConnectFailure):
+            return peer.value
+        remoted = get_remoted(call.sim, peer)
+        if peer != name or remoted is None or remoted.port != port or remoted.leaving:
             return ConnectFailure.REFUSED.value
-        trusted = read_authkey(call.sim, connection) and read_authkey(call.sim, connection) == read_authkey(
-            call.sim, call.node
-        )
-        return "" if trusted else "Key was rejected by service"
+        remote_key = read_authkey(call.sim, peer)
+        is_trusted = remote_key and remote_key == read_authkey(call.sim, call.node)
+        return "" if is_trusted else "Key was rejected by service"
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Connect to the remote node, retrying until the timeout is nearly reached."""
@@ -78,7 +76,9 @@ class RemoteConnectionAgent(ResourceAgent):
         if reason:
             if call.elapsed + RETRY_CUTOFF_MS < (call.request.timeout or DEFAULT_START_TIMEOUT_MS):
                 return ActionPending("", RETRY_INTERVAL_MS)
-            return ActionResult(ERROR, f"{reason} without enough time to retry", 0, TIMED_OUT)
+            return ActionResult(
+                ERROR, f"{reason} without enough time to retry", after=0, status=ExecutionStatus.TIMEOUT
+            )
         if call.phase != "trusted":
             return ActionPending("trusted", HANDSHAKE_MS)
         connection.connect(call.sim, call.node, name)
@@ -92,38 +92,39 @@ class RemoteConnectionAgent(ResourceAgent):
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Prepare for another node to take over the connection."""
-        known = connection.get_connection(call.sim, call.node, call.request.resource)
-        if known is not None:
-            kept = {**get_controller(call.sim, call.node).connections}
-            kept[call.request.resource] = replace(known, awaited=True, taken=False)
-            set_controller(call.sim, call.node, connections=kept)
+        state = connection.get_connection(call.sim, call.node, call.request.resource)
+        if state is not None:
+            connections = {**get_controller(call.sim, call.node).connections}
+            connections[call.request.resource] = replace(state, awaited=True, taken=False)
+            set_controller(call.sim, call.node, connections=connections)
         return ActionResult(OK, after=0)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Close the connection, which takes the remote node offline unless another node has taken it over."""
         name = call.request.resource
-        known = connection.get_connection(call.sim, call.node, name)
-        if known is not None and known.awaited and call.elapsed < call.request.timeout // 2:
+        state = connection.get_connection(call.sim, call.node, name)
+        # During a migration, the other node gets half of the timeout to take over.
+        if state is not None and state.awaited and call.elapsed < call.request.timeout // 2:
             return ActionPending("", RETRY_INTERVAL_MS)
         connection.close(call.sim, call.node, name)
-        if known is None or not known.taken:
+        if state is None or not state.taken:
             connection.mark_node_down(call.sim, call.node, name)
         return ActionResult(OK, after=0)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the remote node responds within the operation's timeout."""
         name = call.request.resource
-        known = connection.get_connection(call.sim, call.node, name)
-        if known is None or known.taken:
-            return ActionResult(NOT_RUNNING, "Remote connection inactive", 0)
-        if known.broken:
-            return ActionResult(ERROR, "Lost connection to remote executor", 0, FAILED)
+        state = connection.get_connection(call.sim, call.node, name)
+        if state is None or state.taken:
+            return ActionResult(NOT_RUNNING, "Remote connection inactive", after=0)
+        if state.broken:
+            return ActionResult(ERROR, "Lost connection to remote executor", after=0, status=ExecutionStatus.ERROR)
         if is_linked(call.sim, call.node, name):
             return ActionResult(OK, after=1)
         if call.elapsed < call.request.timeout:
             return ActionPending("asked", min(RETRY_INTERVAL_MS, call.request.timeout - call.elapsed))
         connection.drop_unresponsive(call.sim, call.node, name)
-        return ActionResult(ERROR, "Remote executor did not respond", 0, TIMED_OUT)
+        return ActionResult(ERROR, "Remote executor did not respond", after=0, status=ExecutionStatus.TIMEOUT)
 
     def reload(self, call: AgentCall) -> ActionOutcome:
         """Accept a new reconnect_interval, which only the scheduler uses."""

@@ -8,7 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.core.cib import Element
+from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.engine import ScheduledEvent, on
+from hasim.simulator.stack.agents.ocf import ERROR, OK
 from hasim.simulator.stack.daemons import attributes, daemon_state, events, status_edits
 from hasim.simulator.stack.daemons.cibstore import get_cib, update_status
 from hasim.simulator.stack.daemons.controller import (
@@ -26,8 +28,6 @@ from hasim.simulator.stack.status.records import JoinRecord, NodeLossRecord
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
 
-NOT_CONNECTED = 8
-"""The execution status of operations whose results were lost with the connection."""
 DROPPED = "Action was pending when executor connection was dropped"
 
 
@@ -47,26 +47,32 @@ def connect(sim: Simulation, host: str, node: str) -> None:
     remoted = sim.stacks[node].remoted
     if remoted is None:
         return
-    before = remoted.client
+    previous_host = remoted.client
     daemon_state.update_stack(sim, node, remoted=replace(remoted, client=host))
     _store_connection(sim, host, node, daemon_state.RemoteConnection())
-    old = get_connection(sim, before, node) if before not in ("", host) else None
-    if old is not None and is_linked(sim, before, node):
-        if old.awaited:
-            _store_connection(sim, before, node, replace(old, awaited=False, taken=True))
+    old = get_connection(sim, previous_host, node) if previous_host not in ("", host) else None
+    if old is not None and is_linked(sim, previous_host, node):
+        if old.awaited:  # A planned migration is not a failure of the old connection.
+            _store_connection(sim, previous_host, node, replace(old, awaited=False, taken=True))
         else:
-            log(sim, before, "remote_lrm_op_callback", f"Disconnecting from Pacemaker Remote node {node}", "error")
-            _mark_broken(sim, before, node)
+            log(
+                sim,
+                previous_host,
+                "remote_lrm_op_callback",
+                f"Disconnecting from Pacemaker Remote node {node}",
+                "error",
+            )
+            _mark_broken(sim, previous_host, node)
 
 
 def close(sim: Simulation, host: str, node: str) -> None:
     """Close the connection of the controller on ``host``, and notify the node if it is reachable."""
     if get_connection(sim, host, node) is None:
         return
-    reached = is_linked(sim, host, node)
+    is_reachable = is_linked(sim, host, node)
     _store_connection(sim, host, node, None)
     remoted = sim.stacks[node].remoted
-    if remoted is not None and remoted.client == host and reached:
+    if remoted is not None and remoted.client == host and is_reachable:
         daemon.on_disconnect(sim, node)
 
 
@@ -78,7 +84,9 @@ def drop_unresponsive(sim: Simulation, host: str, node: str) -> None:
     pending = list(_list_healthy_monitors(sim, host, node))
     close(sim, host, node)
     for request, started_at in pending:
-        outcome = OperationResult(request, 1, NOT_CONNECTED, DROPPED, started_at, 0, repeat=True)
+        outcome = OperationResult(
+            request, ERROR, ExecutionStatus.NOT_CONNECTED, DROPPED, started_at, exec_ms=0, repeat=True
+        )
         text = (
             f"Result of monitor operation for {request.resource} on {node}: Internal communication failure ({DROPPED})"
         )
@@ -92,19 +100,32 @@ def _list_healthy_monitors(
 ) -> Iterator[tuple[daemon_state.OperationRequest, int]]:
     """Return the recurring operations that the CIB shows as healthy on a node, with the times (ms) of their results."""
     for resource, history in get_history(sim, node, host).items():
-        calls = {entry.id: int(entry.get("call-id") or 0) for entry in history.children}
-        stopped = max((calls[entry.id] for entry in history.children if entry.get("operation") == "stop"), default=0)
+        call_ids = {entry.id: int(entry.get("call-id") or 0) for entry in history.children}
+        last_stop_id = max(
+            (call_ids[entry.id] for entry in history.children if entry.get("operation") == "stop"), default=0
+        )
         for entry in history.children:
             if entry.id.endswith("_last_failure_0"):  # This entry duplicates an earlier result.
                 continue
             interval = int(entry.get("interval") or 0)
-            if interval and entry.get("op-status") == "0" and calls[entry.id] > stopped:
-                kind, provider, type_ = (history.get(name) or "" for name in ("class", "provider", "type"))
+            is_done = entry.get("op-status") == str(ExecutionStatus.DONE)
+            # A stop cancels the earlier monitors, but leaves their entries.
+            if interval and is_done and call_ids[entry.id] > last_stop_id:
+                agent_class, provider, type_ = (history.get(name) or "" for name in ("class", "provider", "type"))
                 key = entry.get("transition-key") or ""
-                target = int(key.split(":")[2]) if key.count(":") >= 3 else 0
+                target = int(key.split(":")[2]) if key.count(":") >= 3 else OK  # The key is ACTION:TRANSITION:RC:UUID.
                 operation = entry.get("operation") or "monitor"
                 request = daemon_state.OperationRequest(
-                    resource, kind, provider, type_, operation, interval, 0, key, target, call=calls[entry.id]
+                    resource,
+                    agent_class,
+                    provider,
+                    type_,
+                    operation,
+                    interval,
+                    timeout=0,
+                    key=key,
+                    target=target,
+                    call=call_ids[entry.id],
                 )
                 yield request, (int(entry.get("last-rc-change") or 0) - sim.start) * 1000
 
@@ -113,13 +134,17 @@ def mark_node_up(sim: Simulation, host: str, node: str) -> None:
     """Record that a remote node is connected, and clear its history so that it is probed again."""
     log(sim, host, "remote_node_up", f"Announcing Pacemaker Remote node {node}", "info")
     attributes.forget_host(sim, host, node)
-    present = {"in_ccm": _when(sim, True), "crm-debug-origin": "remote_node_up", "node_fenced": "0"}
-    first = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
+    present = {
+        "in_ccm": _format_membership(sim, present=True),
+        "crm-debug-origin": "remote_node_up",
+        "node_fenced": "0",
+    }
+    new_state = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
 
     def edit(section: Element) -> Element:
-        known = section if status_edits.find_node_state(section, node) is not None else section.with_child(first)
-        locked = status_edits.find_locked_histories(known, node) if is_shutdown_lock_enabled(sim, host) else {}
-        cleared = _emptied(known, node)
+        status = section if status_edits.find_node_state(section, node) is not None else section.with_child(new_state)
+        locked = status_edits.find_locked_histories(status, node) if is_shutdown_lock_enabled(sim, host) else {}
+        cleared = _clear_node_state(status, node)
         if locked:
             cleared = status_edits.put_section(cleared, node, "lrm", status_edits.build_lrm(node, locked))
         return status_edits.put_state(cleared, node, present)
@@ -139,10 +164,11 @@ def mark_node_down(sim: Simulation, host: str, node: str, *, erase: bool = False
     def edit(section: Element) -> Element:
         if status_edits.find_node_state(section, node) is None:
             return section
-        section = (
-            _emptied(section, node) if erase else status_edits.put_section(section, node, "transient_attributes", None)
-        )
-        gone = {"in_ccm": _when(sim, False), "crm-debug-origin": "remote_node_down"}
+        if erase:
+            section = _clear_node_state(section, node)
+        else:
+            section = status_edits.put_section(section, node, "transient_attributes", None)
+        gone = {"in_ccm": _format_membership(sim, present=False), "crm-debug-origin": "remote_node_down"}
         return status_edits.put_state(section, node, gone)
 
     update_status(sim, host, edit)
@@ -162,20 +188,21 @@ def record_fencing(sim: Simulation, dc: str, node: str) -> bool:
     state = status_edits.find_node_state(get_cib(sim, dc).status, node)
     if state is None or not is_remote(state):
         return False
-    when = {"node_fenced": str(int(sim.now)), "crm-debug-origin": "send_stonith_update"}
-    update_status(sim, dc, lambda section: status_edits.put_state(_emptied(section, node), node, when))
+    values = {"node_fenced": str(int(sim.now)), "crm-debug-origin": "send_stonith_update"}
+    update_status(sim, dc, lambda section: status_edits.put_state(_clear_node_state(section, node), node, values))
     for host in list_controllers(sim, dc):
         _mark_broken(sim, host, node)
     return True
 
 
-def _emptied(section: Element, node: str) -> Element:
+def _clear_node_state(section: Element, node: str) -> Element:
     for tag in ("lrm", "transient_attributes"):
         section = status_edits.put_section(section, node, tag, None)
     return section
 
 
-def _when(sim: Simulation, present: bool) -> str:
+def _format_membership(sim: Simulation, present: bool) -> str:
+    """Return the value of ``in_ccm``, which is a time or a boolean depending on the dialect."""
     if sim.dialect.records_membership_time:
         return str(int(sim.now)) if present else "0"
     return "true" if present else "false"
@@ -195,11 +222,8 @@ def _mark_broken(sim: Simulation, host: str, node: str) -> None:
         return
     _store_connection(sim, host, node, replace(connection, broken=True))
     log(sim, host, "remote_lrm_op_callback", f"Lost connection to Pacemaker Remote node {node}", "error")
-    sim.record(
-        NodeLossRecord(
-            sim.time, node, f"{host} has lost its connection to {node}", orderly=False, dc=find_dc(sim, host)
-        )
-    )
+    text = f"{host} has lost its connection to {node}"
+    sim.record(NodeLossRecord(sim.time, node, text, orderly=False, dc=find_dc(sim, host)))
     executor = sim.stacks[host].executor
     if executor is None:
         return

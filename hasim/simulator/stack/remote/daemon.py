@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.core.cib import is_number
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded, ProcessSignaled, ProcessStarted
-from hasim.simulator.linux.process import finish
+from hasim.simulator.linux.process import INT, TERM, finish
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_log import log_pacemaker
 from hasim.simulator.stack.daemons.daemon_state import ExecutorState, RemotedState, update_stack
@@ -39,7 +39,8 @@ def read_authkey(sim: Simulation, node: str) -> str:
 def log(sim: Simulation, node: str, function: str, text: str, severity: str = "notice") -> None:
     """Write a pacemaker-remoted log message."""
     remoted = sim.stacks[node].remoted
-    name = PROCESS_NAMES[sim.dialect.uses_legacy_daemon_names]
+    current_name, legacy_name = PROCESS_NAMES
+    name = legacy_name if sim.dialect.uses_legacy_daemon_names else current_name
     log_pacemaker(sim, node, name, remoted.pid if remoted else 0, function, text, severity)
 
 
@@ -80,7 +81,7 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignaled]) -> None:
     Pacemaker 2.1.5 sends the request but, unlike earlier and later releases, does not wait for the reply.
     """
     remoted = sim.stacks[event.node].remoted
-    if remoted is None or remoted.pid != event.data.pid or event.data.signal not in (2, 15) or remoted.leaving:
+    if remoted is None or remoted.pid != event.data.pid or event.data.signal not in (INT, TERM) or remoted.leaving:
         return
     host = find_router_node(sim, event.node)
     if not remoted.client or remoted.client != host or not is_linked(sim, host, event.node):

@@ -64,7 +64,7 @@ def read_container_spec(parameters: Mapping[str, str]) -> GuestMachineSpec | Non
     name = name or re.search(r" -v /var/log/pacemaker/bundles/([^\s:]+):", options)
     if name is None or port is None:
         return None
-    ports = frozenset((address, int(outer)) for address, outer, _ in _PUBLISHED.findall(options))
+    ports = frozenset((address, int(host_port)) for address, host_port, _ in _PUBLISHED.findall(options))
     return GuestMachineSpec(name[1], "", port[1], container=True, published=ports or frozenset({("", int(port[1]))}))
 
 
@@ -88,97 +88,101 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
     If two hosts start the same guest, as in a split brain, the second copy replaces the first.
     """
     process = sim.machines[event.node].find_process(event.data.pid)
-    inside = _get_guest_spec(process) if process is not None else None
-    if process is None or inside is None:
+    guest = _get_guest_spec(process) if process is not None else None
+    if process is None or guest is None:
         return
-    known = sim.machines.get(inside.name)
-    if known is not None and known.power is not PowerState.OFF and not process.data.get(MOVED):
-        rest = {name: host for name, host in sim.network.carriers.items() if name != inside.name}
+    machine = sim.machines.get(guest.name)
+    if machine is not None and machine.power is not PowerState.OFF and not process.data.get(MOVED):
+        # Detach the first copy from its host, so that powering it off does not end the process there.
+        rest = {name: host for name, host in sim.network.carriers.items() if name != guest.name}
         sim.network = replace(sim.network, carriers=rest)
-        power_off(sim, inside.name)
-    if known is None or inside.container:
-        _install(sim, event.node, inside)
+        power_off(sim, guest.name)
+    if machine is None or guest.container:
+        _install(sim, event.node, guest)
     network = sim.network
-    forwards = {place: name for place, name in network.forwards.items() if name != inside.name}
-    own = sim.network.addresses[event.node]
-    forwards |= {(address or own, port): inside.name for address, port in inside.published}
-    carriers = {**network.carriers, inside.name: event.node}
+    forwards = {place: name for place, name in network.forwards.items() if name != guest.name}
+    host_address = sim.network.addresses[event.node]
+    forwards |= {(address or host_address, port): guest.name for address, port in guest.published}
+    carriers = {**network.carriers, guest.name: event.node}
     sim.network = replace(network, carriers=carriers, forwards=forwards)
-    if sim.machines[inside.name].power is PowerState.OFF:
-        power_on(sim, inside.name, CONTAINER_BOOT_MS if inside.container else VM_BOOT_MS)
+    if sim.machines[guest.name].power is PowerState.OFF:
+        power_on(sim, guest.name, CONTAINER_BOOT_MS if guest.container else VM_BOOT_MS)
 
 
-def _install(sim: Simulation, host: str, inside: GuestMachineSpec) -> None:
+def _install(sim: Simulation, host: str, guest: GuestMachineSpec) -> None:
     """Create the guest machine from its host's programs and files, replacing the cluster with Pacemaker Remote."""
     image = without_power(sim.machines[host])
     files = image.files
     for unit in ("corosync", "pacemaker"):
         link = f"{WANTS_DIRECTORY}/{unit}.service"
         files = files.remove(link) if files.find(link, follow=False) is not None else files
-    machine = install(replace(image, name=inside.name, files=files), ("pacemaker-remote",), sim.now)
+    machine = install(replace(image, name=guest.name, files=files), ("pacemaker-remote",), sim.now)
     if machine.files.find(f"{WANTS_DIRECTORY}/pacemaker_remote.service", follow=False) is None:
         unit = "/usr/lib/systemd/system/pacemaker_remote.service"
         machine = replace(machine, files=machine.files.link(f"{WANTS_DIRECTORY}/pacemaker_remote.service", unit))
-    machine = machine.with_file("/etc/hostname", f"{inside.name}\n", now=sim.now)
-    if inside.port:
-        machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={inside.port}\n", now=sim.now)
-    address = _choose_address(sim, host, inside)
-    others = (
-        () if inside.container else tuple(_attach_to_network(sim, card, address) for card in machine.interfaces[2:])
-    )
-    sim.machines[inside.name] = replace(
+    machine = machine.with_file("/etc/hostname", f"{guest.name}\n", now=sim.now)
+    if guest.port:
+        machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={guest.port}\n", now=sim.now)
+    address = _choose_address(sim, host, guest)
+    extra_interfaces = () if guest.container else machine.interfaces[2:]  # Those after loopback and the main one.
+    others = [_attach_to_network(sim, interface, address) for interface in extra_interfaces]
+    sim.machines[guest.name] = replace(
         machine, interfaces=(*_build_interfaces(machine, address), *others), boots=(Boot(),)
     )
-    sim.stacks.setdefault(inside.name, NodeDaemonStates())
-    sim.network = replace(sim.network, addresses={**sim.network.addresses, inside.name: address})
-    if lookup_hosts_file(sim, host, inside.name) is None and not inside.container:
+    sim.stacks.setdefault(guest.name, NodeDaemonStates())
+    sim.network = replace(sim.network, addresses={**sim.network.addresses, guest.name: address})
+    if lookup_hosts_file(sim, host, guest.name) is None and not guest.container:
         for name, other in sim.machines.items():
-            sim.machines[name] = other.append_to_file("/etc/hosts", f"{address} {inside.name}\n", now=sim.now)
+            sim.machines[name] = other.append_to_file("/etc/hosts", f"{address} {guest.name}\n", now=sim.now)
 
 
 def _build_interfaces(machine: Machine, address: str) -> tuple[NetworkInterface, ...]:
     """Return a loopback interface and a network interface that is named like the host's interface."""
-    loopback, card = machine.interfaces[0], machine.interfaces[1]
+    loopback, interface = machine.interfaces[0], machine.interfaces[1]
     mac = "52:54:" + ":".join(f"{int(part):02x}" for part in address.split("."))
     broadcast = f"{address.rpartition('.')[0]}.255"
-    own = InterfaceAddress(address, 24, broadcast, card.name, permanent=True)
-    return loopback, NetworkInterface(card.name, mac, (own,))
+    own = InterfaceAddress(address, 24, broadcast, interface.name, permanent=True)
+    return loopback, NetworkInterface(interface.name, mac, (own,))
 
 
-def _attach_to_network(sim: Simulation, card: NetworkInterface, main_address: str) -> NetworkInterface:
+def _attach_to_network(sim: Simulation, interface: NetworkInterface, main_address: str) -> NetworkInterface:
     """Return a guest interface that mirrors an extra host interface, with unused addresses on the same networks."""
     taken = {address for machine in sim.machines.values() for address in machine.addresses} | sim.network.hosts
     addresses = []
-    for own in card.addresses:
-        first, last = IPv4Network(f"{own.ip}/{own.prefix}", strict=False)[1], IPv4Address(own.ip)
+    for host_address in interface.addresses:
+        # Search downward from the host's address to the start of its network.
+        first, last = (
+            IPv4Network(f"{host_address.ip}/{host_address.prefix}", strict=False)[1],
+            IPv4Address(host_address.ip),
+        )
         candidates = (str(IPv4Address(number)) for number in range(int(last), int(first) - 1, -1))
-        if own.permanent and (free := next((ip for ip in candidates if ip not in taken), None)):
-            addresses.append(replace(own, ip=free))
-    mac = f"{card.mac[:9]}fe:" + ":".join(f"{int(part):02x}" for part in main_address.split(".")[2:])
-    return NetworkInterface(card.name, mac, tuple(addresses))
+        if host_address.permanent and (free := next((ip for ip in candidates if ip not in taken), None)):
+            addresses.append(replace(host_address, ip=free))
+    mac = f"{interface.mac[:9]}fe:" + ":".join(f"{int(part):02x}" for part in main_address.split(".")[2:])
+    return NetworkInterface(interface.name, mac, tuple(addresses))
 
 
-def _choose_address(sim: Simulation, host: str, inside: GuestMachineSpec) -> str:
+def _choose_address(sim: Simulation, host: str, guest: GuestMachineSpec) -> str:
     """Return the guest's configured address, falling back to /etc/hosts and then to the next free address."""
-    if is_address(inside.address):
-        return inside.address
-    known = lookup_hosts_file(sim, host, inside.address or inside.name)
+    if is_address(guest.address):
+        return guest.address
+    known = lookup_hosts_file(sim, host, guest.address or guest.name)
     if known is not None:
         return known
-    network = "10.88.0" if inside.container else "192.168.0"
+    network = "10.88.0" if guest.container else "192.168.0"
     taken = {*sim.network.addresses.values(), *sim.network.hosts}
     numbers = (*range(FIRST_GUEST_OCTET, 255), *range(2, FIRST_GUEST_OCTET))
-    return next(candidate for n in numbers if (candidate := f"{network}.{n}") not in taken)
+    return next(candidate for octet in numbers if (candidate := f"{network}.{octet}") not in taken)
 
 
 @on(ProcessEnded)
 def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     """Power off a guest when its process exits, unless it has migrated to another host."""
-    inside = _get_guest_spec(event.data.process)
-    if inside is not None and sim.network.carriers.get(inside.name) == event.node:
-        if sim.machines[inside.name].power is not PowerState.OFF:
-            syslog(sim, event.node, "kernel", f"{inside.name} is off")
-            power_off(sim, inside.name)
+    guest = _get_guest_spec(event.data.process)
+    if guest is not None and sim.network.carriers.get(guest.name) == event.node:
+        if sim.machines[guest.name].power is not PowerState.OFF:
+            syslog(sim, event.node, "kernel", f"{guest.name} is off")
+            power_off(sim, guest.name)
 
 
 @on(MachineOff)
@@ -189,4 +193,5 @@ def on_power_loss(sim: Simulation, event: ScheduledEvent[MachineOff]) -> None:
             power_off(sim, name)
     hosted = find_guest_process(sim, event.node)
     if hosted is not None:
-        finish(sim, hosted[0], hosted[1].pid, 0)
+        host, process = hosted
+        finish(sim, host, process.pid, 0)

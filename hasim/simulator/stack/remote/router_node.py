@@ -28,6 +28,7 @@ def find_router_node(sim: Simulation, node: str) -> str:
         if connection is not None and not connection.taken:
             holders.append(name)
     remoted = stack.remoted if stack is not None else None
+    # If several controllers believe that they hold the connection, the remote node knows which one does.
     if remoted is not None and remoted.client in holders:
         return remoted.client
     return holders[0] if holders else ""
@@ -46,9 +47,9 @@ def is_linked(sim: Simulation, host: str, node: str) -> bool:
     remoted = get_remoted(sim, node)
     if remoted is None or host not in sim.machines or not sim.machines[host].on:
         return False
-    places = {(address, remoted.port) for address in sim.machines[node].addresses}
-    places |= {place for place, name in sim.network.forwards.items() if name == node}
-    return any(connect(sim, host, address, port) == node for address, port in places)
+    endpoints = {(address, remoted.port) for address in sim.machines[node].addresses}
+    endpoints |= {endpoint for endpoint, name in sim.network.forwards.items() if name == node}
+    return any(connect(sim, host, address, port) == node for address, port in endpoints)
 
 
 def is_remote(state: Element) -> bool:

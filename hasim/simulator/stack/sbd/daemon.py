@@ -95,8 +95,8 @@ def start(sim: Simulation, event: ScheduledEvent[events.SbdStartDue]) -> None:
         return
     times = disks[0].times if disks else SbdTimeouts(watchdog=settings.timeout, msgwait=2 * settings.timeout)
     set_sbd(sim, node, times=times)
-    pause = 1000 * times.msgwait if settings.delay is None else settings.delay
-    sim.schedule(pause, events.SbdSlotAllocationDue(sbd.pid), node)
+    delay_ms = 1000 * times.msgwait if settings.delay is None else settings.delay
+    sim.schedule(delay_ms, events.SbdSlotAllocationDue(sbd.pid), node)
 
 
 @on(events.SbdSlotAllocationDue)
@@ -115,9 +115,10 @@ def allocate_slots(sim: Simulation, event: ScheduledEvent[events.SbdSlotAllocati
         return
     for path, disk in disks.items():
         write(sim, node, path, disk.with_slot(MessageSlot(name)))
-    pause = 1000 * sbd.times.allocate if None in slots.values() else 0
-    number = sim.schedule(pause, events.SbdPollDue(sbd.pid), node)
-    set_sbd(sim, node, poll_event=number, fed=sim.time + pause)
+    has_new_slot = None in slots.values()
+    delay_ms = 1000 * sbd.times.allocate if has_new_slot else 0
+    timer = sim.schedule(delay_ms, events.SbdPollDue(sbd.pid), node)
+    set_sbd(sim, node, poll_event=timer, fed=sim.time + delay_ms)
 
 
 def get_slot_name(node: str, settings: SbdSettings) -> str:
@@ -140,9 +141,8 @@ def arm(sim: Simulation, node: str) -> bool:
         log(sim, node, f"Cannot open watchdog device '{path}': No such file or directory (2)", "error")
         exit_with_error(sim, node, "Not enough votes to proceed. Aborting start-up.")
         return False
-    for event in sim.list_pending(
-        events.SbdWatchdogExpired
-    ):  # Resume feeding the watchdog that a killed sbd left open.
+    # Resume feeding the watchdog that a killed sbd left open.
+    for event in sim.list_pending(events.SbdWatchdogExpired):
         if event.node == node and not event.data.watchers:
             sim.cancel(event.number)
     log(sim, node, f"Using watchdog device '{path}'" if path != NO_WATCHDOG else "Watchdog disabled.")
@@ -168,11 +168,11 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     if orderly or not sbd.armed:
         return
     sim.record(KillRecord(sim.time, event.node, f"sbd on {event.node} was killed", process="sbd"))
-    fed = sim.time if sbd.dormant else sbd.fed
-    left = 1000 * sbd.times.loop if sbd.settings.devices else max(0, fed + sbd.timeout - sim.time)
+    fed = sim.time if sbd.dormant else sbd.fed  # The skipped polls of a dormant sbd would have fed the watchdog.
+    remaining_ms = 1000 * sbd.times.loop if sbd.settings.devices else max(0, fed + sbd.timeout - sim.time)
     booted = sim.machines[event.node].booted
     watchers = bool(sbd.settings.devices)
-    sim.schedule(left, events.SbdWatchdogExpired(booted=booted, why="killed", watchers=watchers), event.node)
+    sim.schedule(remaining_ms, events.SbdWatchdogExpired(booted=booted, why="killed", watchers=watchers), event.node)
 
 
 @on(ProcessEnded)

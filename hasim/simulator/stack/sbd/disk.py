@@ -7,7 +7,6 @@ one node from a disk, and ``host-down`` disconnects all nodes. Disks for file sy
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
@@ -16,6 +15,7 @@ from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.simulator.linux.storage.disks import SHARED_DISKS
 from hasim.simulator.linux.storage.mount_table import is_block_device
 from hasim.simulator.stack.daemons import events
+from hasim.simulator.stack.uuids import derive_uuid
 from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
@@ -126,8 +126,7 @@ def initialize(sim: Simulation, node: str, path: str, times: SbdTimeouts) -> Sbd
     """Write a new header and empty slots. The disk must be reachable from the node."""
     old = find_readable_disk(sim, node, path)
     assert old is not None, path
-    seed = hashlib.md5(f"{sim.time} {path} {old.uuid}".encode(), usedforsecurity=False).hexdigest()
-    uuid = f"{seed[:8]}-{seed[8:12]}-4{seed[13:16]}-a{seed[17:20]}-{seed[20:]}"
+    uuid = derive_uuid(f"{sim.time} {path} {old.uuid}")
     new = SbdDisk(old.storage, uuid, times)
     write(sim, node, path, new)
     return new

@@ -45,21 +45,22 @@ def check_pacemaker(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[HealthS
     stack = sim.stacks[node]
     if stack.launcher is None or stack.cib is None:
         return HealthStatus.SILENT, False
-    seen = read_cib_status(stack.cib, int(sim.now), sim.timezone)
-    if seen.dc is None:
+    status = read_cib_status(stack.cib, int(sim.now), sim.timezone)
+    if status.dc is None:
         return HealthStatus.SILENT, False
-    return _assess_status(sim, node, sbd, seen), seen.quorate
+    return _assess_status(sim, node, sbd, status), status.quorate
 
 
-def _assess_status(sim: Simulation, node: str, sbd: SbdDaemon, seen: ClusterStatus) -> HealthStatus:
-    state = seen.nodes.get(node, "offline")
+def _assess_status(sim: Simulation, node: str, sbd: SbdDaemon, status: ClusterStatus) -> HealthStatus:
+    """Return the report of the Pacemaker watcher, from the node's state and the quorum in its CIB."""
+    state = status.nodes.get(node, "offline")
     if state == "pending":
         return HealthStatus.SILENT
     if state in ("offline", "unclean"):
         return HealthStatus.BAD
-    if seen.quorate:
+    if status.quorate:
         return HealthStatus.GOOD
-    if sbd.settings.devices:
+    if sbd.settings.devices:  # Pacemaker can make up for lost disks only while it has quorum.
         return HealthStatus.BAD
     if not sbd.quorate:  # The node has not had quorum since startup, so it cannot be running resources.
         return HealthStatus.GOOD
@@ -74,15 +75,15 @@ def check_corosync(sim: Simulation, node: str, sbd: SbdDaemon) -> HealthStatus:
     quorum device that may take longer to decide than the watchdog timeout.
     """
     corosync = sim.stacks[node].corosync
-    if corosync is None or not corosync.ring[1]:
+    if corosync is None or not corosync.has_ring:
         return HealthStatus.BAD
     if is_frozen(sim, node, "corosync"):  # The watcher's query blocks.
         return HealthStatus.SILENT
     if corosync.conf.two_node and sbd.both_nodes_seen and len(list_protected_nodes(sim, node)) == 1:
         return HealthStatus.BAD
     device = corosync.conf.device
-    late = device is not None and device.sync_timeout > sbd.timeout
-    return HealthStatus.BAD if late and not sim.dialect.uses_legacy_daemon_names else HealthStatus.GOOD
+    is_device_too_slow = device is not None and device.sync_timeout > sbd.timeout
+    return HealthStatus.BAD if is_device_too_slow and not sim.dialect.uses_legacy_daemon_names else HealthStatus.GOOD
 
 
 def list_protected_nodes(sim: Simulation, node: str) -> list[str]:
@@ -108,30 +109,33 @@ def poll(sim: Simulation, event: ScheduledEvent[events.SbdPollDue]) -> None:
     if _is_frozen(sim, node, sbd):
         if sbd.armed and not sbd.reset:
             _stop_feeding(sim, node, sbd, "killed")
-        _sleep(sim, node, steady=True)
+        _schedule_poll(sim, node, steady=True)
         return
-    if _process_messages(sim, node, sbd):
-        return
+    has_exited = _process_messages(sim, node, sbd)
+    if not has_exited:
+        _check_health(sim, node, sbd)
+
+
+def _check_health(sim: Simulation, node: str, sbd: SbdDaemon) -> None:
+    """Poll the watchers, feed the watchdog or stop doing so, and schedule the next poll."""
     sbd, reports = _poll_watchers(sim, node, sbd)
-    fresh = {name for name, time in sbd.seen.items() if sim.time - time < REPORT_VALIDITY_MS}
-    sbd = set_sbd(sim, node, seen={name: time if name in fresh else NEVER for name, time in sbd.seen.items()})
-    feeding = _should_feed(sbd, fresh)
-    if feeding and not sbd.armed and _can_arm(sbd, fresh) and not arm(sim, node):
-        return
-    if PACEMAKER in fresh and CLUSTER in fresh:
+    healthy = {name for name, time in sbd.seen.items() if sim.time - time < REPORT_VALIDITY_MS}
+    sbd = set_sbd(sim, node, seen={name: time if name in healthy else NEVER for name, time in sbd.seen.items()})
+    feeding = _should_feed(sbd, healthy)
+    if feeding and not sbd.armed and _can_arm(sbd, healthy) and not arm(sim, node):
+        return  # There is no watchdog, so sbd has exited.
+    if PACEMAKER in healthy and CLUSTER in healthy:
         set_sbd(sim, node, cluster_seen=True)
     if feeding:
-        _feed(sim, node, sbd, bool(sbd.settings.devices) and not _has_enough_disks(sbd, fresh))
+        _feed(sim, node, sbd, too_few_disks=bool(sbd.settings.devices) and not _has_enough_disks(sbd, healthy))
     elif sbd.armed and not sbd.reset:
-        log(
-            sim,
-            node,
-            f"Latency: No liveness for {POLL_INTERVAL_MS // 1000}s (healthy servants: {len(fresh)})",
-            "warning",
-        )
-        _stop_feeding(sim, node, sbd, _find_reset_reason(sim, node, sbd, fresh))
+        text = f"Latency: No liveness for {POLL_INTERVAL_MS // 1000}s (healthy servants: {len(healthy)})"
+        log(sim, node, text, "warning")
+        _stop_feeding(sim, node, sbd, _find_reset_reason(sim, node, sbd, healthy))
     _start_watchers(sim, node, sbd)
-    _sleep(sim, node, all(report is HealthStatus.GOOD or name not in fresh for name, report in reports.items()))
+    # The last report of a silent watcher is about to expire, so the next polls must not be skipped.
+    is_steady = all(report is HealthStatus.GOOD or name not in healthy for name, report in reports.items())
+    _schedule_poll(sim, node, is_steady)
 
 
 def _is_frozen(sim: Simulation, node: str, sbd: SbdDaemon) -> bool:
@@ -151,37 +155,44 @@ def _poll_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[SbdDaemo
         reports[PACEMAKER], now_quorate = check_pacemaker(sim, node, sbd)
         reports[CLUSTER] = check_corosync(sim, node, sbd)
         quorate = quorate or (now_quorate and reports[PACEMAKER] is HealthStatus.GOOD)
-    last = sim.time - POLL_INTERVAL_MS
-    before = {name: max(time, last) if sbd.dormant and time > NEVER else time for name, time in sbd.seen.items()}
     seen = {}
     for name, report in reports.items():
-        kept = before.get(name, NEVER) if report is HealthStatus.SILENT else NEVER
-        seen[name] = sim.time if report is HealthStatus.GOOD else kept
+        last_healthy = sbd.seen.get(name, NEVER)
+        if report is HealthStatus.GOOD:
+            last_healthy = sim.time
+        elif report is HealthStatus.BAD:
+            last_healthy = NEVER
+        elif sbd.dormant and last_healthy > NEVER:  # The skipped polls would have renewed the report.
+            last_healthy = max(last_healthy, sim.time - POLL_INTERVAL_MS)
+        seen[name] = last_healthy
     both_nodes_seen = sbd.both_nodes_seen or len(list_protected_nodes(sim, node)) > 1
     return set_sbd(sim, node, seen=seen, quorate=quorate, both_nodes_seen=both_nodes_seen), reports
 
 
-def _should_feed(sbd: SbdDaemon, fresh: set[str]) -> bool:
+def _should_feed(sbd: SbdDaemon, healthy: set[str]) -> bool:
     """Return whether sbd should feed the watchdog.
 
     With disks, enough of them must be readable (one of one, one of two, or two of three), or else Pacemaker must be
     healthy. In diskless mode, Pacemaker and Corosync must both stay healthy once they have become healthy.
     """
-    cluster = fresh & {PACEMAKER, CLUSTER}
+    if PACEMAKER in healthy and CLUSTER in healthy:
+        return True
     if sbd.settings.devices:
-        return _has_enough_disks(sbd, fresh) or len(cluster) == 2
-    return len(cluster) == 2 or (not sbd.cluster_seen and (bool(cluster) or not sbd.armed))
+        return _has_enough_disks(sbd, healthy)
+    is_starting = not sbd.cluster_seen
+    return is_starting and (PACEMAKER in healthy or CLUSTER in healthy or not sbd.armed)
 
 
-def _has_enough_disks(sbd: SbdDaemon, fresh: set[str]) -> bool:
+def _has_enough_disks(sbd: SbdDaemon, healthy: set[str]) -> bool:
+    """Return whether a majority of the disks is readable, or one disk if there are at most two."""
     disks = sbd.settings.devices
-    good = sum(path in fresh for path in disks)
+    good = sum(path in healthy for path in disks)
     return good > len(disks) // 2 if len(disks) > 2 else good > 0
 
 
-def _can_arm(sbd: SbdDaemon, fresh: set[str]) -> bool:
+def _can_arm(sbd: SbdDaemon, healthy: set[str]) -> bool:
     """Return whether sbd can open the watchdog, which requires the disks or, in diskless mode, Corosync."""
-    return bool(sbd.settings.devices) or CLUSTER in fresh
+    return bool(sbd.settings.devices) or CLUSTER in healthy
 
 
 def _feed(sim: Simulation, node: str, sbd: SbdDaemon, too_few_disks: bool) -> None:
@@ -195,9 +206,9 @@ def _feed(sim: Simulation, node: str, sbd: SbdDaemon, too_few_disks: bool) -> No
 
 def _stop_feeding(sim: Simulation, node: str, sbd: SbdDaemon, why: str) -> None:
     """Stop feeding the watchdog, which resets the machine unless sbd recovers in time."""
-    left = max(0, sbd.fed + sbd.timeout - sim.time)
+    remaining_ms = max(0, sbd.fed + sbd.timeout - sim.time)
     booted = sim.machines[node].booted
-    set_sbd(sim, node, reset=sim.schedule(left, events.SbdWatchdogExpired(booted=booted, why=why), node))
+    set_sbd(sim, node, reset=sim.schedule(remaining_ms, events.SbdWatchdogExpired(booted=booted, why=why), node))
 
 
 def predict_reset(sim: Simulation, node: str) -> tuple[int, str] | None:
@@ -217,7 +228,8 @@ def predict_reset(sim: Simulation, node: str) -> tuple[int, str] | None:
     return max(reported + REPORT_VALIDITY_MS - POLL_INTERVAL_MS, sbd.fed) + sbd.timeout, "quorum"
 
 
-def _find_reset_reason(sim: Simulation, node: str, sbd: SbdDaemon, fresh: set[str]) -> str:
+def _find_reset_reason(sim: Simulation, node: str, sbd: SbdDaemon, healthy: set[str]) -> str:
+    """Return why sbd stops feeding the watchdog, as the last part of the message key ``event.watchdog.*``."""
     corosync = sim.stacks[node].corosync
     if sbd.settings.devices:
         return "disks"
@@ -225,7 +237,7 @@ def _find_reset_reason(sim: Simulation, node: str, sbd: SbdDaemon, fresh: set[st
         return "corosync"
     if not corosync.quorate:
         return "quorum"
-    return "pacemaker" if CLUSTER in fresh else "alone"
+    return "pacemaker" if CLUSTER in healthy else "alone"
 
 
 @on(events.SbdWatchdogExpired)
@@ -280,25 +292,25 @@ def _start_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> None:
     running = {process.command for process in sim.machines[node].processes.list_children(sbd.pid)}
     for watcher, title in names.items():
         disk = find_usable_disk(sim, node, sbd, watcher) if watcher in sbd.settings.devices else None
-        wanted = f"sbd: watcher: {title}"
+        command_line = f"sbd: watcher: {title}"
         if disk is not None:
-            own = get_slot_name(node, sbd.settings).lower()
-            number = next((place for place, slot in enumerate(disk.slots) if slot.node.lower() == own), 0)
-            wanted += f" - slot: {number} - uuid: {disk.uuid}"
+            slot_name = get_slot_name(node, sbd.settings).lower()
+            slot_number = next((index for index, slot in enumerate(disk.slots) if slot.node.lower() == slot_name), 0)
+            command_line += f" - slot: {slot_number} - uuid: {disk.uuid}"
         if not any(command.startswith(f"sbd: watcher: {title}") for command in running):
-            spawn(sim, node, "sbd", wanted, parent=sbd.pid)
+            spawn(sim, node, "sbd", command_line, parent=sbd.pid)
 
 
-def _sleep(sim: Simulation, node: str, steady: bool) -> None:
+def _schedule_poll(sim: Simulation, node: str, steady: bool) -> None:
     """Schedule the next poll, as a dormant event if the state is stable."""
     sbd = sim.stacks[node].sbd
     if sbd is None:
         return
     if steady:
-        number = sim.schedule_dormant(POLL_INTERVAL_MS, events.SbdPollDue(sbd.pid), node, first=POLL_INTERVAL_MS)
+        timer = sim.schedule_dormant(POLL_INTERVAL_MS, events.SbdPollDue(sbd.pid), node, first=POLL_INTERVAL_MS)
     else:
-        number = sim.schedule(POLL_INTERVAL_MS, events.SbdPollDue(sbd.pid), node)
-    set_sbd(sim, node, poll_event=number, dormant=steady)
+        timer = sim.schedule(POLL_INTERVAL_MS, events.SbdPollDue(sbd.pid), node)
+    set_sbd(sim, node, poll_event=timer, dormant=steady)
 
 
 @on(events.SbdDiskWritten)

@@ -50,25 +50,32 @@ def parse_devices(text: str) -> tuple[str, ...]:
 
 def read_settings(environment: Mapping[str, str], words: Sequence[str] = ()) -> SbdSettings:
     """Return the settings from the service's environment and its command line, which takes precedence."""
-    pause = environment.get("SBD_DELAY_START", "").strip()
-    is_delayed = parse_boolean(pause)
+    delay_text = environment.get("SBD_DELAY_START", "").strip()
+    delay: int | None
+    match parse_boolean(delay_text):
+        case True:
+            delay = None
+        case False:
+            delay = 0
+        case _:
+            delay = parse_duration(delay_text)
     settings = SbdSettings(
         devices=parse_devices(environment.get("SBD_DEVICE", "")),
         pacemaker=parse_boolean(environment.get("SBD_PACEMAKER") or "yes") is not False,
         clean=environment.get("SBD_STARTMODE", "").strip() == "clean",
-        delay=None if is_delayed else 0 if is_delayed is False else parse_duration(pause),
+        delay=delay,
         watchdog=environment.get("SBD_WATCHDOG_DEV", "").strip() or WATCHDOG,
         timeout=parse_duration(environment.get("SBD_WATCHDOG_TIMEOUT")) // 1000 or DEFAULT_WATCHDOG_SECONDS,
     )
     pairs = list(itertools.pairwise(words))
     devices = tuple(value for name, value in pairs if name == "-d")
     names = [value for name, value in pairs if name == "-n"]
-    dogs = [value for name, value in pairs if name == "-w"]
+    watchdogs = [value for name, value in pairs if name == "-w"]
     return replace(
         settings,
         devices=devices or settings.devices,
         name=names[-1] if names else "",
-        watchdog=dogs[-1] if dogs else settings.watchdog,
+        watchdog=watchdogs[-1] if watchdogs else settings.watchdog,
     )
 
 

@@ -49,8 +49,8 @@ def find_watchdog_problem(sim: Simulation, node: str) -> str:
     value = read_configured_timeout(cib)
     if sim.stacks[node].sbd is None:
         return f"stonith-watchdog-timeout configured ({value}) but SBD not active"
-    own = _read_sbd_timeout(sim, node)
-    return f"stonith-watchdog-timeout ({value}) too short (must be >{own}ms)" if timeout < own else ""
+    sbd_timeout = _read_sbd_timeout(sim, node)
+    return f"stonith-watchdog-timeout ({value}) too short (must be >{sbd_timeout}ms)" if timeout < sbd_timeout else ""
 
 
 @on(events.ConfigurationChanged)
@@ -58,17 +58,17 @@ def on_configuration_change(sim: Simulation, event: ScheduledEvent[events.Config
     """Check every node that receives a changed cluster property."""
     if event.data.properties:
         for node in list_synced_nodes(sim, event.node):
-            _check(sim, node)
+            _stop_if_unsafe(sim, node)
 
 
 @on(events.JoinRoundEndDue)
 def on_join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None:
     """Check every node in a partition after a join, which distributes the DC's configuration."""
     for node in list_controllers(sim, event.node):
-        _check(sim, node)
+        _stop_if_unsafe(sim, node)
 
 
-def _check(sim: Simulation, node: str) -> None:
+def _stop_if_unsafe(sim: Simulation, node: str) -> None:
     """Stop Pacemaker on a node that fails the check; its resources keep running."""
     if sim.stacks[node].controller is None or not (reason := find_watchdog_problem(sim, node)):
         return

@@ -21,7 +21,7 @@ from hasim.i18n.display import display_text
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents import find_agent, is_running
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
-from hasim.simulator.stack.primitive_lookup import list_instance_parameters, list_primitives
+from hasim.simulator.stack.primitive_lookup import list_instance_parameters, list_primitives, read_agent_names
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.support.settings import SettingSupport, SettingUse, find_unsimulated_settings
@@ -102,13 +102,13 @@ def read_unsimulated_settings(world: World) -> dict[SettingUse, SettingSupport]:
 
 def read_status(world: World, node: str) -> ClusterStatus | None:
     """Return the state of the cluster according to a node; None if no CIB manager is running."""
-    copy = get_node_cib(world, node)
-    return read_cib_status(copy, int(world.now), world.timezone) if copy is not None else None
+    cib = get_node_cib(world, node)
+    return read_cib_status(cib, int(world.now), world.timezone) if cib is not None else None
 
 
-def read_cib_status(copy: Cib, now: int, timezone: str = "UTC") -> ClusterStatus:
+def read_cib_status(cib: Cib, now: int, timezone: str = "UTC") -> ClusterStatus:
     """Return the state of the cluster according to a copy of the CIB, at a time in epoch seconds."""
-    return _build_status(_CacheKey(copy, now, timezone))
+    return _build_status(_StatusKey(cib, now, timezone))
 
 
 def read_statuses(world: World) -> dict[str, ClusterStatus]:
@@ -117,7 +117,7 @@ def read_statuses(world: World) -> dict[str, ClusterStatus]:
     return {name: status for name, status in statuses.items() if status is not None}
 
 
-class _CacheKey:
+class _StatusKey:
     """A CIB as a cache key, compared by identity: unchanged CIBs are shared."""
 
     __slots__ = ("cib", "now", "timezone")
@@ -129,35 +129,36 @@ class _CacheKey:
         return hash((id(self.cib), self.now))
 
     def __eq__(self, other: object) -> bool:
-        if not isinstance(other, _CacheKey):
+        if not isinstance(other, _StatusKey):
             return False
         return other.cib is self.cib and (other.now, other.timezone) == (self.now, self.timezone)
 
 
 @lru_cache(maxsize=4)
-def _unpack(key: _CacheKey) -> WorkingSet:
+def _unpack(key: _StatusKey) -> WorkingSet:
     return unpack_cluster(key.cib, key.now, zone=get_timezone(key.timezone))
 
 
-def unpack_cached(copy: Cib, now: int, timezone: str = "UTC") -> WorkingSet:
+def unpack_cached(cib: Cib, now: int, timezone: str = "UTC") -> WorkingSet:
     """Return the unpacked working set of a CIB before scheduling. The result is cached and must not be modified."""
-    return _unpack(_CacheKey(copy, now, timezone))
+    return _unpack(_StatusKey(cib, now, timezone))
 
 
 @lru_cache(maxsize=64)
-def _build_status(key: _CacheKey) -> ClusterStatus:
-    copy = key.cib
+def _build_status(key: _StatusKey) -> ClusterStatus:
+    cib = key.cib
     cluster = _unpack(key)
-    dc = next((node.name for node in cluster.nodes if node.id == copy.root.get("dc-uuid")), None)
+    dc = next((node.name for node in cluster.nodes if node.id == cib.root.get("dc-uuid")), None)
+    # A resource that was deleted from the configuration is listed only while it still runs.
     resources: Table = {leaf.configured_id: {} for leaf in cluster.leaves() if leaf.active_on or not leaf.removed}
     for leaf in cluster.leaves():
         if leaf.configured_id in resources:
             resources[leaf.configured_id] |= _read_roles(leaf)
-    attributes, failcounts = _read_transient_attributes(copy)
+    attributes, failcounts = _read_transient_attributes(cib)
     nodes = {node.name: read_node_state(node) for node in cluster.nodes}
     busy = [leaf for leaf in cluster.leaves() if leaf.pending_task and leaf.pending_task != "monitor"]
     changing = frozenset((leaf.configured_id, node.name) for leaf in busy for node in leaf.active_on)
-    return ClusterStatus(dc, copy.root.get("have-quorum") == "1", nodes, resources, failcounts, attributes, changing)
+    return ClusterStatus(dc, cib.root.get("have-quorum") == "1", nodes, resources, failcounts, attributes, changing)
 
 
 def _read_roles(leaf: Primitive) -> dict[str, str]:
@@ -181,10 +182,11 @@ def read_node_state(node: Node) -> str:
     return "maintenance" if node.maintenance else "online"
 
 
-def _read_transient_attributes(copy: Cib) -> tuple[Table, dict[str, dict[str, int]]]:
+def _read_transient_attributes(cib: Cib) -> tuple[Table, dict[str, dict[str, int]]]:
+    """Return the ordinary transient attributes by node and name, and the fail counts by primitive and node."""
     attributes: Table = {}
     counts: dict[str, dict[str, int]] = {}
-    for state in copy.status.all("node_state"):
+    for state in cib.status.all("node_state"):
         node = state.get("uname") or ""
         for pair in _list_nvpairs(state):
             name = pair.get("name") or ""
@@ -208,22 +210,24 @@ def read_fail_counts(world: World | Simulation) -> dict[tuple[str, str], int]:
     Copies of the CIB differ during a network partition. For a node without a copy, such as a remote or powered-off
     node, the counts come from the default viewpoint.
     """
-    copies = {name: copy for name in sorted(world.nodes) if (copy := get_node_cib(world, name)) is not None}
+    copies = {name: cib for name in sorted(world.nodes) if (cib := get_node_cib(world, name)) is not None}
     fallback = viewpoint.cib if (viewpoint := find_viewpoint(world)) else None
-    return {
-        (resource, node): count
-        for copy in {id(copy): copy for copy in copies.values()}.values()
-        for resource, counts in _read_transient_attributes(copy)[1].items()
-        for node, count in counts.items()
-        if copies.get(node, fallback) is copy
-    }
+    distinct_copies = {id(cib): cib for cib in copies.values()}
+    fail_counts = {}
+    for cib in distinct_copies.values():
+        _, counts_by_resource = _read_transient_attributes(cib)
+        for resource, counts in counts_by_resource.items():
+            for node, count in counts.items():
+                if copies.get(node, fallback) is cib:
+                    fail_counts[resource, node] = count
+    return fail_counts
 
 
-def read_thresholds(copy: Cib, now: int, timezone: str = "UTC") -> dict[str, int]:
+def read_thresholds(cib: Cib, now: int, timezone: str = "UTC") -> dict[str, int]:
     """Return the effective ``migration-threshold`` of each primitive, omitting infinite thresholds."""
     return {
         leaf.configured_id: leaf.migration_threshold
-        for leaf in unpack_cached(copy, now, timezone).leaves()
+        for leaf in unpack_cached(cib, now, timezone).leaves()
         if 0 < leaf.migration_threshold < INFINITY and not leaf.removed
     }
 
@@ -250,33 +254,33 @@ def find_running(world: World) -> dict[str, list[str]]:
 
 
 def _find_running(world: World) -> dict[str, list[str]]:
-    known = get_current_cib(world)
-    if known is None:
+    cib = get_current_cib(world)
+    if cib is None:
         return {}
-    instances = read_unique_instances(known, int(world.now), world.timezone)
+    instances = read_unique_instances(cib, int(world.now), world.timezone)
     return {
-        primitive.id: _is_running_on(world, primitive, instances.get(primitive.id, ()))
-        for primitive in list_primitives(known)
+        primitive.id: _list_running_nodes(world, primitive, instances.get(primitive.id, ()))
+        for primitive in list_primitives(cib)
     }
 
 
-def read_unique_instances(copy: Cib, now: int, timezone: str) -> dict[str, list[str]]:
+def read_unique_instances(cib: Cib, now: int, timezone: str) -> dict[str, list[str]]:
     """Map the primitives of globally unique clones to the ids that their agents see, such as ``app:0``."""
     instances: dict[str, list[str]] = {}
-    elements = (*copy.resources.walk(), *copy.rsc_defaults.walk())
+    elements = (*cib.resources.walk(), *cib.rsc_defaults.walk())
     # Unpacking is slow, so skip it if none of the options that make a clone unique is set.
     if any(
         element.get("name") in ("globally-unique", "clone-node-max") or element.get("replicas-per-host")
         for element in elements
     ):
-        for leaf in unpack_cached(copy, now, timezone).leaves():
+        for leaf in unpack_cached(cib, now, timezone).leaves():
             if leaf.unique and leaf.id != leaf.configured_id:
                 instances.setdefault(leaf.configured_id, []).append(leaf.id)
     return instances
 
 
-def _is_running_on(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
-    names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+def _list_running_nodes(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
+    names = read_agent_names(primitive)
     agent = find_agent(*names, world.stub_agents)
     if agent is None:
         return []
@@ -294,6 +298,6 @@ def compute_fingerprint(world: World) -> str:
     """Return a checksum of the power states, running resources and fail counts, ignoring time and tool output."""
     machines = {name: machine.on for name, machine in world.machines.items()}
     copies = {name: get_node_cib(world, name) for name in world.nodes}
-    failures = {name: _read_transient_attributes(copy)[1] for name, copy in copies.items() if copy is not None}
+    failures = {name: _read_transient_attributes(cib)[1] for name, cib in copies.items() if cib is not None}
     data = json.dumps([machines, find_running(world), failures], sort_keys=True)
     return f"{zlib.crc32(data.encode()):08x}"

@@ -61,14 +61,17 @@ def _select_message(record: EventRecord, lang: str) -> tuple[str, dict[str, str]
         case records.OperationStartRecord():
             values = {"task": record.operation}
         case records.FailCountRecord():
-            key, values = "fail-count.lost" if record.forgotten else key, {"count": format_score(record.value)}
+            key = "fail-count.lost" if record.forgotten else key
+            values = {"count": format_score(record.value)}
         case records.AttributeRecord():
             key = "attribute.deleted" if record.value is None else "attribute.set"
         case records.FenceSuccessRecord():
-            key, values = key if record.delegate else "fenced.unknown", {"by": record.delegate}
+            key = key if record.delegate else "fenced.unknown"
+            values = {"by": record.delegate}
         case records.TransitionRecord():
             actions = records.format_actions(record.actions)
-            key, values = key if actions else "transition.monitors_only", {"actions": actions}
+            key = key if actions else "transition.monitors_only"
+            values = {"actions": actions}
         case records.TransitionEndRecord():
             key = f"transition-end.{record.end}"
         case records.ClientRecord():

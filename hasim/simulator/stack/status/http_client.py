@@ -85,6 +85,7 @@ def _find_current_website(sim: Simulation) -> Website | None:
 
 
 def _get_response(sim: Simulation, website: Website | None, last: ClientResponse | None) -> ClientResponse | None:
+    """Request the page. The client keeps its last address until the website's new address serves the page."""
     retried = request_page(sim, last.address) if last is not None else None
     if website is None or (retried and retried.address == website.address):
         return retried
@@ -119,7 +120,8 @@ def probe_website(sim: Simulation) -> ClientResponse | None:
 
 def _record_response(sim: Simulation, answer: ClientResponse) -> None:
     who = " and ".join(answer.servers) or "none"
-    text = f"client request to {answer.address}: {answer.seen.replace('double', 'duplicate')} (server: {who})"
+    outcome = answer.seen.replace("double", "duplicate")
+    text = f"client request to {answer.address}: {outcome} (server: {who})"
     sim.record(ClientRecord(sim.time, "", text, answer.address, answer.seen, list(answer.servers)))
 
 
@@ -140,7 +142,7 @@ def request_page(sim: Simulation, address: str, client: str = ADDRESS) -> Client
     response = connection.response if connection is not None else None
     if response is None:
         return ClientResponse(address, REFUSED, servers)
-    if response.status == 0:
+    if response.status == 0:  # The server accepted the connection, but does not answer.
         return ClientResponse(address, TIMEOUT, servers)
     return ClientResponse(address, OK if response.status == 200 else ERROR, servers)
 

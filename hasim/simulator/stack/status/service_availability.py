@@ -22,7 +22,12 @@ from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.state import Network
 from hasim.simulator.stack.agents import ResourceAgent, find_agent, resolve_agent
 from hasim.simulator.stack.agents.filesystem import CLUSTER_AWARE
-from hasim.simulator.stack.primitive_lookup import list_instance_parameters, list_primitives, read_parameters
+from hasim.simulator.stack.primitive_lookup import (
+    list_instance_parameters,
+    list_primitives,
+    read_agent_names,
+    read_parameters,
+)
 from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unique_instances, unpack_cached
 from hasim.simulator.stack.world import World
 
@@ -169,44 +174,63 @@ def find_website(cib: Cib) -> Website | None:
     return website
 
 
+class _ColocationGraph:
+    """The top-level resources, connected by the colocations that have a positive score."""
+
+    def __init__(self, cib: Cib) -> None:
+        self.top_level = {element.id: top.id for top in cib.resources.children for element in top.walk()}
+        self._neighbors: dict[str, set[str]] = defaultdict(set)
+        for names in _list_colocated(cib):
+            together = {self.top_level[name] for name in names if name in self.top_level}
+            for name in together:
+                self._neighbors[name] |= together
+
+    def find_closest(self, server: str, addresses: list[str]) -> tuple[float, list[str]]:
+        """Return the number of colocations between a server and its closest addresses, and those addresses."""
+        distance, current, visited = 0, {self.top_level[server]}, set()
+        while current:
+            if found := [name for name in addresses if self.top_level[name] in current]:
+                return distance, found
+            visited |= current
+            current = {other for name in current for other in self._neighbors[name]} - visited
+            distance += 1
+        return inf, []
+
+
+def _match_addresses(
+    graph: _ColocationGraph, types: Mapping[str, str], addresses: list[str]
+) -> tuple[dict[str, list[str]], list[str]]:
+    """Return the possible addresses of each web server, closest tie first, and those that no other server claims."""
+    distances, closest, taken = {}, {}, set()
+    for name, type_ in types.items():
+        if type_.startswith(WEB_AGENT_PREFIXES):
+            distances[name], closest[name] = graph.find_closest(name, addresses)
+        elif is_server(type_):
+            _, claimed = graph.find_closest(name, addresses)
+            taken.update(claimed)
+    free = [name for name in addresses if name not in taken]
+    web_servers = sorted(closest, key=lambda name: distances[name])
+    return {name: closest[name] or free for name in web_servers}, free
+
+
 def _read_website(cib: Cib) -> Website | None:
+    """Compute the result of `find_website` without the cache."""
     primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
     types = {name: primitive.get("type") or "" for name, primitive in primitives.items()}
     addresses = [name for name in types if types[name] in FLOATING_IPV4_AGENTS]
     if not addresses:
         return None
-    top_level = {element.id: top.id for top in cib.resources.children for element in top.walk()}
-    neighbors: dict[str, set[str]] = defaultdict(set)
-    for names in _list_colocated(cib):
-        together = {top_level[name] for name in names if name in top_level}
-        for name in together:
-            neighbors[name] |= together
-
-    def find_closest(server: str) -> tuple[float, list[str]]:
-        """Return the number of colocations between a server and its closest addresses, and those addresses."""
-        distance, current, visited = 0, {top_level[server]}, set()
-        while current:
-            if found := [name for name in addresses if top_level[name] in current]:
-                return distance, found
-            visited |= current
-            current = {other for name in current for other in neighbors[name]} - visited
-            distance += 1
-        return inf, []
-
-    closest = {name: find_closest(name) for name in types if is_server(types[name])}
-    servers = [name for name in closest if types[name].startswith(WEB_AGENT_PREFIXES)]
-    servers.sort(key=lambda name: closest[name][0])
-    taken = {address for name, (_, found) in closest.items() if name not in servers for address in found}
-    free = [name for name in addresses if name not in taken]
-    candidates = {name: closest[name][1] or free for name in servers}
+    graph = _ColocationGraph(cib)
+    candidates, free = _match_addresses(graph, types, addresses)
     chosen = next(iter(candidates.values()), free)
     if not chosen:
         return None
+    address_id = chosen[0]
     address, *aliases = (read_parameters(primitives[name]).get("ip", "") for name in chosen)
-    behind = tuple(name for name in servers if chosen[0] in candidates[name])
-    services = tuple(dict.fromkeys(top_level[name] for name in (*behind, chosen[0])))
-    is_certain = {name for found in candidates.values() for name in found} == {chosen[0]}
-    return Website(address, chosen[0], tuple(aliases), behind, services, is_certain) if address else None
+    servers = tuple(name for name in candidates if address_id in candidates[name])
+    services = tuple(dict.fromkeys(graph.top_level[name] for name in (*servers, address_id)))
+    is_certain = {name for found in candidates.values() for name in found} == {address_id}
+    return Website(address, address_id, tuple(aliases), servers, services, is_certain) if address else None
 
 
 def _list_colocated(cib: Cib) -> Iterator[list[str]]:
@@ -239,23 +263,23 @@ def select_required_parts(
 
 def find_services(world: World) -> tuple[Service, ...]:
     """Return the services that are currently available, each with its running parts."""
-    known = get_current_cib(world)
-    candidates = (
-        [_build_service(world, element, known) for element in known.resources.children] if known is not None else []
-    )
+    cib = get_current_cib(world)
+    if cib is None:
+        return ()
+    candidates = [_build_service(world, element, cib) for element in cib.resources.children]
     return tuple(service for service in candidates if service is not None)
 
 
 def find_unserved(world: World) -> tuple[str, ...]:
     """Return the names of the configured services that are unavailable without having been stopped deliberately."""
-    known, served = get_current_cib(world), {service.name for service in find_services(world)}
-    if known is None:
+    cib, served = get_current_cib(world), {service.name for service in find_services(world)}
+    if cib is None:
         return ()
-    served |= find_stopped_ids(known, int(world.now), world.timezone)
+    served |= find_stopped_ids(cib, int(world.now), world.timezone)
     return tuple(
         element.id
-        for element in known.resources.children
-        if element.id not in served and _list_parts(world, element, known)
+        for element in cib.resources.children
+        if element.id not in served and _list_parts(world, element, cib)
     )
 
 
@@ -264,46 +288,50 @@ def find_missing_members(world: World, services: Iterable[Service]) -> tuple[str
 
     Group members that are inactive because they or an earlier member were deliberately stopped are omitted.
     """
-    known = get_current_cib(world)
-    if known is None:
+    cib = get_current_cib(world)
+    if cib is None:
         return ()
     running = {service.name: {part.id for part in service.parts} for service in services}
-    leaves = unpack_cached(known, int(world.now), world.timezone).leaves()
+    leaves = unpack_cached(cib, int(world.now), world.timezone).leaves()
     stopped = {leaf.configured_id for leaf in leaves if leaf.target_role is Role.STOPPED}
     missing: list[str] = []
-    for element in (element for element in known.resources.children if element.id in running):
+    for element in (element for element in cib.resources.children if element.id in running):
         members = (primitive.id for primitive in element.walk() if primitive.tag == "primitive")
         expected = set(takewhile(lambda name: name not in stopped, members)) - running[element.id]
-        missing += (part.id for part in _list_parts(world, element, known) if part.id in expected)
+        missing += (part.id for part in _list_parts(world, element, cib) if part.id in expected)
     return tuple(missing)
 
 
-def find_stopped_ids(known: Cib, now: int, timezone: str = "UTC") -> set[str]:
+def find_stopped_ids(cib: Cib, now: int, timezone: str = "UTC") -> set[str]:
     """Return the ids of the resources that are stopped by target-role."""
     return {
         resource.configured_id
-        for resource in unpack_cached(known, now, timezone).resources
+        for resource in unpack_cached(cib, now, timezone).resources
         if resource.target_role is Role.STOPPED
     }
 
 
-def _build_service(world: World, element: Element, known: Cib) -> Service | None:
+def _build_service(world: World, element: Element, cib: Cib) -> Service | None:
+    """Return the running parts of a top-level resource as a service, or None if no client could use it."""
     machines = [machine for machine in world.machines.values() if machine.on]
-    parts = [part for part in _list_parts(world, element, known) if _is_running(part, machines)]
-    hosts = (m for m in machines if any(part.is_web_server and part.is_running(m) for part in parts))
-    if not parts or {bool(find_blocked_port(machine)) for machine in hosts} == {True}:
+    parts = [part for part in _list_parts(world, element, cib) if _is_running(part, machines)]
+    web_hosts = [
+        machine for machine in machines if any(part.is_web_server and part.is_running(machine) for part in parts)
+    ]
+    is_firewalled = web_hosts and all(find_blocked_port(machine) for machine in web_hosts)
+    if not parts or is_firewalled:
         return None
     clone = element.tag in ("clone", "master", "bundle")
     promoted = sum(any(part.is_promoted(machine) for part in parts) for machine in machines)
-    clone_max = read_clone_max(element, known, int(world.now), world.timezone)
+    clone_max = read_clone_max(element, cib, int(world.now), world.timezone)
     return Service(element.id, tuple(parts), clone, promoted, clone_max)
 
 
-def read_clone_max(element: Element, known: Cib, now: int, timezone: str) -> int | None:
+def read_clone_max(element: Element, cib: Cib, now: int, timezone: str) -> int | None:
     """Return the ``clone-max`` of a top-level resource, or None if it is not a clone or the option is unset."""
     if element.tag != "clone" or not any(child.get("name") == "clone-max" for child in element.walk()):
         return None
-    resources = unpack_cached(known, now, timezone).resources
+    resources = unpack_cached(cib, now, timezone).resources
     return next((clone.clone_max for clone in resources if isinstance(clone, Clone) and clone.id == element.id), None)
 
 
@@ -311,12 +339,13 @@ def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:
     return any(part.is_running(machine) for machine in machines)
 
 
-def _list_parts(world: World, element: Element, known: Cib) -> list[ServicePart]:
+def _list_parts(world: World, element: Element, cib: Cib) -> list[ServicePart]:
+    """Return the primitives of a top-level resource that are installed and have clients."""
     inside = {primitive.id for primitive in element.walk() if primitive.tag == "primitive"}
-    unique = read_unique_instances(known, int(world.now), world.timezone)
+    unique = read_unique_instances(cib, int(world.now), world.timezone)
     parts = (
         read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
-        for primitive in list_primitives(known)
+        for primitive in list_primitives(cib)
         if primitive.id in inside
     )
     return [part for part in parts if part is not None and part.has_clients]
@@ -324,11 +353,9 @@ def _list_parts(world: World, element: Element, known: Cib) -> list[ServicePart]
 
 def read_part(primitive: Element, stub_agents: Collection[str], instances: Iterable[str]) -> ServicePart | None:
     """Look up the agent and parameters of a primitive. Return None if the agent is not installed."""
-    standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
-    agent, parameters = (
-        find_agent(standard, provider, type_, stub_agents),
-        list_instance_parameters(primitive, instances),
-    )
+    standard, provider, type_ = read_agent_names(primitive)
+    agent = find_agent(standard, provider, type_, stub_agents)
+    parameters = list_instance_parameters(primitive, instances)
     if agent is None:
         return None
     has_clients = standard != "stonith" and type_ not in MONITORING_AGENTS and not agent.in_executor
@@ -390,32 +417,56 @@ def assess_service(
     twice if it exceeds ``clone-max``, or if a globally unique instance runs on two machines. A web server also needs
     a port that the firewall leaves open.
     """
-    needed = {part.id for part in service.parts}
     connected = tuple(name for name in activity if name not in unplugged)
     if service.promoted:
-        promoted = tuple(name for name, state in activity.items() if needed & state.promoted)
-        conflict = ServicePartKind.DATA if len(promoted) > service.promoted else None
-        return ServiceState(
-            tuple(name for name in promoted if name in connected), conflict, promoted if conflict else ()
-        )
+        return _assess_promotable(service, activity, connected)
     has_data = any(part.kind is ServicePartKind.DATA for part in service.parts)
     usable = tuple(name for name, state in activity.items() if not (has_data and state.storage_fenced))
-    providers = tuple(name for name in connected if name in usable and needed and needed <= activity[name].serving)
-    if any(part.is_web_server for part in service.parts):
-        providers = tuple(name for name in providers if not activity[name].is_firewalled)
-    limit = service.clone_max if service.clone else 1
-    for kind in ServicePartKind:
+    providers = tuple(name for name in connected if name in usable and _can_provide(service, activity[name]))
+    for kind in ServicePartKind:  # The most harmful kind comes first.
         # An unplugged machine can still write to a shared disk.
         candidates = usable if kind is ServicePartKind.DATA else connected
-        for part in (part for part in service.parts if part.kind is kind):
-            holders = tuple(name for name in candidates if part.id in activity[name].serving)
-            if limit is not None and len(holders) > limit:
-                return ServiceState(providers, kind, holders)
-            for parameters in part.instances[1:]:
-                holders = tuple(name for name in candidates if parameters["#id"] in activity[name].instances)
-                if len(holders) > 1:
-                    return ServiceState(providers, kind, holders)
+        if holders := _find_excess_holders(service, kind, activity, candidates):
+            return ServiceState(providers, kind, holders)
     return ServiceState(providers)
+
+
+def _assess_promotable(
+    service: Service, activity: Mapping[str, ServingPrimitives], connected: Collection[str]
+) -> ServiceState:
+    """Assess a promotable clone. Too many promoted instances write conflicting data, even if they are unplugged."""
+    part_ids = {part.id for part in service.parts}
+    promoted = tuple(name for name, state in activity.items() if part_ids & state.promoted)
+    providers = tuple(name for name in promoted if name in connected)
+    if len(promoted) > service.promoted:
+        return ServiceState(providers, ServicePartKind.DATA, promoted)
+    return ServiceState(providers)
+
+
+def _find_excess_holders(
+    service: Service, kind: ServicePartKind, activity: Mapping[str, ServingPrimitives], machines: Collection[str]
+) -> tuple[str, ...]:
+    """Return the machines that run the first part of this kind that is active too often, if there is one."""
+    limit = service.clone_max if service.clone else 1
+    for part in service.parts:
+        if part.kind is not kind:
+            continue
+        holders = tuple(name for name in machines if part.id in activity[name].serving)
+        if limit is not None and len(holders) > limit:
+            return holders
+        unique_instances = part.instances[1:]
+        for parameters in unique_instances:
+            holders = tuple(name for name in machines if parameters["#id"] in activity[name].instances)
+            if len(holders) > 1:
+                return holders
+    return ()
+
+
+def _can_provide(service: Service, activity: ServingPrimitives) -> bool:
+    """Return whether a machine runs all parts of a service, with no firewall in front of its web server."""
+    if activity.is_firewalled and any(part.is_web_server for part in service.parts):
+        return False
+    return bool(service.parts) and all(part.id in activity.serving for part in service.parts)
 
 
 def has_same_resources(old: Machine, new: Machine) -> bool:

@@ -33,7 +33,7 @@ def find_viewpoint(world: World | Simulation, seen_from: str | None = None) -> V
     The default is the first node of the quorate partition, or else of the largest one.
     """
     nodes = list_cluster_nodes(world)
-    if seen_from in world.nodes and seen_from not in nodes:
+    if seen_from in world.nodes and seen_from not in nodes:  # A quorum server sees only itself.
         nodes = (seen_from,)
     copies = {node: cib for node in nodes if (cib := world.stacks[node].cib) and world.machines[node].on}
     rings = {node: corosync for node in copies if (corosync := world.stacks[node].corosync) is not None}
@@ -53,7 +53,8 @@ def find_viewpoint(world: World | Simulation, seen_from: str | None = None) -> V
         return None
     members = (rings[node].members if node in rings else ()) or (node,)
     is_quorate = node in rings and rings[node].quorate
-    return Viewpoint(node, copies[node], members, is_quorate, any(other not in members for other in rings))
+    is_partitioned = any(other not in members for other in rings)
+    return Viewpoint(node, copies[node], members, is_quorate, is_partitioned)
 
 
 def append_viewpoint(text: str, node: str, lang: str) -> str:

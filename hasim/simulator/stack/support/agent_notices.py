@@ -24,7 +24,7 @@ from hasim.simulator.stack.agents.ping import Ping
 from hasim.simulator.stack.agents.servers import MysqlAgent
 from hasim.simulator.stack.agents.stub import read_promoted_max
 from hasim.simulator.stack.fencing.agents import FENCE_AGENTS, BmcAgent, FenceCall
-from hasim.simulator.stack.primitive_lookup import list_primitives, read_parameters
+from hasim.simulator.stack.primitive_lookup import list_primitives, read_agent_names, read_parameters
 
 if TYPE_CHECKING:
     from hasim.simulator.stack.world import Simulation
@@ -67,7 +67,8 @@ def _make_stub_notice(agent: str) -> AgentNotice:
 
 
 def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Element) -> AgentNotice | None:
-    standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    """Return a notice if a resource's agent is a stub, or needs something that the session lacks."""
+    standard, provider, type_ = read_agent_names(primitive)
     agent = format_agent_name(standard, provider, type_)
     if agent in sim.stub_agents:
         return None
@@ -91,7 +92,7 @@ def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Elem
 
 def _find_ignored(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
     """Return a notice about the parameters that change what the real agent does, but not what its model does."""
-    standard, provider, type_ = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    standard, provider, type_ = read_agent_names(primitive)
     agent, parameters = format_agent_name(standard, provider, type_), read_parameters(primitive)
     names = [name for name in load_toml("ignored_parameters").get(agent, ()) if parameters.get(name)]
     if agent == "ocf:heartbeat:Filesystem" and is_local(parameters.get("device", ""), parameters.get("fstype", "")):
@@ -173,7 +174,8 @@ def find_missing_hardware(resource: str, type_: str, call: FenceCall) -> AgentNo
     known = agent.list_addresses(call.sim)
     if not known or not address or resolve(call.sim, call.node, address) in known:
         return None
-    is_own = isinstance(agent, BmcAgent) and len(call.get_parameter("pcmk_host_list", "hostname").split()) == 1
-    value = f"[{', '.join(f'<{name} BMC>' for name in call.sim.nodes)}]" if is_own else f'"{address}"'
+    is_per_node = isinstance(agent, BmcAgent) and len(call.get_parameter("pcmk_host_list", "hostname").split()) == 1
+    placeholders = ", ".join(f"<{name} BMC>" for name in call.sim.nodes)
+    value = f"[{placeholders}]" if is_per_node else f'"{address}"'
     fields = {"resource": resource, "address": address, "addresses": " / ".join(known), "value": value}
     return AgentNotice("no-hardware", fields)

@@ -52,7 +52,7 @@ WARNED: Final = (SettingSupport.IGNORED, SettingSupport.MINOR, SettingSupport.UN
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
+class SupportEntry:
     """A row in the settings table.
 
     Attributes
@@ -78,7 +78,7 @@ class Setting:
 
 SETTINGS: Final = {
     scope: {
-        name: Setting(name, **row | {"support": SettingSupport(row["support"])})
+        name: SupportEntry(name, **row | {"support": SettingSupport(row["support"])})
         for name, row in load_toml("settings")[scope.name.lower()].items()
     }
     for scope in SettingScope
@@ -104,18 +104,14 @@ class SettingUse:
     def __str__(self) -> str:
         return f"{self.name}={self.value}"
 
-    def find_setting(self) -> Setting | None:
+    def find_setting(self) -> SupportEntry | None:
         """Return the row of the table that applies, or None if Pacemaker does not know the name."""
         table, name = SETTINGS[self.scope], _OLDER_NAMES.get(self.name, self.name)
         setting = table.get(f"{name}={self.value.lower()}") or table.get(name)
-        if (
-            setting is None
-            and self.scope is SettingScope.CLUSTER
-            and "-" not in name
-            and name.replace("_", "-") in table
-        ):
+        hyphenated = name.replace("_", "-")
+        if setting is None and self.scope is SettingScope.CLUSTER and "-" not in name and hyphenated in table:
             # Pacemaker 1.1 also accepts many properties with underscores.
-            return Setting(name, SettingSupport.IGNORED, default=table[name.replace("_", "-")].default)
+            return SupportEntry(name, SettingSupport.IGNORED, default=table[hyphenated].default)
         return setting
 
 
@@ -128,6 +124,7 @@ def iter_setting_uses(configuration: Element) -> Iterator[SettingUse]:
 
 
 def _iter_uses(element: Element, scope: SettingScope, references: ElementIdIndex) -> Iterator[SettingUse]:
+    """Yield the settings in and below an element, following ``id-ref`` references."""
     if element.tag == "op":
         scope = SettingScope.OPERATION
         yield from (SettingUse(scope, name, value) for name, value in element.attributes.items())
@@ -177,6 +174,7 @@ def group_setting_uses(uses: Mapping[SettingUse, SettingSupport]) -> dict[str, s
 
 
 def _is_default(value: str, default: str) -> bool:
+    """Return whether a value is unset or means the same as the default, such as ``2min`` and ``120s``."""
     if value.lower() in ("", "#default", default):
         return True
     if default in ("true", "false"):

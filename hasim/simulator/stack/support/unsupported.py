@@ -9,7 +9,7 @@ from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.packages.agent_files import AGENT_DIRECTORY, read_agent_script
 from hasim.simulator.stack.agents import find_agent
 from hasim.simulator.stack.agents.script import ScriptAgent
-from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.primitive_lookup import list_primitives, read_agent_names
 
 MAX_CLONE_INSTANCES = 100
 MAX_INSTANCES = 500
@@ -26,9 +26,13 @@ def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] 
     for feature in find_unsupported_features(cib):
         raise feature
     for primitive in list_primitives(cib):
-        names = primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+        names = read_agent_names(primitive)
         agent = find_agent(*names, stub_agents)
-        is_unknown = not read_agent_script(machine.files, *names[1:]) if isinstance(agent, ScriptAgent) else not agent
+        if isinstance(agent, ScriptAgent):  # This is the fallback for every OCF agent without a model.
+            _, provider, type_ = names
+            is_unknown = not read_agent_script(machine.files, provider, type_)
+        else:
+            is_unknown = agent is None
         if is_unknown and _is_installed(primitive, machine):
             full = ":".join(name for name in names if name)
             raise Unsupported(f"the resource agent {full} in a running cluster", "primitive", primitive.id)
@@ -46,17 +50,11 @@ def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
             yield Unsupported(
                 f"more than {MAX_CLONE_INSTANCES} instances of a clone in a running cluster", clone.tag, clone.id
             )
-    clones = [element for element in cib.resources.children if element.tag in ("clone", "master")]
-    single = sum(
-        1
-        for element in cib.resources.children
-        if element.tag not in ("clone", "master")
-        for _ in _iter_primitives(element)
-    )
-    if (
-        single + sum(_get_clone_max(cib, clone) * len(list(_iter_primitives(clone))) for clone in clones)
-        > MAX_INSTANCES
-    ):
+    instances = 0
+    for resource in cib.resources.children:
+        copies = _get_clone_max(cib, resource) if resource.tag in ("clone", "master") else 1
+        instances += copies * sum(element.tag == "primitive" for element in resource.walk())
+    if instances > MAX_INSTANCES:
         yield Unsupported(f"more than {MAX_INSTANCES} instances of resources in a running cluster")
     if _count_guests(cib) > MAX_GUESTS:
         yield Unsupported(f"more than {MAX_GUESTS} instances of bundles and virtual machines in a running cluster")
@@ -64,16 +62,13 @@ def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
 
 def _count_guests(cib: Cib) -> int:
     """Return the maximum number of guest machines that the configuration can start."""
-    counts = [element.get("replicas") or element.get("promoted-max") or "" for bundle in cib.resources.all("bundle")
-             for element in bundle.children if element.get("image") is not None]  # fmt: skip
-    guests = sum(
-        1 for element in cib.resources.walk() if element.tag == "nvpair" and element.get("name") == "remote-node"
-    )
-    return guests + sum(int(text[:9]) if text.isdecimal() else 1 for text in counts)
-
-
-def _iter_primitives(resource: Element) -> Iterator[Element]:
-    return (element for element in resource.walk() if element.tag == "primitive")
+    guests = sum(element.tag == "nvpair" and element.get("name") == "remote-node" for element in cib.resources.walk())
+    for bundle in cib.resources.all("bundle"):
+        for container in bundle.children:
+            if container.get("image") is not None:
+                replicas = container.get("replicas") or container.get("promoted-max") or ""
+                guests += int(replicas[:9]) if replicas.isdecimal() else 1
+    return guests
 
 
 def _get_clone_max(cib: Cib, clone: Element) -> int:
@@ -93,6 +88,6 @@ def get_agent_path(agent_class: str, provider: str, type_: str) -> str | None:
 
 def _is_installed(primitive: Element, machine: Machine) -> bool:
     """Return whether a real cluster would find the agent. Agents that are not files count as installed."""
-    names = (primitive.get(name) or "" for name in ("class", "provider", "type"))
+    names = read_agent_names(primitive)
     path = get_agent_path(*names)
     return path is None or machine.find_file(path) is not None

@@ -16,6 +16,8 @@ from hasim.simulator.stack.daemons import attributes
 
 CHECK_MS, START_MS, STOP_MS, TAKEOVER_MS = 300, 20_000, 8000, 12_000
 PROGRAM = "hdbnameserver"
+LANDSCAPE_ERROR, LANDSCAPE_OK = 1, 4
+"""The first field of the ``roles`` attribute for a stopped and for a running database."""
 PRIMARY, SECONDARY, UNREGISTERED = "primary", "sync", "none"
 """Database replication modes. After a takeover, the former primary must be registered before it can replicate."""
 SCORES = {PRIMARY: "150", SECONDARY: "100", UNREGISTERED: "-9000"}
@@ -35,7 +37,7 @@ class HanaAgent(ResourceAgent):
     has_metadata = False
     wide = True
 
-    def _mode(self, call: AgentCall, node: str = "") -> str:
+    def _read_mode(self, call: AgentCall, node: str = "") -> str:
         """Return the replication mode of a node's database. Initially, the first node is the primary."""
         path, node = get_mode_path(call.parameters.get("SID", "")), node or call.node
         files = call.sim.machines[node].files
@@ -43,7 +45,7 @@ class HanaAgent(ResourceAgent):
             return files.read(path).strip()
         return PRIMARY if node == call.sim.nodes[0] else SECONDARY
 
-    def _database(self, machine: Machine, parameters: Mapping[str, str]) -> Process | None:
+    def _find_database(self, machine: Machine, parameters: Mapping[str, str]) -> Process | None:
         system = parameters.get("SID", "")
         return next(
             (process for process in machine.processes.find_by_name(PROGRAM) if process.data.get("system") == system),
@@ -68,29 +70,30 @@ class SapHanaTopology(HanaAgent, StateFileAgent):
     timeouts: ClassVar[Mapping[str, int]] = {"start": 600, "stop": 300, "monitor": 600}
 
     def _publish_roles(self, call: AgentCall) -> None:
-        up = self._database(call.machine, call.parameters) is not None
-        letter = "P" if self._mode(call) == PRIMARY else "S"
-        self._publish(call, "roles", f"{4 if up else 1}:{letter}:master1:master:worker:master")
+        is_up = self._find_database(call.machine, call.parameters) is not None
+        status = LANDSCAPE_OK if is_up else LANDSCAPE_ERROR
+        role = "P" if self._read_mode(call) == PRIMARY else "S"
+        self._publish(call, "roles", f"{status}:{role}:master1:master:worker:master")
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Update the attributes."""
-        lacking = self._validate(call)
-        if lacking or not self._is_up(call):
-            return lacking or ActionResult(NOT_RUNNING, after=CHECK_MS)
+        error = self._validate(call)
+        if error or not self._is_up(call):
+            return error or ActionResult(NOT_RUNNING, after=CHECK_MS)
         self._publish_roles(call)
         return ActionResult(OK, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start publishing the attributes."""
-        lacking = self._validate(call)
-        if not lacking:
-            self._set(call, True)
+        error = self._validate(call)
+        if not error:
+            self._set_started(call, True)
             self._publish_roles(call)
-        return lacking or ActionResult(OK, after=CHECK_MS)
+        return error or ActionResult(OK, after=CHECK_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop publishing the attributes."""
-        self._set(call, False)
+        self._set_started(call, False)
         return ActionResult(OK, after=CHECK_MS)
 
 
@@ -108,24 +111,24 @@ class SapHana(HanaAgent):
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the database is running."""
-        return self._database(machine, parameters) is not None
+        return self._find_database(machine, parameters) is not None
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the running database is the primary."""
-        process = self._database(machine, parameters)
+        process = self._find_database(machine, parameters)
         return process is not None and bool(process.data.get("primary"))
 
     def _find_primary(self, call: AgentCall) -> str:
         """Return a reachable node with a running primary, or "" if there is none."""
         for node, machine in call.sim.machines.items():
-            linked = node != call.node and machine.on and can_reach_peer(call.sim, call.node, node)
-            if linked and self._mode(call, node) == PRIMARY and self.is_running(machine, call.parameters):
+            is_reachable = node != call.node and machine.on and can_reach_peer(call.sim, call.node, node)
+            if is_reachable and self._read_mode(call, node) == PRIMARY and self.is_running(machine, call.parameters):
                 return node
         return ""
 
     def _update_status(self, call: AgentCall) -> None:
         """Update the promotion score and the replication state."""
-        mode = self._mode(call)
+        mode = self._read_mode(call)
         synced = mode == PRIMARY or (mode == SECONDARY and self._is_in_sync(call))
         if mode == PRIMARY:
             state = "PRIM"
@@ -139,25 +142,26 @@ class SapHana(HanaAgent):
 
     def _is_in_sync(self, call: AgentCall) -> bool:
         """Return whether the secondary is in sync, or was in sync when its primary was lost."""
-        cut = f"{get_mode_path(call.parameters['SID'])}.behind"
+        lag_marker = f"{get_mode_path(call.parameters['SID'])}.behind"
         primary = self._find_primary(call)
         machine = call.machine
-        if primary and machine.find_file(cut) is not None:
-            call.set_machine(machine.without_file(cut))
-        written = any(
-            self._mode(call, node) == PRIMARY and self.is_running(other, call.parameters) and other.on
+        if primary and machine.find_file(lag_marker) is not None:
+            call.set_machine(machine.without_file(lag_marker))
+        has_primary_elsewhere = any(
+            self._read_mode(call, node) == PRIMARY and self.is_running(other, call.parameters) and other.on
             for node, other in call.sim.machines.items()
             if node != call.node
         )
-        if not primary and written and machine.find_file(cut) is None:
-            call.set_machine(machine.with_file(cut, "", now=call.sim.now))
-        return call.machine.find_file(cut) is None
+        # A primary that runs out of reach takes writes that this node misses. The marker outlasts that primary.
+        if not primary and has_primary_elsewhere and machine.find_file(lag_marker) is None:
+            call.set_machine(machine.with_file(lag_marker, "", now=call.sim.now))
+        return call.machine.find_file(lag_marker) is None
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Report the state and role of the database, and update the promotion score."""
-        lacking = self._validate(call)
-        if lacking or not self.is_running(call.machine, call.parameters):
-            return lacking or ActionResult(NOT_RUNNING, after=CHECK_MS)
+        error = self._validate(call)
+        if error or not self.is_running(call.machine, call.parameters):
+            return error or ActionResult(NOT_RUNNING, after=CHECK_MS)
         if not call.probe:
             self._update_status(call)
         return ActionResult(PROMOTED if self.is_promoted(call.machine, call.parameters) else OK, after=CHECK_MS)
@@ -168,11 +172,11 @@ class SapHana(HanaAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the database, first registering a former primary if AUTOMATED_REGISTER allows it."""
-        lacking = self._validate(call)
-        if lacking or self.is_running(call.machine, call.parameters):
-            return lacking or ActionResult(OK, after=CHECK_MS)
-        replaced = self._mode(call) in (PRIMARY, UNREGISTERED) and self._find_primary(call) != ""
-        if replaced:
+        error = self._validate(call)
+        if error or self.is_running(call.machine, call.parameters):
+            return error or ActionResult(OK, after=CHECK_MS)
+        was_taken_over = self._read_mode(call) in (PRIMARY, UNREGISTERED) and self._find_primary(call) != ""
+        if was_taken_over:
             self._set_mode(call, SECONDARY if is_true(call.parameters.get("AUTOMATED_REGISTER")) else UNREGISTERED)
         self._launch(call, primary=False)
         self._update_status(call)
@@ -191,7 +195,7 @@ class SapHana(HanaAgent):
         )
 
     def _terminate(self, call: AgentCall) -> None:
-        process = self._database(call.machine, call.parameters)
+        process = self._find_database(call.machine, call.parameters)
         if process is not None:
             kill(call.sim, call.node, process.pid, TERM)
 
@@ -199,14 +203,14 @@ class SapHana(HanaAgent):
         """Promote the database, performing a takeover if it is the secondary."""
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
-        if self._mode(call) == UNREGISTERED:
+        if self._read_mode(call) == UNREGISTERED:
             return ActionResult(ERROR, after=CHECK_MS)
-        taken = self._mode(call) != PRIMARY
+        is_takeover = self._read_mode(call) != PRIMARY
         self._set_mode(call, PRIMARY)
         self._terminate(call)
         self._launch(call, primary=True)
         self._update_status(call)
-        return ActionResult(OK, after=TAKEOVER_MS if taken else CHECK_MS)
+        return ActionResult(OK, after=TAKEOVER_MS if is_takeover else CHECK_MS)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Demote the database."""

@@ -24,20 +24,14 @@ class SapAgent(ResourceAgent):
     fits_any_server = False
     program: ClassVar[str] = ""
 
-    def _process(self, machine: Machine, parameters: Mapping[str, str]) -> Process | None:
+    def _find_process(self, machine: Machine, parameters: Mapping[str, str]) -> Process | None:
         name = parameters.get("InstanceName", "")
-        return next(
-            (
-                process
-                for process in machine.processes.find_by_name(self.program)
-                if process.data.get("instance") == name
-            ),
-            None,
-        )
+        processes = machine.processes.find_by_name(self.program)
+        return next((process for process in processes if process.data.get("instance") == name), None)
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the instance's process is alive."""
-        return self._process(machine, parameters) is not None
+        return self._find_process(machine, parameters) is not None
 
     def _validate(self, call: AgentCall) -> ActionResult | None:
         name = call.parameters.get("InstanceName", "")
@@ -52,23 +46,23 @@ class SapAgent(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the process."""
-        lacking = self._validate(call)
-        if not lacking and not self.is_running(call.machine, call.parameters):
+        error = self._validate(call)
+        if not error and not self.is_running(call.machine, call.parameters):
             name = call.parameters["InstanceName"]
-            system = name[:3]
-            profile = call.parameters.get("START_PROFILE") or f"/usr/sap/{system}/SYS/profile/{name}"
-            user = f"{system.lower()}adm"
+            system_id = name[:3]
+            profile = call.parameters.get("START_PROFILE") or f"/usr/sap/{system_id}/SYS/profile/{name}"
+            user = f"{system_id.lower()}adm"
             spawn(call.sim, call.node, self.program, f"{self.program} pf={profile}", user=user, data={"instance": name})
-        return lacking or ActionResult(OK, after=START_MS)
+        return error or ActionResult(OK, after=START_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the process."""
-        lacking = self._validate(call)
-        process = self._process(call.machine, call.parameters)
-        if process is not None and not lacking:
+        error = self._validate(call)
+        process = self._find_process(call.machine, call.parameters)
+        if process is not None and not error:
             kill(call.sim, call.node, process.pid, TERM)
-        left = self.is_running(call.machine, call.parameters)
-        return lacking or ActionResult(ERROR if left else OK, after=STOP_MS if process else CHECK_MS)
+        has_survived = self.is_running(call.machine, call.parameters)
+        return error or ActionResult(ERROR if has_survived else OK, after=STOP_MS if process else CHECK_MS)
 
 
 @register_agent("ocf:heartbeat:SAPInstance")

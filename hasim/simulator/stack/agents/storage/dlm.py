@@ -59,12 +59,12 @@ class Controld(ResourceAgent):
         """Stop the daemon, which waits while GFS2 or lvmlockd holds locks."""
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(OK, after=CHECK_MS)
-        shared = any(
+        has_gfs2_mount = any(
             name == call.node and attachment.fstype == "gfs2"
             for (name, _), attachment in call.sim.storage.attached.items()
         )
-        if shared or find_pids(call.sim, call.node, LOCKD):
-            return ActionPending("locks", 1000)
+        if has_gfs2_mount or find_pids(call.sim, call.node, LOCKD):
+            return ActionPending("locks", after=1000)
         for pid in find_pids(call.sim, call.node, call.parameters.get("daemon") or DLM):
             kill(call.sim, call.node, pid, TERM)
         return ActionResult(OK, after=STOP_MS)
@@ -103,7 +103,8 @@ class Lvmlockd(ResourceAgent):
         """Stop the daemon. Fails while a volume in a shared volume group is active."""
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(OK, after=CHECK_MS)
-        if any("=" in lock for lock in get_locks(call.machine)):
+        has_volume_lock = any("=" in lock for lock in get_locks(call.machine))  # For example, "vg/lv=ex".
+        if has_volume_lock:
             return ActionResult(ERROR, "Failed to close lockspace, exit code: 1", STOP_MS)
         for pid in find_pids(call.sim, call.node, LOCKD):
             kill(call.sim, call.node, pid, TERM)

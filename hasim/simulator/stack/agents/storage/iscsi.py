@@ -69,8 +69,8 @@ class IscsiLogicalUnit(IscsiAgent):
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Check that the device and the logical unit exist."""
-        there = call.machine.find_file(call.parameters.get("path", "")) is not None
-        up = there and self.is_running(call.machine, call.parameters)
+        has_device = call.machine.find_file(call.parameters.get("path", "")) is not None
+        up = has_device and self.is_running(call.machine, call.parameters)
         return ActionResult(OK if up else NOT_RUNNING, after=CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:

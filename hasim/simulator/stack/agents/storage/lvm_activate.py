@@ -54,31 +54,28 @@ class LvmActivate(ResourceAgent):
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
         if level not in ("0", "10"):
             return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", CHECK_MS)
-        group = next(
-            (
-                candidate
-                for candidate in call.sim.storage.groups.values()
-                if candidate.name == call.parameters["vgname"]
-            ),
-            None,
-        )
-        lost = group is None or not all(can_reach(call.sim, call.node, place) for place in group.places)
-        if level != "10" or not lost:
+        groups = call.sim.storage.groups.values()
+        group = next((candidate for candidate in groups if candidate.name == call.parameters["vgname"]), None)
+        is_disk_lost = group is None or not all(can_reach(call.sim, call.node, place) for place in group.places)
+        if level != "10" or not is_disk_lost:
             return ActionResult(OK, after=CHECK_MS)
         return ActionResult(OK if group and self._is_cached(call, group) else ERROR, after=CHECK_MS)
 
     def _is_cached(self, call: AgentCall, group: VolumeGroup) -> bool:
+        """Return whether the first active volume is in use, so that reading it does not touch the disk."""
         active = sorted(name for name in group.volumes if lvm.is_active(call.machine, group, name))
         return any(lvm.is_open(call.sim, call.node, group, name) for name in active[:1])
 
-    def _group(self, call: AgentCall) -> VolumeGroup | ActionResult:
+    def _find_usable_group(self, call: AgentCall) -> VolumeGroup | ActionResult:
         """Return the volume group to activate, or the error that prevents its activation."""
         name, wanted = call.parameters["vgname"], call.parameters.get("vg_access_mode", "")
         try:
             group = lvm.get_group(call.sim, call.node, name, others=True)
         except lvm.LvmError:
             return ActionResult(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", CHECK_MS)
-        if wanted != "tagging" and (wanted if wanted in ACCESS_MODES else "") != self._mode(group):
+        known_mode = wanted if wanted in ACCESS_MODES else ""
+        # A group gets its tag only when it is activated, so that mode cannot be compared.
+        if wanted != "tagging" and known_mode != self._detect_access_mode(group):
             text = "The specified vg_access_mode doesn't match the lock_type on VG metadata!"
             return ActionResult(NOT_CONFIGURED, text, CHECK_MS)
         if not group.volumes:
@@ -88,7 +85,7 @@ class LvmActivate(ResourceAgent):
             return ActionResult(NOT_CONFIGURED, f"LV ({volume}) is not in the given VG ({name}).", CHECK_MS)
         return self._check_setup(call, group) or group
 
-    def _mode(self, group: VolumeGroup) -> str:
+    def _detect_access_mode(self, group: VolumeGroup) -> str:
         if group.lock_type:
             return "lvmlockd"
         if group.system_id:
@@ -115,22 +112,22 @@ class LvmActivate(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Take ownership of the group or start its lockspace, and activate its volumes."""
-        group = self._group(call)
+        group = self._find_usable_group(call)
         if isinstance(group, ActionResult):
             return group
         if self._is_active(call):
             return ActionResult(OK, after=CHECK_MS)
         group = self._claim_group(call, group)
         shared = call.parameters.get("activation_mode") == "shared"
-        named = f"{group.name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else group.name
+        label = f"{group.name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else group.name
         try:
-            for volume in self._volumes(call, group):
+            for volume in self._list_volumes(call, group):
                 lvm.activate(call.sim, call.node, group, volume, shared=shared)
         except lvm.LvmError:
-            return ActionResult(ERROR, f"{named}: failed to activate.", START_MS)
+            return ActionResult(ERROR, f"{label}: failed to activate.", START_MS)
         return ActionResult(OK, after=START_MS)
 
-    def _volumes(self, call: AgentCall, group: VolumeGroup) -> list[str]:
+    def _list_volumes(self, call: AgentCall, group: VolumeGroup) -> list[str]:
         return [call.parameters["lvname"]] if call.parameters.get("lvname") else list(group.volumes)
 
     def _claim_group(self, call: AgentCall, group: VolumeGroup) -> VolumeGroup:
@@ -155,18 +152,19 @@ class LvmActivate(ResourceAgent):
         group = next(
             (candidate for candidate in list_reachable_groups(call.sim, call.node) if candidate.name == name), None
         )
-        named = f"{name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else name
+        label = f"{name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else name
         if group is None or lvm.is_foreign(call.machine, group):
-            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP_MS)
+            return ActionResult(ERROR, f"{label}: failed to deactivate.", STOP_MS)
         try:
-            for volume in self._volumes(call, group):
+            for volume in self._list_volumes(call, group):
                 lvm.deactivate(call.sim, call.node, group, volume)
         except lvm.LvmError:
-            return ActionResult(ERROR, f"{named}: failed to deactivate.", STOP_MS)
+            return ActionResult(ERROR, f"{label}: failed to deactivate.", STOP_MS)
         self._release_group(call, group)
         return ActionResult(OK, after=STOP_MS)
 
     def _release_group(self, call: AgentCall, group: VolumeGroup) -> None:
+        """Remove the group's tag, or stop its lockspace if no volume is active any more."""
         if call.parameters.get("vg_access_mode") == "tagging":
             tags = group.tags - {call.parameters.get("tag") or "pacemaker"}
             call.sim.storage = call.sim.storage.with_group(replace(group, tags=tags))
@@ -175,5 +173,5 @@ class LvmActivate(ResourceAgent):
 
     def validate_all(self, call: AgentCall) -> ActionOutcome:
         """Run the same checks as the start action."""
-        result = self._group(call)
+        result = self._find_usable_group(call)
         return result if isinstance(result, ActionResult) else ActionResult(OK, after=CHECK_MS)

@@ -25,7 +25,10 @@ from hasim.simulator.stack.agents.simple import StateFileAgent
 CHECK_MS, POLL_INTERVAL_MS = 80, 400
 STATE_DIRECTORY = "/var/lib/nfs"
 """The NFS server's state directory, on which the agent mounts a directory from the shared file system."""
-HELPER_UNITS = ("rpc-statd.service", "nfs-idmapd.service", "nfs-mountd.service")
+LOCK_DAEMON = "rpc-statd.service"
+HELPER_UNITS = (LOCK_DAEMON, "nfs-idmapd.service", "nfs-mountd.service")
+LEASE_WAIT_MS = 92_000
+"""Time in ms that exportfs waits for NFSv4 leases to expire: the lease time plus two seconds."""
 
 
 @register_agent("ocf:heartbeat:nfsserver")
@@ -48,7 +51,7 @@ class NfsServer(ResourceAgent):
         """Check the server and the lock daemon."""
         if not is_serving(call.machine):
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
-        if not is_true(call.parameters.get("nfsv4_only")) and not call.machine.is_active(HELPER_UNITS[0]):
+        if not is_true(call.parameters.get("nfsv4_only")) and not call.machine.is_active(LOCK_DAEMON):
             return ActionResult(ERROR, "rpc-statd is not running", CHECK_MS)
         return ActionResult(OK, after=CHECK_MS)
 
@@ -57,7 +60,7 @@ class NfsServer(ResourceAgent):
         if is_serving(call.machine) and not call.phase:
             return ActionResult(OK, after=CHECK_MS)
         if not call.phase:
-            self._bind(call)
+            self._mount_state_directory(call)
             set_exports(call.sim, call.node, [])
             systemd.start_all(call.sim, call.node, ("rpcbind.service", *HELPER_UNITS, SERVER))
             return ActionPending("look", POLL_INTERVAL_MS)
@@ -65,7 +68,7 @@ class NfsServer(ResourceAgent):
             return ActionResult(ERROR, "Failed to start NFS server", CHECK_MS)
         return ActionResult(OK, after=CHECK_MS) if is_serving(call.machine) else ActionPending("look", POLL_INTERVAL_MS)
 
-    def _bind(self, call: AgentCall) -> None:
+    def _mount_state_directory(self, call: AgentCall) -> None:
         folder = call.parameters.get("nfs_shared_infodir", "").rstrip("/")
         if folder and find_mount(call.machine, STATE_DIRECTORY) is None:
             machine = call.machine.with_file(f"{folder}/rmtab", "", now=call.sim.now)
@@ -94,7 +97,7 @@ class Exportfs(StateFileAgent):
     checks = "exportfs"
     fits_any_server = False
 
-    def _directories(self, parameters: Mapping[str, str]) -> list[str]:
+    def _list_directories(self, parameters: Mapping[str, str]) -> list[str]:
         return [directory.rstrip("/") or "/" for directory in parameters.get("directory", "").split()]
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
@@ -104,16 +107,16 @@ class Exportfs(StateFileAgent):
     def _is_exported(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         known = {(entry.directory, entry.client) for entry in list_exports(machine)}
         client = parameters.get("clientspec", "")
-        return bool(known) and all((entry, client) in known for entry in self._directories(parameters))
+        return bool(known) and all((entry, client) in known for entry in self._list_directories(parameters))
 
     def check_paths(self, call: AgentCall) -> ActionResult | None:
         """Check that all paths exist."""
-        missing = [path for path in self._directories(call.parameters) if not call.machine.files.exists(path)]
+        missing = [path for path in self._list_directories(call.parameters) if not call.machine.files.exists(path)]
         return ActionResult(NOT_CONFIGURED, f"{missing[0]} does not exist", CHECK_MS) if missing else None
 
     def check_directories(self, call: AgentCall) -> ActionResult | None:
         """Check that all paths are directories."""
-        is_valid = all(map(call.machine.files.is_dir, self._directories(call.parameters)))
+        is_valid = all(map(call.machine.files.is_dir, self._list_directories(call.parameters)))
         return None if is_valid else ActionResult(NOT_INSTALLED, after=CHECK_MS)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
@@ -123,26 +126,26 @@ class Exportfs(StateFileAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Export the directories, each with a distinct fsid."""
-        first = call.parameters["fsid"]
-        for number, directory in enumerate(self._directories(call.parameters)):
-            fsid = str(int(first) + number) if is_number(first) else first
-            words = [
+        first_fsid = call.parameters["fsid"]
+        for offset, directory in enumerate(self._list_directories(call.parameters)):
+            fsid = str(int(first_fsid) + offset) if is_number(first_fsid) else first_fsid
+            other_options = [
                 option
                 for option in call.parameters.get("options", "").split(",")
                 if option and not option.startswith("fsid=")
             ]
-            options = ",".join((*words, f"fsid={fsid}"))
+            options = ",".join((*other_options, f"fsid={fsid}"))
             export(call.sim, call.node, NfsExport(directory, call.parameters["clientspec"], options))
-        self._set(call, True)
+        self._set_started(call, True)
         return ActionResult(OK, after=CHECK_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the exports, optionally waiting for the clients' leases to expire."""
         if not call.phase and self._is_up(call) and is_true(call.parameters.get("wait_for_leasetime_on_stop")):
-            return ActionPending("lease", 92_000)
-        for directory in self._directories(call.parameters):
+            return ActionPending("lease", LEASE_WAIT_MS)
+        for directory in self._list_directories(call.parameters):
             unexport(call.sim, call.node, directory, call.parameters["clientspec"])
-        self._set(call, False)
+        self._set_started(call, False)
         return ActionResult(OK, after=CHECK_MS)
 
 
@@ -155,30 +158,27 @@ class Nfsnotify(StateFileAgent):
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the clients were notified and the lock daemon is still running."""
-        return super().is_running(machine, parameters) and machine.is_active(HELPER_UNITS[0])
+        return super().is_running(machine, parameters) and machine.is_active(LOCK_DAEMON)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
         """Fail if the lock daemon has restarted since the clients were notified."""
         if not self._is_up(call):
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
-        text = "rpc.statd is no longer running, sm-notify needs to re-notify clients"
-        return (
-            ActionResult(OK, after=CHECK_MS)
-            if call.machine.is_active(HELPER_UNITS[0])
-            else ActionResult(ERROR, text, CHECK_MS)
-        )
+        if call.machine.is_active(LOCK_DAEMON):
+            return ActionResult(OK, after=CHECK_MS)
+        return ActionResult(ERROR, "rpc.statd is no longer running, sm-notify needs to re-notify clients", CHECK_MS)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Notify the clients. Requires a running lock daemon."""
-        if not call.machine.is_active(HELPER_UNITS[0]):
+        if not call.machine.is_active(LOCK_DAEMON):
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if not self._is_up(call):
             source = call.parameters.get("source_host") or "the default address"
             syslog(call.sim, call.node, "sm-notify", f"clients are notified with the source {source}")
-            self._set(call, True)
+            self._set_started(call, True)
         return ActionResult(OK, after=CHECK_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the state file."""
-        self._set(call, False)
+        self._set_started(call, False)
         return ActionResult(OK, after=CHECK_MS)
