@@ -106,10 +106,9 @@ class Drbd(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Bring the local replica up as Secondary and connect to the peer."""
+        state_path = drbd_state.get_state_path(self._get_drbd_resource(call))
         # Without an OS profile, a replica that was never created is treated as initialized.
-        if call.machine.os.name and not call.machine.files.is_file(
-            drbd_state.get_state_path(self._get_drbd_resource(call))
-        ):
+        if call.machine.os.name and not call.machine.files.is_file(state_path):
             return ActionResult(ERROR, "No valid meta-data signature found", START_MS)
         drbd_state.bring_up(call.sim, call.node, self._get_drbd_resource(call))
         self._update_score(call)

@@ -100,9 +100,8 @@ class Pgsqlms(ResourceAgent):
         role = postgres.get_role(call.machine, pgdata)
         if role:
             return PROMOTED if role == PRIMARY else OK
-        if (
-            call.machine.find_file(f"{pgdata}/{LABEL}") is not None
-        ):  # A base backup that was never started has not crashed.
+        # A base backup that was never started has not crashed.
+        if call.machine.find_file(f"{pgdata}/{LABEL}") is not None:
             return NOT_RUNNING
         last_state = postgres.read_control(call.machine, pgdata)[0]
         return {IN_PRODUCTION: FAILED_PROMOTED, IN_RECOVERY: ERROR}.get(last_state, NOT_RUNNING)

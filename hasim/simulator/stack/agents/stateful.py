@@ -76,19 +76,15 @@ class Stateful(ResourceAgent):
 
     def promote(self, call: AgentCall) -> ActionOutcome:
         """Promote the resource; NOT_RUNNING if it is stopped."""
-        return (
-            self._set_role(call, promoted=True)
-            if self._read_role(call)
-            else ActionResult(NOT_RUNNING, after=DURATION_MS)
-        )
+        if not self._read_role(call):
+            return ActionResult(NOT_RUNNING, after=DURATION_MS)
+        return self._set_role(call, promoted=True)
 
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Demote the resource; NOT_RUNNING if it is stopped."""
-        return (
-            self._set_role(call, promoted=False)
-            if self._read_role(call)
-            else ActionResult(NOT_RUNNING, after=DURATION_MS)
-        )
+        if not self._read_role(call):
+            return ActionResult(NOT_RUNNING, after=DURATION_MS)
+        return self._set_role(call, promoted=False)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Delete the promotion score and stop the resource, unless it is promoted."""

@@ -143,9 +143,8 @@ def _find_device_providers(primitive: Element, primitives: list[Element]) -> Ite
         return
     if volumes := tuple(candidate for candidate in primitives if _has_volume(candidate, device)):
         yield Prerequisite(volumes, fail_missing_device(device))
-    if replicas := _find_drbd_providers(
-        device, [candidate for candidate in primitives if candidate.get("type") == "drbd"]
-    ):
+    drbd_resources = [candidate for candidate in primitives if candidate.get("type") == "drbd"]
+    if replicas := _find_drbd_providers(device, drbd_resources):
         yield Prerequisite(replicas, fail_missing_device(device))
         yield Prerequisite(replicas, fail_mount(device, parameters.get("directory", "")), promoted=True)
 
@@ -162,7 +161,8 @@ def _find_drbd_providers(device: str, primitives: list[Element]) -> tuple[Elemen
 def _has_volume(primitive: Element, device: str) -> bool:
     """Return whether a resource activates the logical volume of a device, either alone or with its volume group."""
     parameters = read_parameters(primitive)
-    group, volume = parameters.get("vgname") or parameters.get("volgrpname") or "", parameters.get("lvname") or ""
+    group = parameters.get("vgname") or parameters.get("volgrpname")
+    volume = parameters.get("lvname")
     if not group or primitive.get("type") not in ("LVM", "LVM-activate"):
         return False
     if volume:

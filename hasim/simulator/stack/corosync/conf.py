@@ -356,10 +356,8 @@ def _check_nodes(nodes: tuple[NodeEntry, ...]) -> None:
 
 def _check_quorum(quorum: ConfSection, device: DeviceConf | None, nodes: tuple[NodeEntry, ...]) -> None:
     """Raise ConfError if a quorum device is combined with votequorum settings that are incompatible with it."""
-    last_man_standing, auto_tie_breaker = (
-        quorum.number("last_man_standing") == 1,
-        quorum.number("auto_tie_breaker") == 1,
-    )
+    last_man_standing = quorum.number("last_man_standing") == 1
+    auto_tie_breaker = quorum.number("auto_tie_breaker") == 1
     if device is None:
         return
     two_node, expected = quorum.number("two_node") == 1, quorum.number("expected_votes")

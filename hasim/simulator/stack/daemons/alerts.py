@@ -165,9 +165,8 @@ def _alert_operation(sim: Simulation, event: ScheduledEvent[events.OperationComp
     request = result.request
     if request.is_probe and result.rc == request.target:
         return
-    description = (
-        describe_rc(result.rc) if result.status == ExecutionStatus.DONE else STATUSES.get(result.status, "Error")
-    )
+    is_done = result.status == ExecutionStatus.DONE
+    description = describe_rc(result.rc) if is_done else STATUSES.get(result.status, "Error")
     values = {
         "node": event.node,
         "rsc": request.resource,

@@ -32,9 +32,8 @@ TIMEOUT_TEXT = "Connection timed out"
 def wait_for_executor(sim: Simulation, node: str, request: OperationRequest, *, known: bool, canceled: bool) -> None:
     """Send an operation to a frozen executor. ``canceled`` indicates that recurring operations were canceled first."""
     frozen_executor = executor.get_executor(sim, node)
-    request = replace(
-        request, call=frozen_executor.next_call if frozen_executor else 0
-    )  # The call ID to record on failure.
+    call_id = frozen_executor.next_call if frozen_executor else 0  # A failure is recorded with this ID.
+    request = replace(request, call=call_id)
     timeout = request.timeout + (CANCEL_TIMEOUT_MS if canceled else 0)
     _begin_wait(sim, node, "execd", timeout, request)
     # This event stays in the backlog until the executor continues or is replaced.

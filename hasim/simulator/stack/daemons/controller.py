@@ -224,15 +224,16 @@ def add_nodes(sim: Simulation, node: str) -> None:
         if str(node_id) not in configured_ids
     ]
     machine_names = {str(node_id): name for node_id, name in names.items() if name in sim.machines}
-    kept = tuple(
-        element.with_attributes({"uname": machine_names[element.id]}) if element.id in machine_names else element
-        for element in cib.nodes.children
-        if element.id in machine_names or element.get("uname") not in machine_names.values()
-    )
-    if added or kept != cib.nodes.children:
+    kept = []
+    for element in cib.nodes.children:
+        if element.id in machine_names:
+            kept.append(element.with_attributes({"uname": machine_names[element.id]}))
+        elif element.get("uname") not in machine_names.values():
+            kept.append(element)
+    if added or tuple(kept) != cib.nodes.children:
         section = cib.nodes.with_children((*kept, *added))
-        epoch = str(cib.version[1] + 1)
-        store(sim, node, cib.with_section(section).with_root_attributes({"epoch": epoch, "num_updates": "0"}))
+        _, epoch, _ = cib.version
+        store(sim, node, cib.with_section(section).with_root_attributes({"epoch": str(epoch + 1), "num_updates": "0"}))
 
 
 def get_dc_deadtime(sim: Simulation, node: str) -> int:

@@ -279,7 +279,7 @@ def _build_presence_attributes(sim: Simulation, present: bool) -> dict[str, str 
 
 
 def _build_down_attributes(sim: Simulation, is_expected_down: bool) -> dict[str, str | None]:
-    """Return the node_state attributes of a node that has left. Unless that was expected, the node is unclean."""
+    """Return the node_state attributes of a node that has left."""
     values = _build_presence_attributes(sim, present=False) | {"join": "down"}
     if is_expected_down:
         values["expected"] = "down"

@@ -26,9 +26,8 @@ def start_liveness_checks(sim: Simulation, node: str) -> None:
     process = sim.machines[node].find_process(launcher.pid) if launcher else None
     if launcher is None or process is None or sim.stacks[node].frozen.isdisjoint(ROLES):
         return
-    if not any(
-        check.node == node and check.data.pid == launcher.pid for check in sim.list_pending(events.LivenessCheckDue)
-    ):
+    pending = sim.list_pending(events.LivenessCheckDue)
+    if not any(check.node == node and check.data.pid == launcher.pid for check in pending):
         # Continue the sequence as if the checks had been running since pacemakerd started.
         turn, elapsed = divmod(sim.time - process.started, CHECK_INTERVAL_MS)
         sim.schedule(CHECK_INTERVAL_MS - elapsed, events.LivenessCheckDue(launcher.pid, turn, is_overdue=False), node)

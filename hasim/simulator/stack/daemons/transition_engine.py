@@ -393,7 +393,7 @@ _MIGRATIONS = ("migrate_to", "migrate_from")
 
 
 def _is_throttled(run: ActiveTransition, counts: _ActionCounts, limits: _ActionLimits, action: GraphAction) -> bool:
-    """Return whether batch-limit or the node's limits delay this operation."""
+    """Return whether batch-limit or the node's limits delay this operation. A limit below 1 does not apply."""
     if action.kind != "rsc_op":
         return False
     batch_limit = parse_integer(run.graph.attributes.get("batch-limit")) or 0

@@ -58,11 +58,8 @@ class FenceDevice:
     @property
     def hosts(self) -> tuple[str, ...]:
         """The targets listed in pcmk_host_list."""
-        return (
-            tuple(re.split(r"[\s,;]+", self.parameters.get("pcmk_host_list", "").strip()))
-            if self._has_host_list
-            else ()
-        )
+        text = self.parameters.get("pcmk_host_list", "").strip()
+        return tuple(re.split(r"[\s,;]+", text)) if text else ()
 
     @property
     def _has_host_list(self) -> bool:

@@ -151,10 +151,8 @@ def _attach_to_network(sim: Simulation, interface: NetworkInterface, main_addres
     addresses = []
     for host_address in interface.addresses:
         # Search downward from the host's address to the start of its network.
-        first, last = (
-            IPv4Network(f"{host_address.ip}/{host_address.prefix}", strict=False)[1],
-            IPv4Address(host_address.ip),
-        )
+        first = IPv4Network(f"{host_address.ip}/{host_address.prefix}", strict=False)[1]
+        last = IPv4Address(host_address.ip)
         candidates = (str(IPv4Address(number)) for number in range(int(last), int(first) - 1, -1))
         if host_address.permanent and (free := next((ip for ip in candidates if ip not in taken), None)):
             addresses.append(replace(host_address, ip=free))
