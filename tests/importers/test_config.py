@@ -14,6 +14,7 @@ from hasim.i18n import LANGUAGES
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, ImportNote, parse_config
 from hasim.importers.config import MAX_PRIMITIVES
 from hasim.importers.format_detection import MAX_BYTES
+from hasim.importers.pcs_commands import run_script
 from hasim.replay.scenarios.header_validation import MAX_NODES
 from tests.support import ROOT, list_recordings
 from tests.support.cib_xml import cib, primitive, promotable
@@ -344,3 +345,12 @@ def test_tickets_survive_import_and_dc_election() -> None:
     assert "elected DC" not in " ".join(str(record) for record in session.records())
     session.power("node1", on=False)
     assert "<tickets>" in session.run("node2", "cibadmin -Q").stdout
+
+
+@pytest.mark.parametrize("line", ["pcs acl enable", "pcs tag update t add a"])
+def test_script_continues_after_unsupported_command(line: str) -> None:
+    cib, failed = run_script(f"pcs resource create a Dummy\n{line}\npcs resource create b Dummy")
+    assert [resource.id for resource in cib.resources.children] == ["a", "b"]
+    (failure,) = failed
+    assert failure.startswith(line)
+    assert "not simulated" in failure

@@ -5,81 +5,7 @@ from __future__ import annotations
 __all__ = ["SECTIONS"]
 
 SECTIONS = {
-    "acl and alerts": """
-acl
-acl config x
-acl enable
-acl show
-acl disable
-acl enable x
-acl role create
-acl role create r1
-acl role create r1
-acl role create 1r
-acl role create a
-acl role create r2 description=hello read xpath //resources write id a deny xpath /x
-acl role create r3 description= read xpath /x
-acl role create r3 READ XPATH /x READ id nope
-acl role create r3 read foo /x
-acl role create r3 read xpath
-acl role create r3 read xpath /x read xpath /y
-acl user create u1
-acl user create u1
-acl user create a
-acl user create u2 r1 r2
-acl user create u3 r1 r1
-acl user create u3 nope a
-acl group create g1 r2
-acl group create u1
-acl group create a
-acl group create 1a
-acl group create g1
-acl user create
-acl group create
-acl role assign r1 u1
-acl role assign r1 u1
-acl role assign r1 to u1
-acl role assign r2 to user u1
-acl role assign r2 group u1
-acl role assign r2 foo u1
-acl role assign r2 user g1
-acl role assign r2 group g1
-acl role assign r3 g1
-acl role assign r3 g2
-acl role assign r3 a
-acl role assign a g1
-acl role assign r2 to foo u1
-acl role assign r2 to
-acl role assign r2
-acl config
-acl role unassign r2 from g1
-acl role unassign r2 from user u2
-acl role unassign r1 u2 --autodelete
-acl role unassign r9 u1
-acl permission add r1 read xpath /z
-acl permission add r1 read xpath
-acl permission add r9 read xpath /z write id r1
-acl permission add a read xpath /z
-acl permission add g1 read xpath /z
-acl permission add 9r read xpath /z
-acl permission delete r1-read
-acl permission delete r1-read
-acl permission remove a
-acl permission remove
-acl role delete r2
-acl role delete r2
-acl role delete r1 --autodelete
-acl role delete g1
-acl user delete u1
-acl user delete u1
-acl user delete g1
-acl group remove g1
-acl group remove u1
-acl group remove a
-acl user
-acl role foo
-acl foo
-acl config
+    "alerts": """
 alert
 alert create
 alert create path=/x/y
@@ -147,34 +73,6 @@ tag create t2 c
 tag create t3 t
 tag create a b
 tag create t3 node1
-tag update
-tag update t
-tag update t add
-tag update t add c remove
-tag update t x add c
-tag update t add c add d
-tag update t add c
-tag update t add c
-tag update t add c d
-tag update t add g --before a
-tag update t add c g --after a
-tag update t add c a --after a
-tag update t add c --after nope
-tag update t remove b --after a
-tag update t add c --after a --before b
-tag update t remove c
-tag update t remove c c
-tag update t remove nope c a2
-tag update t2 remove c
-tag update t2 remove c c
-tag update t2 add d remove c
-tag update t2 add d remove d
-tag update t2 add a remove d
-tag update t2 add b --after a remove a
-tag update nope add a
-tag update a add b
-tag update t add t t nope
-tag update t add c c
 tag config
 tag config a
 tag delete a nope
@@ -226,9 +124,6 @@ resource bundle create B5 container docker image=i port-map port=80 port-map por
 resource bundle create B6 container docker image=i port-map id=q port=80 port-map id=q port=81
 resource config
 resource config B2
-resource config B2 --output-format=cmd
-resource config --output-format=json
-resource config B2 B4 --output-format=json
 resource create x ocf:pacemaker:Dummy bundle B1
 resource create x ocf:pacemaker:Dummy bundle B1 --force
 resource create y ocf:pacemaker:Dummy bundle B1 --force
@@ -239,41 +134,6 @@ resource create z ocf:pacemaker:Dummy bundle a
 resource create z ocf:pacemaker:Dummy bundle
 resource create z ocf:pacemaker:Dummy bundle B3 B4
 resource create z ocf:pacemaker:Dummy bundle B3 clone
-resource bundle update
-resource bundle update B2
-resource bundle update nope container image=x
-resource bundle update a container image=x
-resource bundle update B2 container image=new replicas= foo= options=
-resource bundle update B2 container image=
-resource bundle update B2 container masters=3
-resource bundle update B2 container masters=3 promoted-max=
-resource bundle update B2 container promoted-max=3
-resource bundle update B2 container masters= promoted-max=3
-resource bundle update B2 container masters=1 promoted-max=3
-resource bundle update B2 container replicas=0 foo=3
-resource bundle update B2 network control-port=
-resource bundle update B2 network ip-range-start=
-resource bundle update B2 network ip-range-start=1.2.3.4 host-netmask=99
-resource bundle update B2 network ip-range-start= --force
-resource bundle update B2 network ip-range-start= control-port=
-resource bundle update B2 port-map add port=81 port-map remove pm B2-port-map-80
-resource bundle update B2 port-map add
-resource bundle update B2 port-map port=81
-resource bundle update B2 port-map remove nope a B5-port-map-80
-resource bundle update B2 storage-map remove B2-storage-map storage-map add source-dir=/n target-dir=/m
-resource bundle update B2 storage-map remove B2-storage-map-1
-resource bundle update B2 meta priority= a=b
-resource bundle update B1 meta a=b
-resource bundle update B4 network host-interface=eth1
-resource bundle update B4 port-map add port=3
-resource bundle update B4 container image=x replicas=2
-resource bundle reset B2
-resource bundle reset B2 container image=z
-resource bundle reset B2 container image=z replicas=2 network control-port=1 port-map port=5 storage-map \
-source-dir=/q target-dir=/w meta a=1 --disabled
-resource bundle reset nope container image=z
-resource bundle reset B5 container image=z port-map id=a port=5
-resource bundle reset B1 container image=z
 resource config
 resource enable B4
 resource disable B2
@@ -302,7 +162,7 @@ resource delete B3
 resource delete y
 resource config
 """,
-    "other output formats": """
+    "selected resources": """
 resource create v IPaddr2 ip=1.2.3.4 op monitor interval=10s on-fail=restart start timeout=5 enabled=false meta p=3 \
 "f=a b"
 resource create s ocf:pacemaker:Stateful promotable notify=true
@@ -317,58 +177,16 @@ resource utilization v cpu=3 ram=4
 stonith create f fence_unknown port=x op monitor interval=7s meta a=b --force
 stonith level add 1 node1 f --force
 resource config --output-format=text
-resource config --output-format=cmd
-resource config --output-format=json
-resource config --output-format=xml
-resource config v --output-format=cmd
-resource config g --output-format=cmd
-resource config hclone s-clone g --output-format=cmd
-resource config hclone s-clone g --output-format=json
-resource config nope v --output-format=json
-resource config nope --output-format=cmd
-resource config nope --output-format=json
+resource config
+resource config v
+resource config g
+resource config hclone s-clone g
+resource config nope
 stonith config
-stonith config --output-format=cmd
-stonith config --output-format=json
 stonith config f
-stonith config f --output-format=cmd
-stonith config nope --output-format=json
-stonith config nope --output-format=cmd
-resource config f --output-format=cmd
-resource config v g --output-format=cmd
-""",
-    "relations": """
-resource create c ocf:pacemaker:Dummy --group g
-resource create d ocf:pacemaker:Dummy --group g
-resource clone g
-resource create e ocf:pacemaker:Dummy clone
-resource create f ocf:pacemaker:Dummy
-stonith create st fence_unknown --force
-constraint order a then b
-constraint order start g-clone then e-clone kind=Optional symmetrical=false
-constraint order promote b then stop f
-constraint order set a b require-all=false sequential=false set f e-clone action=start setoptions kind=Serialize \
-symmetrical=false
-resource relations
-resource relations a
-resource relations a --full
-resource relations d
-resource relations d --full
-resource relations g-clone
-resource relations g --full
-resource relations f
-resource relations e
-resource relations e-clone --full
-resource relations st
-resource relations nope
-resource relations node1
-resource relations 1
-resource relations a b
-resource bundle create B container docker image=x network control-port=1
-resource create y ocf:pacemaker:Dummy bundle B
-constraint order y then a
-resource relations y --full
-resource relations B
+stonith config nope
+resource config f
+resource config v g
 """,
     "defaults with rules": """
 resource defaults set create meta resource-stickiness=5 rule resource ocf:pacemaker:Dummy
@@ -440,9 +258,7 @@ resource op defaults set create id=p1 meta x=1 rule op monitor interval=5 interv
 cluster config
 cluster config show --corosync_conf corosync.conf
 - cluster config --corosync_conf corosync.conf
-- cluster config show --corosync_conf corosync.conf --output-format=cmd
-- cluster config show --corosync_conf corosync.conf --output-format=json
-- cluster config show --corosync_conf corosync.conf --output-format=foo
+- cluster config show --corosync_conf corosync.conf
 - cluster config show --corosync_conf nope.conf
 - cluster config show x --corosync_conf corosync.conf
 - cluster config update --corosync_conf corosync.conf
@@ -460,8 +276,6 @@ cluster config show --corosync_conf corosync.conf
 - cluster config update transport link_mode=q ip_version=4 netmtu=3 --corosync_conf corosync.conf
 - cluster config update foo=1 --corosync_conf corosync.conf
 - cluster config --corosync_conf corosync.conf
-- cluster config --corosync_conf corosync.conf --output-format=cmd
-- cluster config --corosync_conf corosync.conf --output-format=json
 - cluster config update totem --corosync_conf nope.conf
 cluster config uuid
 - quorum config --corosync_conf corosync.conf

@@ -158,27 +158,18 @@ class PcsFuzzer:
         )
 
     def uncommon(self) -> str:
-        """Generate a less common command for ACLs, alerts, tags, bundles, defaults with rules, or output formats."""
+        """Generate a less common command for alerts, bundles, or defaults with rules."""
         choose, id, primitive, node = self.one, self.id, self.primitive, self.node
         known = choose(*self.constraints)
         rule = choose("resource ::Dummy", "date gt 2040-01-01", "date lt 2001-01-01 and resource ocf::")
         op_rule = choose("op monitor", "op start interval=5s or #uname eq x", "resource ::x and op monitor")
-        change = choose("network control-port=", "container replicas=2", "port-map add port=8", "meta a=1")
         return choose(
-            f"acl role create r {choose('', 'description=x')} read xpath //a {choose('', f'write id {id()}')}",
-            f"acl user create u {choose('r', 'q', '')}",
-            f"acl role assign r {choose('to ', '')}u",
-            "acl role delete r --autodelete",
             f"alert create id=al path=/x {choose('', 'options a=1 b=2')} {choose('', 'meta timeout=3s')}",
             f"alert recipient add al value={choose('x', 'y')}",
             "alert update al options a= c=1",
-            f"tag update t add {id()} {choose('', f'remove {id()}')} {choose('', f'--before {id()}')}",
-            f"tag update t remove {id()}",
-            f"resource config {choose('', id())} --output-format={choose('cmd', 'json')}",
-            f"stonith config --output-format={choose('cmd', 'json', 'text')}",
-            f"resource relations {id()} {choose('', '--full')}",
+            f"resource config {choose('', id())}",
+            "stonith config",
             f"resource bundle create bu1 container docker image=x {choose('', 'network control-port=1')}",
-            f"resource bundle update bu1 {change}",
             "resource create in ocf:pacemaker:Dummy bundle bu1",
             f"resource defaults set create {choose('', 'id=ds')} meta x=1 rule {rule}",
             f"resource op defaults set create meta timeout=9 rule {op_rule}",
@@ -193,7 +184,7 @@ class PcsFuzzer:
             f"node attribute {node()}",
             "property config --all",
             f"property set {choose('stonith-enabled=false', 'maintenance-mode=true', 'x=1 --force')}",
-            choose("acl", "alert", "tag", "stonith", "resource utilization", "node utilization", "cluster status"),
+            choose("alert", "tag", "stonith", "resource utilization", "node utilization", "cluster status"),
             choose("status --full --corosync_conf corosync.conf", "status resources", "constraint config --all"),
             f"constraint ticket set {id()} {id()} setoptions ticket=T",
             f"resource promotable {id()} --force",

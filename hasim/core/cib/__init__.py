@@ -6,13 +6,12 @@ from hasim.core.cib.element import Element
 from hasim.core.cib.errors import CibError, Unsupported
 from hasim.core.cib.status import HistoryEntry
 from hasim.core.cib.value_parsing import is_number
-from hasim.core.cib.xml import CDATA, parse_xml, write_xml, write_xml_line
+from hasim.core.cib.xml import parse_xml, write_xml, write_xml_line
 
 INFINITY = 1_000_000
 """The score at or above which a value is treated as infinite."""
 
 __all__ = [
-    "CDATA",
     "INFINITY",
     "Cib",
     "CibError",

@@ -15,8 +15,6 @@ MAX_BYTES = 64 * 1024 * 1024
 MAX_DEPTH = 200
 COMMENT = "#comment"
 """The pseudo-tag of a comment."""
-CDATA = "#cdata"
-"""The pseudo-tag of a CDATA section, which must be the only child of its element."""
 
 
 class _TreeBuilder:
@@ -149,9 +147,6 @@ def _write(element: Element, depth: int, indent: int, lines: list[str], attribut
     if not element.children:
         text = _escape(element.text)
         lines.append(f"{lead}<{head}>{text}</{element.tag}>" if text else f"{lead}<{head}/>")
-        return
-    if element.children[0].tag == CDATA:
-        lines.append(f"{lead}<{head}><![CDATA[{element.children[0].text}]]></{element.tag}>")
         return
     lines.append(f"{lead}<{head}>{_escape(element.text)}")
     for child in element.children:

@@ -36,10 +36,6 @@ class CaptionContext:
         """Return whether a resource is a clone or a fence device, which captions mostly omit."""
         return self.kinds.get(resource) in (FENCE, CLONE)
 
-    def is_same_group(self, resource: str, other: str) -> bool:
-        """Return whether two primitives are the same or belong to one group."""
-        return self.groups.get(resource, resource) == self.groups.get(other, other)
-
     def format_resources(self, resources: Iterable[str], lang: str) -> str:
         """Format resources, as in "vip and httpd" or "12 resources"."""
         return _format_names(resources, "resources", lang, self.max_names)

@@ -153,11 +153,10 @@ def test_leaving_configure_asks_about_pending_changes(
 
 
 @pytest.mark.slow
-def test_crm_preserves_shadow_cib_options_and_status(session: Session, terminal: Terminal) -> None:
-    terminal.submit("crm\ncib new test\noptions editor nano\nconfigure primitive db Dummy\ncibstatus quorum false")
+def test_crm_preserves_shadow_cib_and_options(session: Session, terminal: Terminal) -> None:
+    terminal.submit("crm\ncib new test\noptions editor nano\nconfigure primitive db Dummy")
     assert terminal.mode == PromptMode("crm(test/node1)# ")
     assert "nano" in enter(terminal, "options show core.editor")
-    assert "(modified)" in enter(terminal, "cibstatus origin")
     assert "primitive db" not in peek(session)
     terminal.submit("cib commit")
     assert "primitive db" in peek(session)

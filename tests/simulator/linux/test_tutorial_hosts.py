@@ -142,17 +142,3 @@ def test_ignored_routing_is_reported(server: str, check: str, edit: str, directi
     assert "not simulated" not in run_command(session, f"dnf -y install {server}; {check}")
     assert directive in run_command(session, f"{edit}; {check}")
     assert directive in run_command(session, f"systemctl start {server}")
-
-
-def test_crm_cluster_health_reports_problems() -> None:
-    session = build("sles15", "two-servers").fork()
-    assert "All nodes are reachable" in (text := run_command(session, "crm cluster health"))
-    assert "left out" in text
-    text = run_command(
-        session, "echo >> /etc/corosync/corosync.conf; ssh node2 systemctl stop pacemaker; crm cluster health"
-    )
-    assert "corosync.conf differs" in text
-    assert "node2: pacemaker is not running" in text
-    assert "All nodes" not in text
-    session.fault("power-off", node="node2")
-    assert "unreachable" in run_command(session, "crm cluster health", status=1)

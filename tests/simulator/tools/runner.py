@@ -14,9 +14,9 @@ from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.cib_file import CibFile, MemoryFiles
 from tests.simulator.tools.pacemaker.tool_differences import ToolOutcome
-from tests.simulator.tools.pacemaker.tool_sequences import PATCH, cib, other_cib
+from tests.simulator.tools.pacemaker.tool_sequences import cib
 
-FILES = {"cib.xml": cib(), "other.xml": other_cib(), "patch.xml": PATCH}
+FILES = {"cib.xml": cib()}
 HOME = PurePosixPath("/root")
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 ENVIRONMENT = {"TZ": "UTC", "LC_ALL": "C.UTF-8", "USER": "root", "HOME": "/root", "HOSTNAME": socket.gethostname()}

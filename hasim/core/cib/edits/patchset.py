@@ -1,15 +1,14 @@
-"""Patchsets in version 2 of Pacemaker's XML format, and the digests that Pacemaker uses to compare CIBs.
+"""Patchsets in version 2 of Pacemaker's XML format.
 
 Elements are identified by tag and id. Deletions come first, followed by the other changes in document order.
 """
 
 from __future__ import annotations
 
-import hashlib
 import re
 from collections.abc import Iterator
 
-from hasim.core.cib import Element, write_xml
+from hasim.core.cib import Element
 from hasim.core.cib.value_parsing import is_number
 
 _VERSION = ("admin_epoch", "epoch", "num_updates")
@@ -19,18 +18,13 @@ class PatchError(Exception):
     """The patch cannot be applied to the document. The message is the path of the change that failed."""
 
 
-def create_patchset(old: Element, new: Element, *, versions: bool = True) -> Element | None:
-    """Return the patch from `old` to `new`, or None if they are equal.
-
-    Version attributes are ignored unless `versions` is true.
-    """
-    if not versions:
-        old, new = (root.with_attributes(dict.fromkeys(_VERSION)) for root in (old, new))
+def create_patchset(old: Element, new: Element) -> Element | None:
+    """Return the patch from `old` to `new`, or None if they are equal."""
     changes = [*_iter_deletions(old, new, f"/{new.tag}"), *_iter_changes(old, new, f"/{new.tag}")]
     if not changes:
         return None
-    head = (Element("version", {}, (_version("source", old), _version("target", new))),) if versions else ()
-    return Element("diff", {"format": "2"}, (*head, *changes))
+    head = Element("version", {}, (_version("source", old), _version("target", new)))
+    return Element("diff", {"format": "2"}, (head, *changes))
 
 
 def _version(tag: str, root: Element) -> Element:
@@ -107,15 +101,6 @@ def _find_moved(old: Element, new: Element) -> set[int]:
     return moved
 
 
-def source_version(patch: Element) -> tuple[int, int, int] | None:
-    """Return the CIB version that a patch applies to, or None if it has none."""
-    source = patch.find("version", "source")
-    if source is None:
-        return None
-    admin_epoch, epoch, num_updates = (int(source.get(name) or 0) for name in _VERSION)
-    return admin_epoch, epoch, num_updates
-
-
 def apply_patchset(root: Element, patch: Element) -> Element:
     """Apply a patch to a document. Raise PatchError if the patch does not match the document."""
     moves = []
@@ -181,31 +166,3 @@ def _apply_change(element: Element, change: Element, operation: str) -> Element 
         wanted = result.children[0].attributes
         return Element(element.tag, dict(wanted), element.children, element.text)
     return element
-
-
-_IGNORED_ATTRIBUTES = ("crm-debug-origin", "cib-last-written", "update-origin", "update-client", "update-user")
-"""Attributes that record only the author and time of the last change."""
-
-
-def on_disk_digest(root: Element) -> str:
-    """Compute the digest that is stored next to the CIB file."""
-    return _md5(f" {_serialize(root)}\n")
-
-
-def versioned_digest(root: Element) -> str:
-    """Compute the digest that is sent with a CIB, ignoring comments and change metadata."""
-    return _md5(_serialize(_filter_element(root)))
-
-
-def _md5(text: str) -> str:
-    return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
-
-
-def _serialize(element: Element) -> str:
-    return write_xml(element, 0, builtin_writer=True).replace("\n", "")
-
-
-def _filter_element(element: Element) -> Element:
-    changes = dict.fromkeys(name for name in _IGNORED_ATTRIBUTES if name in element.attributes)
-    children = tuple(_filter_element(child) for child in element.children if not child.tag.startswith("#"))
-    return element.with_attributes(changes).with_children(children)

@@ -37,8 +37,6 @@ class _CommandLoop:
 
     shell: CrmShell
     terminal: Tty
-    settings: list[Reply] = field(default_factory=list)
-    """The lines that changed the state of the ``cibstatus`` level, in a form that can be replayed at the top level."""
     staged: list[Reply] = field(default_factory=list)
     """The lines that produced the uncommitted changes, in a form that can be replayed at the ``configure`` level."""
 
@@ -63,7 +61,7 @@ class _CommandLoop:
 
     def _run_line(self, line: str) -> None:
         shell, terminal = self.shell, self.terminal
-        path, position, shadow, settings = self.path, terminal.position, shell.shadow, self._copy_settings()
+        path, position = self.path, terminal.position
         draft = shell.open_draft
         cib = draft.cib if draft is not None else None
         try:
@@ -77,13 +75,8 @@ class _CommandLoop:
             self.staged = []
         if shell.open_draft is not None and shell.open_draft.has_changed and shell.open_draft.cib is not cib:
             self.staged += [" ".join([*path[1:], line]), *answers]
-        elif shell.shadow == shadow and self._copy_settings() != settings:
-            self.settings += [" ".join([*path, line]), *answers]
         elif not succeeded and terminal.is_replaying:  # The cluster has changed since the line was typed.
             terminal.notices += [*terminal.screen, format_notice("uncommitted", line=line) + "\n"]
-
-    def _copy_settings(self) -> dict[str, object]:
-        return dict(vars(self.shell.scratch_status))
 
     def _make_checkpoint(self) -> ReplCheckpoint:
         shell, path, defaults = self.shell, self.path, Preferences()
@@ -92,9 +85,6 @@ class _CommandLoop:
             if value.lower() != defaults.get(name).lower():
                 words += ["-o", f"{name}={value}"]
         replies = [*self.staged, *path[1:]]
-        if self.settings:
-            replies = [*self.settings, *path[:1], *replies]
-        else:
-            words += path[:1]
+        words += path[:1]
         cib = shell.open_draft.cib if shell.open_draft is not None else None
         return ReplCheckpoint(shlex.join(words), tuple(replies), " ".join(["crm", *path, ""]), cib)

@@ -10,7 +10,6 @@ from hasim.simulator.tools.crm.configure import cib_commands, edit_commands, edi
 from hasim.simulator.tools.crm.configure import level as configure
 from hasim.simulator.tools.crm.levels import (
     cib,
-    cibstatus,
     cluster,
     corosync,
     maintenance,
@@ -18,7 +17,6 @@ from hasim.simulator.tools.crm.levels import (
     options,
     ra,
     resource,
-    trace,
     unsupported,
 )
 from hasim.simulator.tools.crm.levels.common_commands import add_common_commands
@@ -59,13 +57,26 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
 @ROOT.command("site", "[args ...]", help="manage the tickets of a multi-site cluster", simulated=False)
 @configure.LEVEL.command("assist", "[args ...]", help="make several related changes at once", simulated=False)
 @configure.LEVEL.command("graph", "[args ...]", help="export the configuration as a graph", simulated=False)
+@configure.LEVEL.command(
+    "default-timeouts",
+    "[args ...]",
+    aliases=("default_timeouts",),
+    help="set timeouts from the metadata of agents",
+    simulated=False,
+)
+@ROOT.command("cibstatus", "[args ...]", help="edit a copy of the cluster status", simulated=False)
+@configure.LEVEL.command("cibstatus", "[args ...]", help="edit a copy of the cluster status", simulated=False)
+@cib.LEVEL.command("cibstatus", "[args ...]", help="edit a copy of the cluster status", simulated=False)
+@resource.LEVEL.command("trace", "[args ...]", help="trace a resource agent", simulated=False)
+@resource.LEVEL.command("untrace", "[args ...]", help="stop tracing a resource agent", simulated=False)
+@corosync.LEVEL.command("add-node", "[args ...]", aliases=("add_node",), help="add a node entry", simulated=False)
+@corosync.LEVEL.command("del-node", "[args ...]", aliases=("del_node",), help="remove a node entry", simulated=False)
 def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
     """Serve as a placeholder for unsupported commands; never called."""
 
 
 _BELOW_ROOT = (
     cib.LEVEL,
-    cibstatus.LEVEL,
     cluster.LEVEL,
     configure.LEVEL,
     corosync.LEVEL,
@@ -76,10 +87,9 @@ _BELOW_ROOT = (
     resource.LEVEL,
     unsupported.SCRIPT,
 )
-_BELOW_CONFIGURE = (cib.LEVEL, cibstatus.LEVEL, ra.LEVEL, unsupported.TEMPLATE)
+_BELOW_CONFIGURE = (cib.LEVEL, ra.LEVEL, unsupported.TEMPLATE)
 ROOT.levels = {sublevel.name: sublevel for sublevel in _BELOW_ROOT}
 configure.LEVEL.levels = {sublevel.name: sublevel for sublevel in _BELOW_CONFIGURE}
-cib.LEVEL.levels = {cibstatus.LEVEL.name: cibstatus.LEVEL}
 
 
 def list_levels() -> Iterator[tuple[tuple[str, ...], CommandLevel]]:
@@ -103,5 +113,4 @@ __all__ = [
     "edit_commands",
     "editor",
     "list_levels",
-    "trace",
 ]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 
 from hasim.core.cib import Cib, Unsupported
 from hasim.core.cib.cluster_connection import NotConnectedError
@@ -19,16 +19,6 @@ from hasim.simulator.tools.crm.language.object_kinds import BY_TAG, COMMENT_TAG,
 from hasim.simulator.tools.crm.language.schema import CibSchema
 from hasim.simulator.tools.crm.message_writer import CrmMessageWriter
 from hasim.simulator.tools.crm.preferences import Preferences
-
-
-@dataclass
-class EditableCibStatus:
-    """An editable copy of the CIB's status, with its origin (``live``, a shadow, or a file) and the changes so far."""
-
-    origin: str = ""
-    cib: Cib | None = None
-    changes: dict[str, str] = field(default_factory=dict)
-
 
 _COMMENT_NAME = "<cyfunction Comment at 0x7f0000000450>"
 """The name that the real crm prints for an XML comment between objects. The real address varies between runs."""
@@ -52,7 +42,6 @@ class CrmShell:
         self.shadow = ""
         """The name of the active shadow CIB, or an empty string."""
         self.shadow_is_temporary = False
-        self.scratch_status = EditableCibStatus()
         self.console = CrmMessageWriter(context)
         self.preferences = Preferences()
         self.is_interactive = False

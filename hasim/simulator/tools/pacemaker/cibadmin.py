@@ -16,7 +16,6 @@ from hasim.core.cib.edits.elements import (
     replace_element,
     select,
 )
-from hasim.core.cib.edits.patchset import PatchError, apply_patchset, on_disk_digest, source_version, versioned_digest
 from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError
@@ -36,12 +35,8 @@ _COMMANDS = (
     "erase",
     "bump",
     "upgrade",
-    "patch",
     "empty",
-    "md5-sum",
-    "md5-sum-versioned",
 )
-_DIGESTS = ("md5-sum", "md5-sum-versioned")
 _DANGEROUS = ("erase", "delete-all", "upgrade")
 _SECTIONS = (
     "configuration",
@@ -61,7 +56,6 @@ _SCHEMAS = (None, "none", *SCHEMAS, "pacemaker-1.1", "pacemaker-3.10", "pacemake
 _OLD = "Update was older than existing configuration"
 _STATUS = {
     _OLD: 103,
-    "Application of update diff failed": 65,
     "No such device or address": 105,
     "File exists": 108,
     "Invalid argument": 70,
@@ -95,8 +89,6 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if command == "empty":
         context.out(write_xml(_print_empty_cib(context, parsed)))
         return 0
-    if command in _DIGESTS:
-        return _print_digest(context, command, parsed)
     cib = context.cluster.query()
     if command == "query":
         return _query(context, cib, parsed)
@@ -109,16 +101,6 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
 def _print_empty_cib(context: ProgramContext, parsed: ParsedArgs) -> Element:
     schema = parsed.words[0] if parsed.words else get_newest_schema(context.dialect)
     return Cib.empty(get_feature_set(context.dialect), schema).with_root_attributes({"epoch": "1"}).root
-
-
-def _print_digest(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
-    if not {"xml-text", "xml-file", "xml-pipe"} & {name for name, _ in parsed.given}:
-        raise ToolError("Please supply XML to process with -X, -x or -p", 64)
-    root = _read_input(context, command, parsed)
-    versioned = command == "md5-sum-versioned"
-    context.err(f"Versioned ({get_feature_set(context.dialect)}) digest: " if versioned else "Digest: ")
-    context.out((versioned_digest(root) if versioned else on_disk_digest(root)) + "\n")
-    return 0
 
 
 def _get_scope(parsed: ParsedArgs) -> str:
@@ -193,8 +175,6 @@ def _apply_change(context: ProgramContext, command: str, cib: Cib, parsed: Parse
         return cib.with_root_attributes({"epoch": str(epoch + 1), "num_updates": str(updates + 1)})
     if command == "upgrade":
         return cib
-    if command == "patch":
-        return _apply_patch(context, cib, _read_input(context, command, parsed))
     if command in ("delete", "delete-all") and "xpath" in parsed:
         return _delete_element(cib, _select(cib, parsed), first_only=command == "delete")
     piece = _read_input(context, command, parsed)
@@ -230,17 +210,6 @@ def _change_at_xpath(context: ProgramContext, command: str, cib: Cib, piece: Ele
         return replace_element(cib, "", piece)
     kept = [child for child in parent.children if child is not matches[0].element]
     return cib.edit(parent, parent.with_children([*kept, piece]))
-
-
-def _apply_patch(context: ProgramContext, cib: Cib, patch: Element) -> Cib:
-    wanted = source_version(patch)
-    if wanted is not None and wanted != cib.version:
-        old = wanted < cib.version
-        raise _make_request_error(context, _OLD if old else "Application of update diff failed", "cib_apply_diff")
-    try:
-        return Cib(apply_patchset(cib.root, patch))
-    except PatchError:
-        raise _make_request_error(context, "Application of update diff failed", "cib_apply_diff") from None
 
 
 def _make_update_error(error: EditError, command: str) -> Element:

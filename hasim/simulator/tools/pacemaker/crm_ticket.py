@@ -1,4 +1,4 @@
-"""`crm_ticket`: shows and changes the tickets of a site and their attributes."""
+"""`crm_ticket`: shows and changes the tickets of a site."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from hasim.simulator.tools.common.working_set import add_constraints, unpack_wor
 from hasim.simulator.tools.pacemaker.status_format.bans_and_tickets import sort_tickets
 
 TOOL = load_tool("crm_ticket")
-_QUERIES = ("info", "details", "raw", "query-xml", "constraints", "get-attr", "cleanup")
-_CHANGES = ("grant", "revoke", "standby", "activate", "set-attr", "delete-attr")
+_QUERIES = ("info", "details", "raw", "query-xml", "constraints")
+_CHANGES = ("grant", "revoke", "standby", "activate")
 _TIMES = ("last-granted", "expires")
 _FORBIDDEN, _MISSING, _USAGE = 4, 105, 64
 
@@ -26,9 +26,8 @@ def crm_ticket(context: ProgramContext, parsed: ParsedArgs) -> int:
     command = next((name for name in reversed(given) if name in (*_QUERIES, *_CHANGES)), "")
     if not command:
         return context.fail("crm_ticket: Must supply a command", _USAGE)
-    if not parsed.get("ticket") and command in ("get-attr", "cleanup", *_CHANGES):
-        status = _MISSING if command == "get-attr" else _USAGE
-        return context.fail("crm_ticket: Must supply ticket ID with -t", status)
+    if not parsed.get("ticket") and command in _CHANGES:
+        return context.fail("crm_ticket: Must supply ticket ID with -t", _USAGE)
     try:
         return _run(context, parsed, command)
     except NotConnectedError as error:
@@ -41,10 +40,6 @@ def _run(context: ProgramContext, parsed: ParsedArgs, command: str) -> int:
         return _list(context, cib, parsed, command)
     if command in ("query-xml", "constraints"):
         return _print_xml(context, cib, parsed, command)
-    if command == "get-attr":
-        return _get(context, cib, parsed)
-    if command == "cleanup":
-        return _clean_up(context, cib, parsed)
     return _change(context, cib, parsed)
 
 
@@ -116,40 +111,11 @@ def _print_xml(context: ProgramContext, cib: Cib, parsed: ParsedArgs, command: s
     return 0
 
 
-def _get(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
-    ticket = next((ticket for ticket in _collect_tickets(context, cib) if ticket.id == parsed.get("ticket")), None)
-    value = ticket.attributes.get(parsed.get("get-attr")) if ticket is not None else None
-    if value is None and "default" in parsed:
-        value = parsed.get("default")
-    if value is None:
-        return _MISSING
-    context.out(value + "\n")
-    return 0
-
-
-def _clean_up(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
-    wanted, force = parsed.get("ticket"), "force" in parsed
-    ticket = next((ticket for ticket in _collect_tickets(context, cib) if ticket.id == wanted), None)
-    if ticket is None and not force:
-        return context.fail(f"crm_ticket: No such ticket '{wanted}'", _MISSING)
-    if ticket is not None and ticket.granted and not force:
-        context.out(_format_revoke_warning(wanted))
-        return _FORBIDDEN
-    state = _get_state(cib, wanted)
-    if state is not None:
-        context.cluster.replace(cib.edit(state, None), client="crm_ticket", user=context.user)
-        context.out(f"Cleaned up {wanted}\n")
-    return 0
-
-
 def _change(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
     wanted, changes = parsed.get("ticket"), _collect_changes(parsed)
-    missing = next((name for name, value in changes.items() if value == ""), None)
-    if missing is not None:
-        return context.fail(f"crm_ticket: Must supply value with -v for -S {missing}", _USAGE)
     known = _get_state(cib, wanted)
     if "granted" in changes and "force" not in parsed:
-        if changes["granted"] == "true" or (changes["granted"] is None and not _is_granted(known)):
+        if changes["granted"] == "true":
             context.out(_format_grant_warning(wanted))
         else:
             context.out(_format_revoke_warning(wanted))
@@ -162,19 +128,15 @@ def _change(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
     return 0
 
 
-def _collect_changes(parsed: ParsedArgs) -> dict[str, str | None]:
-    """Return the attributes to change. None means deletion, and an empty string means that the value is missing."""
+def _collect_changes(parsed: ParsedArgs) -> dict[str, str]:
+    """Return the attributes to change."""
     fixed = {"grant": ("granted", "true"), "revoke": ("granted", "false")}
     fixed |= {"standby": ("standby", "true"), "activate": ("standby", "false")}
-    changes: dict[str, str | None] = {}
+    changes: dict[str, str] = {}
     for name, value in parsed.given:
         if name in fixed:
             attribute, wanted = fixed[name]
             changes[attribute] = wanted
-        elif name == "set-attr":
-            changes[value or ""] = parsed.get("attr-value")
-        elif name == "delete-attr":
-            changes[value or ""] = None
     return changes
 
 
@@ -182,14 +144,11 @@ def _is_granted(state: Element | None) -> bool:
     return state is not None and state.get("granted") == "true"
 
 
-def _apply_changes(cib: Cib, ticket: str, changes: dict[str, str | None]) -> Cib:
+def _apply_changes(cib: Cib, ticket: str, changes: dict[str, str]) -> Cib:
     state = _get_state(cib, ticket)
     if state is not None:
         return cib.edit(state, state.with_attributes(changes))
-    kept = {name: value for name, value in changes.items() if value is not None}
-    if not kept:
-        return cib
-    fresh = Element("ticket_state", {"id": ticket, **kept})
+    fresh = Element("ticket_state", {"id": ticket, **changes})
     tickets = cib.status.first("tickets")
     if tickets is None:
         return cib.with_section(cib.status.with_child(Element("tickets", {}, (fresh,))))

@@ -47,7 +47,7 @@ _OVERRIDES = {
 """The modules that define release-specific commands."""
 NOUNS: dict[str, dict[str, Any]] = load_table("pcs", "commands")
 """The summary of each top-level pcs command, and the modules of its subcommands, which are imported on first use."""
-UNSUPPORTED_NOUNS = ("booth", "dr")
+UNSUPPORTED_NOUNS = ("acl", "booth", "dr")
 
 
 def command(

@@ -21,7 +21,13 @@ from hasim.simulator.tools.pcs.releases import PcsRelease
 def pcs(context: ProgramContext, arguments: list[str]) -> int:
     """Run pcs with these arguments; return the exit status."""
     release = PcsRelease.from_dialect(context.dialect)
-    status = _run(context, release, arguments)
+    try:
+        status = _run(context, release, arguments)
+    except Unsupported as refusal:
+        if not Invocation(context, {}).is_tolerant:
+            raise
+        # An imported script must report the line and continue, instead of ending here.
+        return context.fail(f"Error: {refusal}")
     if status == 1 and (spelling := release.find_spelling(_format_command(arguments))):
         context.report_notice("pcs-spelling", release=release, spelling=spelling)
     return status
@@ -130,6 +136,8 @@ def _check_options(run: Invocation, command: command_registry.PcsCommand, option
             f"Specified option{'s' * (len(unknown) > 1)} '{listed}' "
             f"{'are' if len(unknown) > 1 else 'is'} not supported in this command"
         )
+    if options.get("--output-format", "text") != "text":
+        raise Unsupported(f"pcs --output-format={options['--output-format']}")
 
 
 def _report_usage_error(context: ProgramContext, command: command_registry.PcsCommand, fault: PcsUsageError) -> int:

@@ -94,7 +94,6 @@ class CommandFuzzer(StatementFuzzer):
                 lambda: f"node {self.node()} {self.one('attributes a=b', 'utilization cpu=3', '')}",
                 lambda: f"monitor {self.id()} {self.one('10s', '10s:20s')}",
                 lambda: f"set {self.id()}.{self.one('fake', 'monitor.timeout', 'start.timeout')} {self.one(*VALUES)!r}",
-                lambda: f"default-timeouts {self.id()}",
                 lambda: f"property {self.one('batch-limit', 'stonith-enabled', 'foo')}={self.one(*VALUES)!r}",
                 lambda: f"rsc_defaults {self.one('resource-stickiness', 'foo')}=1",
                 lambda: self.one("verify", "refresh", "erase", "erase nodes", "get_property cluster-delay"),
@@ -122,7 +121,6 @@ class CommandFuzzer(StatementFuzzer):
                 lambda: f"node attribute {self.node()} {self.one('show', 'set')} x {self.one('', '1')}",
                 lambda: f"node utilization {self.node()} {self.one('show', 'set')} cpu {self.one('', '1')}",
                 lambda: f"maintenance {self.one('on', 'off')} {self.id()}",
-                lambda: f"cibstatus node {self.node()} {self.one('online', 'offline', 'unclean')}",
             ]
         )()
 

@@ -16,8 +16,6 @@ EXCLUDED_CASES = {
     "configure group of a clone": "the clone stands in the document twice while it is checked",
     "configure show of a bundle for podman or rkt": "ends with a fault of its own (KeyError)",
     "configure primitive ... op monitor interval": "ends with a fault of its own (TypeError)",
-    "cibstatus save": "ends with a fault of its own (TypeError)",
-    "cibstatus op monitor": "looks for recorded operations where there are none",
     "cd to a level that is none": "names the level by an address in its memory",
     "node server NODE": "finds none of the nodes that are named",
     "maintenance action behind maintenance on or off": "still sees the configuration from before, in the same run",
@@ -55,22 +53,6 @@ cib list
 cib list
 cib
 cib foo
-cibstatus show
-cibstatus origin
-cibstatus load live
-cibstatus quorum true
-cibstatus node node1 online
-cibstatus node node1 foo
-cibstatus node nosuch online
-cibstatus ticket t grant
-cibstatus op monitor a success
-cibstatus op monitor a not_running done node1
-cibstatus op monitor a 7 done node1
-cibstatus op monitor nosuch 7 done node1
-cibstatus op monitor a foo
-cibstatus save
-cibstatus save x.xml
-cibstatus show changed
 """
 
 LEVELS = r"""
@@ -112,7 +94,6 @@ node ls
 cluster ls
 corosync ls
 cib ls
-cibstatus ls
 options ls
 ra ls
 maintenance ls
@@ -132,8 +113,6 @@ maintenance action cc start
 corosync show
 corosync get totem.token
 corosync set totem.token 1
-corosync add-node x
-corosync del-node x
 corosync log
 ra providers Dummy
 ra providers nosuch
@@ -288,25 +267,6 @@ resource secret a foo passwd
 resource operations
 resource operations a
 resource operations a node1
-resource trace p1
-resource untrace p1
-resource trace p1 monitor
-resource untrace p1 monitor
-resource trace p1 monitor 10
-resource trace p1 monitor 10s
-resource trace p1 monitor 99
-resource untrace p1 monitor 10
-resource trace p1 start
-resource trace p1 start 0 /tmp/x
-resource trace p1 foo
-resource untrace p1 start
-resource untrace p1 stop
-resource untrace p1
-resource trace nosuch
-resource trace g
-resource trace
-resource trace p1 probe
-resource untrace p1
 configure show
 node
 node show
@@ -547,8 +507,6 @@ configure modgroup y6 add d before a
 configure modgroup y6 add xp1 after d
 configure modgroup y6 add xp1
 configure modgroup y6 remove nosuch
-configure default-timeouts y5 d nosuch y6
-configure default_timeouts y5
 configure set b.fake 9
 configure set b.nosuch 9
 configure set b 9

@@ -315,8 +315,6 @@ resource manage c
 resource maintenance a
 resource maintenance a off
 resource maintenance a foo
-resource trace a
-resource untrace a
 resource promote a
 resource foo
 resource restart
@@ -331,7 +329,6 @@ configure primitive b ocf:pacemaker:Dummy meta allow-migrate=true
 maintenance on a
 resource maintenance b
 resource meta b set priority 3
-configure default-timeouts a b
 resource failcount cib-bootstrap-options delete node9
 """,
     ),
@@ -351,12 +348,6 @@ primitive a ocf:pacemaker:Dummy op monitor interval=10s timeout=20s OCF_CHECK_LE
     SequenceStep(("configure", "xml", OPERATIONS.replace("\n", ""))),
     *parse_steps(
         """
-resource trace x monitor
-resource untrace x monitor
-resource trace x
-resource trace a monitor 10 /tmp/traces
-resource untrace a
-resource untrace x
 """
     ),
     SequenceStep(("configure", "show", "xml")),

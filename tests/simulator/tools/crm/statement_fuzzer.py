@@ -75,7 +75,6 @@ class StatementFuzzer:
             lambda: f"alert al{self.one('1', '2')} /bin/x {self.one('', 'select nodes', 'meta timeout=3s')} to /y",
             lambda: f"rsc_defaults {self.one('', 'rule #uname eq node1')} priority={self.one('1', '2')}",
             lambda: f"set {self.id()}.{self.one('fake', 'monitor.timeout', 'x.y.z.a')} 7",
-            lambda: f"default-timeouts {self.id()}",
             lambda: f"ms {self.id()} {self.member()} meta master-max=1",
             lambda: f"primitive {self.id()} Dummy params {self.rule()} fake=2",
             lambda: f"location {self.id()} {{ {self.id()} {self.id()} }} {self.one(*SCORES)} node1",

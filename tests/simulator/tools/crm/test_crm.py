@@ -210,31 +210,10 @@ def test_empty_shadow_cib_uses_schema_of_live_cluster(dialect):
         assert shadow.root.get(name) == live.root.get(name)
 
 
-def test_cibstatus_does_not_change_cluster(session):
-    id_ = session.run("node1", "crm_node -l").stdout.split()[0]
-    result = session.run("node1", f"printf 'cibstatus\\nnode {id_} unclean\\nshow changed\\norigin\\nrun\\n' | crm")
-    assert result.stdout.startswith(f"{id_} unclean\nlive (modified)\n")
-    assert "OFFLINE: [ node1 ]" in result.stdout
-    assert "Online: [ node1 node2 ]" in crm(session, "status")[1]
-
-
 def test_corosync_settings_are_read_and_written(session):
     assert crm(session, "corosync get quorum.two_node")[1] == "1\n"
     assert crm(session, "corosync set totem.token 5000")[0] == 0
     assert crm(session, "corosync get totem.token")[1] == "5000\n"
-    assert crm(session, "corosync add-node 192.168.0.203 node3")[0] == 0
-    assert crm(session, "corosync get quorum.two_node")[1] == "0\n"
-    assert "\tnode {\n" in session.run("node1", "cat /etc/corosync/corosync.conf").stdout
-
-
-@pytest.mark.parametrize(
-    "line",
-    ["history info", "configure history", "site ticket show T", "configure assist template vip", "configure graph dot"],
-)
-def test_unsupported_level_is_reported(session, line):
-    result = session.run("node1", f"crm {line}")
-    assert result.exit == 3
-    assert "not simulated" in result.stderr
 
 
 @pytest.mark.slow

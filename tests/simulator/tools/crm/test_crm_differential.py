@@ -73,7 +73,7 @@ def test_generated_statements_match_real_crm(seed, tmp_path):
 def get_command_name(words: list[str]) -> str:
     """Return the crm level and command name of a line."""
     words = [word for word in words if not word.startswith("-")] or ["(options)"]
-    return " ".join(words[:2]) if words[0] in ("configure", "resource", "node", "cib", "cibstatus") else words[0]
+    return " ".join(words[:2]) if words[0] in ("configure", "resource", "node", "cib") else words[0]
 
 
 def test_differential_cases_include_at_least_800_commands():

@@ -60,11 +60,9 @@ class _CommandLineFuzzer:
             return self.one(
                 ("crm_mon -1rAfLR", "crm_mon -1nr", "crm_mon -1ot", "crm_mon --output-as=xml", "crm_mon -s")
             )
-        ending = self.maybe(0.1, "-Q") + self.maybe(0.4, "--output-as=xml")
+        ending = self.maybe(0.1, "-Q")
         if self.random.random() < 0.4:
             return f"crm_resource {self.one(('-L', '-l', '-Y', '-O', '-o', '--wait -T 1'))}{ending}"
-        if self.random.random() < 0.2:
-            return f"crm_resource --digests -r {self.resource} -N {self.node}{self.maybe(0.3, 'ip=1 b=2')}{ending}"
         return f"crm_resource -{self.one('WYaAqwO')} -r {self.resource}{self.maybe(0.2, '-f')}{ending}"
 
     def _attribute(self) -> str:
@@ -77,14 +75,13 @@ class _CommandLineFuzzer:
         return f"crm_attribute {selector} {where} {verb}{which}{self.maybe(0.2, '--output-as=xml')}"
 
     def _other(self) -> str:
-        ticket = self.one(("-r -f", "-s", "-a", "-S o -v 1", "-G o", "-D o", "-C -f", "-C", "-G granted"))
+        ticket = self.one(("-r -f", "-s", "-a"))
         return self.one(
             (
                 f"crm_standby {self.one(('-G', '-v on', '-v off', '-D'))} -N {self.node}{self.maybe(0.3, '-l reboot')}",
                 f"crm_failcount -G -r {self.resource} -N {self.node}{self.maybe(0.4, '-n monitor -I 10s')}",
                 f"crm_ticket -t {self.one(('site', 'b'))} {ticket}",
                 self.one(("crm_ticket -l", "crm_ticket -L", "crm_ticket -w", "crmadmin -N", "crm_verify -L")),
-                f"crm_rule -c -r {self.one(('dated-r', 'past-r', 'rule-web-r', 'nosuch'))}",
             )
         )
 

@@ -25,17 +25,16 @@ CIB = """\
 LINES = (
     *("--force-check -r one", "--validate -r one", "--validate=5 -r one", "--validate -r one op_sleep=x", "--validate"),
     *("--force-start -r one", "--force-check -r one", "--force-start -r one", "--force-stop -r one"),
-    *("--force-check -r one b=2 fake=1", "--force-check -r one b=2 fake=1 --output-as=xml"),
-    *("--validate -r one --output-as=xml", "--validate -r one op_sleep=x --output-as=xml", "--force-check -r each"),
+    *("--force-check -r one b=2 fake=1", "--force-check -r each"),
     *(
         "--force-start -r many",
         "--force-check -r many",
-        "--force-stop -r many --output-as=xml",
+        "--force-stop -r many",
         "--force-check -r unit",
     ),
     *("--force-check -r one op_sleep=3 -T 1", "--validate --class ocf --provider pacemaker --agent Dummy"),
     *("--validate --class ocf --provider pacemaker --agent Dummy a=b", "--validate --class ocf --agent Dummy"),
-    *("--validate --class ocf --provider pacemaker --agent Dummy --option op_sleep=x --output-as=xml",),
+    *("--validate --class ocf --provider pacemaker --agent Dummy --option op_sleep=x",),
     *("--validate --class ocf --provider pacemaker --agent nosuch", "--force-check --class ocf"),
 )
 

@@ -27,13 +27,9 @@ FENCING = (
     *("crm_mon -1 -m3", "stonith_admin -Q apc", "stonith_admin -C node2", "stonith_admin -H '*' -c"),
 )
 LINES = (
-    *("crm_resource -L", "crm_resource -q -r web", "crm_resource -W -r web", "crm_resource -a -r web"),
-    *("crm_resource --digests -r vip -N node1", "crm_resource --force-check -r httpd", "crm_resource -Y -r web"),
-    *("crm_resource --force-check -r vip ip=1.2.3.4", "crm_resource -C -r httpd", "crm_resource -l", "crm_resource -Y"),
-    *("crm_resource -M -r web -N node2", "crm_resource -U -r web", "crm_resource --wait", "crm_resource --version"),
-    *("crm_attribute -n default_ping_set -l reboot -N node1 -G", "crm_attribute -n nosuch -G", "crm_resource -o"),
+    *("crm_attribute -n default_ping_set -l reboot -N node1 -G", "crm_attribute -n nosuch -G"),
     *("crmadmin -D", "crmadmin -S node1", "crmadmin -P", "crm_verify -L", "crm_error -l -X", "crm_mon -1A"),
-    *("attrd_updater -n default_ping_set -Q -A", "attrd_updater -n default_ping_set -U 5", "crm_rule -c -r nosuch"),
+    *("attrd_updater -n default_ping_set -Q -A", "attrd_updater -n default_ping_set -U 5"),
 )
 
 

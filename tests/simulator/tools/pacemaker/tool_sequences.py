@@ -128,32 +128,6 @@ def cib() -> str:
     return CIB.format(**histories)
 
 
-def other_cib() -> str:
-    """Return a CIB for crm_diff tests that has every kind of difference from the initial CIB."""
-    changes = {
-        'value="192.168.0.203"': 'value="192.168.0.204"',
-        '<rsc_location id="loc-vip" rsc="vip" node="node1" score="100"/>': "",
-        'epoch="15"': 'epoch="16"',
-        "<tags>": '<tags><tag id="more"><obj_ref id="web"/></tag>',
-    }
-    text = cib()
-    for old, new in changes.items():
-        assert old in text
-        text = text.replace(old, new)
-    return text
-
-
-PATCH = """\
-<diff format="2"><version><source admin_epoch="0" epoch="15" num_updates="3"/>
-<target admin_epoch="0" epoch="16" num_updates="0"/></version>
-<change operation="delete" path="/cib/configuration/constraints/rsc_location[@id='loc-vip']"/>
-<change operation="modify"
- path="/cib/configuration/resources/primitive[@id='vip']/instance_attributes[@id='vip-ia']/nvpair[@id='vip-ip']">
-<change-list><change-attr name="value" operation="set" value="9"/></change-list>
-<change-result><nvpair id="vip-ip" name="ip" value="9"/></change-result></change></diff>
-"""
-
-
 def sequences() -> list[str]:
     """Return all sequences, without comments."""
     lines = Path(__file__).with_suffix(".txt").read_text(encoding="utf-8").splitlines()

@@ -59,7 +59,7 @@ def test_old_schema_uses_legacy_role_names(real: RealPcs) -> None:
         "constraint order set a b role=Promoted",
         "constraint ticket add T Promoted s-clone",
         "constraint --full",
-        "resource config --output-format=json",
+        "resource config",
         "config --corosync_conf corosync.conf",
     ]
     assert_same_results(real, lines, INITIAL_CIB.replace("pacemaker-3.9", "pacemaker-3.0"))

@@ -1,4 +1,4 @@
-"""Tests that crm_simulate matches the real 2.1.5 on injected changes and regression suite cases.
+"""Tests that crm_simulate matches the real 2.1.5 on injected changes.
 
 The comparison covers the exit status, the resulting CIB, the transition graph (each action with its ID, attributes,
 and inputs), and the complete XML output. Text output and scores are excluded, because hasim follows a later release.
@@ -11,15 +11,14 @@ import shlex
 import subprocess
 from collections import Counter
 from collections.abc import Iterator
-from datetime import datetime
 from pathlib import Path, PurePath
 
 import pytest
 
 from hasim.core.cib import Element, parse_xml
 from tests.simulator.tools.pacemaker import tool_sequences
-from tests.simulator.tools.runner import ENVIRONMENT, HOME, PATH, SimulatedTools, normalize_output
-from tests.support import oracle_cache, require_program, require_shared
+from tests.simulator.tools.runner import ENVIRONMENT, HOME, PATH, SimulatedTools
+from tests.support import oracle_cache, require_program
 
 SHORT = {"fc": "fail-count", "lf": "last-failure"}
 PAIRS = {f"status-1-{short}": f"status-1-{name}-httpd.monitor_10000" for short, name in SHORT.items()}
@@ -107,70 +106,6 @@ def test_scenario_matches_real_tool(change: str, mode: str, tmp_path: Path) -> N
         assert normalize_document(read_simulated(ours, tmp_path / name)) == normalize_document(read(tmp_path / name)), (
             name
         )
-
-
-def normalize_xml_output(text: str) -> str:
-    """Normalize XML output by masking times, file names, and fail counts.
-
-    2.1.5 writes "value++" to the CIB and expands it later, and it counts a fatal failure as 1.
-    """
-    text = re.sub(r'(inject_attr name="fail-count-[^"]*" value=")[^"]*', r"\1COUNT", normalize_output(text))
-    text = re.sub(r'(inject_attr name="last-failure-[^"]*" value=")[^"]*', r"\1NOW", text)
-    text = re.sub(rf'(last-failure=")[^"]* {datetime.now().year}"', r'\1NOW"', text)
-    text = re.sub(r'(fail-count=")(1|2|1000000)(" last-failure=")[^"]*', r"\1FATAL\3", text)
-    return re.sub(r'request="[^"]*"', "", text)
-
-
-def run_both(line: str, cib_text: str, folder: Path) -> tuple[tuple[int, str], tuple[int, str]]:
-    """Run both programs and return an (exit status, XML output) pair for each, with the real program first."""
-    done, files = run_real_on_cib(line, cib_text, folder)
-    ours = files.run(line)
-    return (done.returncode, normalize_xml_output(done.stdout)), (ours.status, normalize_xml_output(ours.out))
-
-
-ONLY_SCORES = ("-s", "-U", "-d")
-"""The options that print scores, plus ``-d``, which takes the next word as a node name."""
-
-
-@pytest.mark.differential
-@pytest.mark.parametrize("change", [change for change in CHANGES if change not in ONLY_SCORES])
-def test_xml_output_matches_real_tool(change: str, tmp_path: Path) -> None:
-    theirs, simulated = run_both(f"crm_simulate -x cib.xml -S -A -c --output-as=xml {change}", cib(), tmp_path)
-    assert simulated == theirs
-
-
-CASES = (
-    *("rec-node-10", "rec-node-14", "rec-node-2", "rec-node-6", "rec-node-8", "stonith-0", "remote-fence-unclean"),
-    *("remote-fence-unclean2", "remote-fence-before-reconnect", "honor_stonith_rsc_order1", "multiply-active-stonith"),
-)
-"""Cases with fencing, remote nodes, or lost nodes that both releases schedule identically."""
-
-
-@pytest.mark.differential
-@pytest.mark.parametrize("name", CASES)
-def test_regression_case_xml_matches_real_tool(name: str, tmp_path: Path) -> None:
-    text = require_shared("pacemaker-cts", "xml", f"{name}.xml").read_text(encoding="utf-8")
-    theirs, simulated = run_both("crm_simulate -x cib.xml -S --output-as=xml", text, tmp_path)
-    assert simulated == theirs
-
-
-def count_score_entries(text: str) -> Counter[tuple[str, ...]]:
-    """Return the resources and nodes that appear in the scores."""
-    names = ("id", "resource", "node", "comment")
-    elements = (
-        element for element in parse_xml(text).walk() if element.tag in ("node_weight", "promotion_score", *AMOUNTS)
-    )
-    return Counter((element.tag, *(element.get(name) or "" for name in names)) for element in elements)
-
-
-AMOUNTS = ("capacity", "utilization")
-
-
-@pytest.mark.differential
-@pytest.mark.parametrize("options", ["-s", "-U", "-s -U", "-s -U -Q -d node1"])
-def test_scores_cover_same_resources_and_nodes_as_real_tool(options: str, tmp_path: Path) -> None:
-    theirs, simulated = run_both(f"crm_simulate -x cib.xml --output-as=xml {options}", cib(), tmp_path)
-    assert (simulated[0], count_score_entries(simulated[1])) == (theirs[0], count_score_entries(theirs[1]))
 
 
 @pytest.mark.parametrize("change", ["-d nosuch", "-f nosuch", "-i vip_monitor_0@nosuch=0"])

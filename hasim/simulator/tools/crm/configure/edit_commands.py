@@ -1,4 +1,4 @@
-"""Commands of ``crm configure`` that change a part of an existing object, including ``default-timeouts``."""
+"""Commands of ``crm configure`` that change a part of an existing object."""
 
 from __future__ import annotations
 
@@ -7,69 +7,11 @@ from hasim.simulator.linux.programs.registry import lookup
 from hasim.simulator.tools.crm.command_tree import CommandError
 from hasim.simulator.tools.crm.configure import selection
 from hasim.simulator.tools.crm.configure.level import LEVEL
-from hasim.simulator.tools.crm.language.agents import AgentMetadata, get_agent, get_agent_name
-from hasim.simulator.tools.crm.language.create import append_operation
-from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib
-from hasim.simulator.tools.crm.language.ids import make_id
 from hasim.simulator.tools.crm.language.load import replace_objects
 from hasim.simulator.tools.crm.language.object_index import CibObject
-from hasim.simulator.tools.crm.language.object_kinds import is_promotable
 from hasim.simulator.tools.crm.language.parser.tokenizer import tokenize
-from hasim.simulator.tools.crm.language.validation import expand_template
 from hasim.simulator.tools.crm.shell import CrmShell
-
-
-def set_default_timeouts(draft: DraftCib, id_: str, messages: DiagnosticList) -> bool:
-    """Set a primitive's timeouts to the recommended values, adding missing operations such as start and stop."""
-    item = draft.inventory.find_resource(id_)
-    if item is None:
-        messages.error(f"object {id_} does not exist")
-        return False
-    if item.kind.keyword != "primitive":
-        messages.warning(f"element {id_} is not a primitive")
-        return False
-    expanded = expand_template(draft, item.element)
-    if expanded is None:
-        messages.warning(f"template for {id_} not defined")
-        return False
-    name = get_agent_name(expanded)
-    known = get_agent(name)
-    if known is None:
-        messages.error(f"{name}: got no meta-data, does this RA exist?")
-        messages.error(f"{name}: no resource agent found for {id_}")
-        return True
-    promotable = item.parent is not None and is_promotable(item.parent.element)
-    pairs = (
-        element for element in expanded.walk() if element.tag == "nvpair" and element.get("name") == "allow-migrate"
-    )
-    migrates = any(pair.get("value") == "true" for pair in pairs)
-    implied = ["start", "stop"]
-    implied += [*(("migrate_to", "migrate_from") if migrates else ()), *(("promote", "demote") if promotable else ())]
-    changed = _apply_timeouts(item.element, known, [*implied, "monitor"])
-    present = [op.get("name") for block in changed.all("operations") for op in block.all("op")]
-    used = draft.inventory.copy_ids()
-    for action in (action for action in implied if action not in present):
-        advised = known.get_advised(action, "timeout")
-        if advised:
-            operation = Element("op", {"name": action, "timeout": advised, "interval": "0"})
-            changed = append_operation(changed, operation.with_attributes({"id": make_id(operation, id_, used)}))
-    if changed != item.element:
-        draft.replace(item, changed)
-    return True
-
-
-def _apply_timeouts(primitive: Element, known: AgentMetadata, actions: list[str]) -> Element:
-    def timed(operation: Element) -> Element:
-        name = operation.get("name") or ""
-        advised = known.get_advised(name, "timeout", operation.get("role"), operation.get("depth"))
-        return operation.with_attributes({"timeout": advised}) if name in actions and advised else operation
-
-    children = [
-        child.with_children(map(timed, child.children)) if child.tag == "operations" else child
-        for child in primitive.children
-    ]
-    return primitive.with_children(children)
 
 
 @LEVEL.command("modgroup", "group_id subcmd prim_id [args ...]")
@@ -164,16 +106,6 @@ def _find_value_owner(item: CibObject, parts: list[str], path: str) -> tuple[Ele
     if not exact:
         raise CommandError(f'Operation "{parts[1]}" interval "{parts[2]}" not found for resource {parts[0]}')
     return exact[0], name
-
-
-@LEVEL.command("default-timeouts", "[args ...]", aliases=("default_timeouts",))
-def apply_default_timeouts(shell: CrmShell, arguments: list[str]) -> bool:
-    """Set the operation timeouts of primitives to the values that their agents recommend."""
-    draft = shell.require_draft()
-    messages = DiagnosticList()
-    results = [set_default_timeouts(draft, argument, messages) for argument in arguments]
-    shell.console.write_messages(messages)
-    return all(results)
 
 
 @LEVEL.command("filter", "filterprog [args ...]")

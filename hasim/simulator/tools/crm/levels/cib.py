@@ -11,7 +11,6 @@ from hasim.simulator.linux.programs.registry import lookup
 from hasim.simulator.stack.daemons.cibstore import create_empty_cib
 from hasim.simulator.tools.common.shadow_cib import get_shadow_path, list_shadow_names
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel
-from hasim.simulator.tools.crm.levels import cibstatus
 from hasim.simulator.tools.crm.message_writer import format_columns
 from hasim.simulator.tools.crm.shell import CrmShell
 
@@ -49,7 +48,7 @@ def create_shadow(shell: CrmShell, arguments: list[str]) -> None:
         return
     shell.context.files.write(get_shadow_path(shell.context, name), cib.text())
     shell.console.info(f"{shell.qualified_name}: {name} shadow CIB created")
-    use(shell, [name, *(["withstatus"] if "withstatus" in options else [])])
+    use(shell, [name])
     shell.shadow_is_temporary = not names
 
 
@@ -86,7 +85,7 @@ def import_file(shell: CrmShell, arguments: list[str]) -> bool:
         raise CommandError(f"{file}: no such file" if "/" in file else f"no {file} pe input file")
     name = name or posixpath.basename(file).replace(".bz2", "")
     shell.context.files.write(get_shadow_path(shell.context, name), shell.context.files.read(path))
-    return use(shell, [name, "withstatus"]) is not False
+    return use(shell, [name]) is not False
 
 
 @LEVEL.command("delete", "name")
@@ -193,8 +192,6 @@ def use(shell: CrmShell, arguments: list[str]) -> bool | None:
         leave(shell)
     else:
         shell.use_shadow(name)
-    if len(arguments) > 1:
-        cibstatus.load(shell, [f"shadow:{name}" if name and name != "live" else "live"])
     return True
 
 

@@ -11,7 +11,6 @@ from hasim.simulator.tools.crm.bootstrap.init import init_cluster
 from hasim.simulator.tools.crm.bootstrap.membership import join_cluster, remove_nodes
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel
 from hasim.simulator.tools.crm.crash_test import run_crash_test
-from hasim.simulator.tools.crm.health import check_health
 from hasim.simulator.tools.crm.hosts import (
     Host,
     compare_file,
@@ -28,13 +27,13 @@ LEVEL.command("init", "[args ...]")(init_cluster)
 LEVEL.command("join", "[args ...]")(join_cluster)
 LEVEL.command("remove", "[args ...]", aliases=("delete",))(remove_nodes)
 LEVEL.command("crash_test", "[args ...]")(run_crash_test)
-LEVEL.command("health", "[args ...]")(check_health)
 
 _DONE = {"start": "started", "stop": "stopped", "enable": "enabled", "disable": "disabled", "restart": "restarted"}
 _UNSUPPORTED_COMMANDS = {
     "geo_init": "set up a geo cluster",
     "geo_init_arbitrator": "set up the arbitrator of a geo cluster",
     "geo_join": "join a geo cluster",
+    "health": "check the health of the nodes",
 }
 
 

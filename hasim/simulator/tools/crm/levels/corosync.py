@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from hasim.core.cib import Unsupported
-from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.editing import edit_file
 from hasim.simulator.linux.shell.tty import TERMINAL_HINT
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel
@@ -253,50 +252,6 @@ def set_value(shell: CrmShell, arguments: list[str]) -> None:
     except CorosyncConfError as error:
         raise CommandError(str(error)) from None
     _write(shell, conf)
-
-
-@LEVEL.command("add-node", "addr [name]", aliases=("add_node",))
-def add_node(shell: CrmShell, arguments: list[str]) -> None:
-    """Add a node to the local corosync.conf: ``add-node ADDRESS [NAME]``."""
-    conf = _read_conf(shell)
-    address, name = arguments[0], arguments[1] if len(arguments) > 1 else ""
-    written = conf.get_all("nodelist.node.ring0_addr") + conf.get_all("nodelist.node.name")
-    for candidate in filter(None, (address, name)):
-        if candidate in written:
-            shell.console.warning(f"{candidate} already in corosync.conf")
-            return
-    for candidate in filter(None, (address, name)):
-        if candidate in _list_members(shell):
-            shell.console.warning(f"{candidate} already in configuration")
-            return
-    values = {"ring0_addr": address, "nodeid": str(conf.find_unused_node_id())} | ({"name": name} if name else {})
-    conf.add_section("nodelist.node", values)
-    _update_two_node(conf)
-    _write(shell, conf)
-
-
-def _list_members(shell: CrmShell) -> list[str]:
-    try:
-        return [node.get("uname") or "" for node in shell.context.cluster.query().nodes.all("node")]
-    except NotConnectedError:
-        return []
-
-
-def _update_two_node(conf: CorosyncConf) -> None:
-    """Set quorum.two_node to 1 if there are exactly two nodes and no quorum device, and to 0 otherwise."""
-    both = conf.count("nodelist.node") == 2 and conf.get_all("quorum.device.model") != ["net"]
-    conf.set("quorum.two_node", "1" if both else "0")
-
-
-@LEVEL.command("del-node", "name", aliases=("del_node",))
-def delete_node(shell: CrmShell, arguments: list[str]) -> None:
-    """Remove a node from the local corosync.conf (udpu transport only): ``del-node ADDRESS``."""
-    conf = _read_conf(shell)
-    if conf.get_all("totem.transport")[:1] != ["udpu"]:
-        raise CommandError("Only support udpu transport now")
-    if conf.remove_section("nodelist.node", "ring0_addr", arguments[0]):
-        _update_two_node(conf)
-        _write(shell, conf)
 
 
 @LEVEL.command("log")

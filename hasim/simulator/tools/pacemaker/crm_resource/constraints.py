@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
-from hasim.core.cib import Element
 from hasim.core.cib.score import format_score
 from hasim.core.scheduler.model import Colocation, Resource, Role
 from hasim.core.scheduler.unpack.colocation import unpack_colocation
@@ -22,12 +19,10 @@ def show_constraints(run: Invocation, *, recursive: bool) -> int:
         unpack_colocation(run.cluster, element)
     if not run.force:
         resource = resource.top
-    sections, elements = [("Locations:", _build_location_entries(resource))], list(_build_location_elements(resource))
+    sections = [("Locations:", _build_location_entries(resource))]
     for dependents in (True, False):
         walk = _ColocationWalker(run, recursive, dependents)
         sections.append((walk.format_heading(resource) + ":", walk.build_entries(resource)))
-        elements += _ColocationWalker(run, recursive, dependents).build_elements(resource)
-    run.parsed.content.append(Element("constraints", {}, tuple(elements)))
     for heading, entries in sections:
         if entries:
             run.out(heading)
@@ -57,18 +52,6 @@ class _ColocationWalker:
         colocations = resource.with_this if self.dependents else resource.this_with
         return [self._build_entry(colocation) for colocation in colocations]
 
-    def build_elements(self, resource: Resource) -> Iterator[Element]:
-        """Build the flat list of XML elements for a resource's colocations."""
-        self.seen.add(resource)
-        colocations = resource.with_this if self.dependents else resource.this_with
-        for colocation in colocations:
-            other = colocation.dependent if self.dependents else colocation.primary
-            yield _build_colocation_element(colocation, self.run)
-            if other not in self.seen:
-                yield from _build_location_elements(other)
-                if self.recursive:
-                    yield from self.build_elements(other)
-
     def _build_entry(self, colocation: Colocation) -> ListEntry:
         other = colocation.dependent if self.dependents else colocation.primary
         if other in self.seen:
@@ -94,25 +77,3 @@ def _build_location_entries(resource: Resource) -> list[ListEntry]:
         )
         for location, entry in scored
     ]
-
-
-def _build_location_elements(resource: Resource) -> Iterator[Element]:
-    for location in resource.locations:
-        for entry in reversed(location.entries):
-            attributes = {"node": entry.node.name, "rsc": resource.id, "id": entry.rule or location.id}
-            yield Element("rsc_location", {**attributes, "score": format_score(entry.score)})
-
-
-def _build_colocation_element(colocation: Colocation, run: Invocation) -> Element:
-    attributes = {
-        "id": colocation.id,
-        "rsc": colocation.dependent.id,
-        "with-rsc": colocation.primary.id,
-        "score": format_score(colocation.score),
-    }
-    if colocation.node_attribute != "#uname":
-        attributes["node-attribute"] = colocation.node_attribute
-    for name, role in (("rsc-role", colocation.dependent_role), ("with-rsc-role", colocation.primary_role)):
-        if role is not Role.UNKNOWN:
-            attributes[name] = format_role(role, run.dialect)
-    return Element("rsc_colocation", attributes)

@@ -27,13 +27,7 @@ def get_parameter(run: Invocation) -> int:
         run.warn(f"Attribute '{name}' not found for '{resource.id}'")
         return 6 if run.dialect.uses_legacy_messages else 0
     run.out(value)
-    _print_value(run, "attributes", name, value)
     return 0
-
-
-def _print_value(run: Invocation, label: str, name: str, value: str) -> None:
-    item = Element("item", {"name": name}, (), value)
-    run.parsed.content.append(Element("list", {"name": label, "count": "1"}, (item,)))
 
 
 def _get_value(run: Invocation, resource: Resource, name: str) -> str | None:
@@ -199,38 +193,6 @@ def _make_ambiguity_error(run: Invocation, present: list[NvpairMatch], name: str
         for match in present:
             run.out(f"  Value: {match.value} \t(id={match.pair.id})")
     run.out("")
-
-
-def get_property(run: Invocation) -> int:
-    """Print an XML attribute of the resource's element (``--get-property``)."""
-    resource, name = run.require_resource(), run.parsed.get("get-property")
-    value = resource.element.get(name)
-    if value is not None:
-        run.out(value)
-        _print_value(run, "properties", name, value)
-    return 0
-
-
-def set_property(run: Invocation) -> int:
-    """Change an XML attribute of the resource's element (``--set-property``). ``-t`` must name its tag."""
-    name, kind = run.parsed.get("set-property"), run.parsed.get("resource-type")
-    if not kind:
-        raise ToolError(
-            "crm_resource: Must specify -t with resource type\nError performing operation: No such object", 105
-        )
-    if "parameter-value" not in run.parsed:
-        raise ToolError("crm_resource: Must supply -v with new value", 64)
-    element = run.cib.by_id(run.resource_id)
-    if element is None or element.tag != kind:
-        raise ToolError("crm_resource: Error performing operation: No such device or address", 105)
-    value = run.parsed.get("parameter-value")
-    if name == "id":  # The real tool looks up the element by its new ID.
-        present = run.cib.by_id(value)
-        if present is not None and present.tag == kind:
-            return 0
-        raise ToolError("crm_resource: Error performing operation: No such object", 105)
-    run.store(_validate(run.cib.edit(element, element.with_attributes({name: value}))))
-    return 0
 
 
 def delete_resource(run: Invocation) -> int:

@@ -14,15 +14,12 @@ from hasim.simulator.tools.common.working_set import unpack_working_set
 from hasim.simulator.tools.pacemaker.crm_resource import invocation, query
 from hasim.simulator.tools.pacemaker.crm_resource.cleanup import cleanup, fail, refresh
 from hasim.simulator.tools.pacemaker.crm_resource.constraints import show_constraints
-from hasim.simulator.tools.pacemaker.crm_resource.digests import show_digests
 from hasim.simulator.tools.pacemaker.crm_resource.move import ban, clear, move
 from hasim.simulator.tools.pacemaker.crm_resource.parameter import (
     delete_parameter,
     delete_resource,
     get_parameter,
-    get_property,
     set_parameter,
-    set_property,
 )
 from hasim.simulator.tools.pacemaker.crm_resource.restart_and_wait import restart, wait_until_stable
 from hasim.simulator.tools.pacemaker.crm_resource.run_agent import AGENT_OPTIONS, execute
@@ -39,7 +36,6 @@ _HANDLERS: dict[str, Callable[[invocation.Invocation], int]] = {
     "query-xml": lambda run: query.query_xml(run, raw=False),
     "query-xml-raw": lambda run: query.query_xml(run, raw=True),
     "get-parameter": get_parameter,
-    "get-property": get_property,
     "locate": query.locate,
     "constraints": lambda run: show_constraints(run, recursive="recursive" in run.parsed),
     "stack": lambda run: show_constraints(run, recursive=True),
@@ -48,7 +44,6 @@ _HANDLERS: dict[str, Callable[[invocation.Invocation], int]] = {
     "refresh": refresh,
     "set-parameter": set_parameter,
     "delete-parameter": delete_parameter,
-    "set-property": set_property,
     "move": move,
     "ban": ban,
     "clear": clear,
@@ -56,7 +51,6 @@ _HANDLERS: dict[str, Callable[[invocation.Invocation], int]] = {
     "fail": fail,
     "restart": restart,
     "wait": wait_until_stable,
-    "digests": show_digests,
     "validate": lambda run: execute(run, "validate"),
     "force-check": lambda run: execute(run, "force-check"),
     "force-start": lambda run: execute(run, "force-start"),

@@ -2,30 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 
-from hasim.core.cib import CDATA, Element, HistoryEntry, Unsupported, write_xml
+from hasim.core.cib import Element, HistoryEntry, Unsupported, write_xml
 from hasim.core.scheduler.history.sorting import find_active_range, sort_by_age
 from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.model import Clone, Group, Node, Primitive, Resource, Role
 from hasim.simulator.tools.common.exit_codes import ToolError
-from hasim.simulator.tools.common.xml_output import format_boolean
 from hasim.simulator.tools.crm.language.agents import find_providers, list_agent_names, query_script_metadata
 from hasim.simulator.tools.pacemaker.crm_resource.invocation import NO_OBJECT, Invocation, list_active_nodes
 from hasim.simulator.tools.pacemaker.status_format import DisplayOptions, build_resource_entries, render_entries
 from hasim.simulator.tools.pacemaker.status_format.collectives import build_resource_entry
-from hasim.simulator.tools.pacemaker.status_format.labels import describe_execution_status, format_agent, format_role
+from hasim.simulator.tools.pacemaker.status_format.labels import describe_execution_status, format_role
 from hasim.simulator.tools.pacemaker.status_format.primitive import format_primitive
-from hasim.simulator.tools.pacemaker.status_format.resources import list_visible_resources
-from hasim.simulator.tools.pacemaker.status_format.xml import build_resource_element
 
 
 def list_resources(run: Invocation) -> int:
     """Print all resources with their states, without the names of nodes (``--list``)."""
     style = DisplayOptions(run.dialect, inactive=True, node_names=False)
-    shown = (build_resource_element(resource, style) for resource in list_visible_resources(run.cluster, style))
-    run.parsed.content.append(Element("resources", {}, tuple(resource for resource in shown if resource is not None)))
     lines = render_entries(build_resource_entries(run.cluster, style), run.dialect)
     if not run.dialect.uses_legacy_status_format:
         run.out("Full List of Resources:")
@@ -40,8 +34,6 @@ def list_raw(run: Invocation) -> int:
     ids = [leaf.id for leaf in run.cluster.leaves()]
     if not ids:
         run.warn("NO resources configured")
-    items = tuple(Element("item", {"name": "resource"}, (), id) for id in ids)
-    run.parsed.content.append(Element("list", {"name": "resource names", "count": str(len(ids))}, items))
     for id in ids:
         run.out(id)
     return 0
@@ -68,9 +60,6 @@ def locate(run: Invocation) -> int:
     resource, name, old = run.require_resource(), run.resource_id, run.dialect.uses_legacy_messages
     exact = name == resource.id and resource.id != resource.configured_id
     places = [(n, resource.current_role) for n in resource.current_nodes] if exact else list_locations(resource)
-    states = [("promoted" if role is Role.PROMOTED else "", node.name) for node, role in places]
-    nodes = tuple(Element("node", {"state": state} if state else {}, (), name) for state, name in states)
-    run.parsed.content.append(Element("nodes", {"resource": name}, nodes))
     for node, role in places:
         if run.quiet:
             run.out(node.name)
@@ -81,7 +70,7 @@ def locate(run: Invocation) -> int:
                 else ""
             )
             run.out(f"resource {name} is running on: {node.name}" + (word or " " * old))
-    if not places and not run.quiet and run.parsed.get("output-as") != "xml":
+    if not places and not run.quiet:
         run.warn(f"resource {name} is NOT running")
     return 0
 
@@ -89,20 +78,17 @@ def locate(run: Invocation) -> int:
 def list_operations(run: Invocation) -> int:
     """Print the operation history by node, in full (``--list-all-operations``) or since the last start."""
     wanted, everything = run.get_node(), "list-all-operations" in run.parsed
-    elements: list[Element] = []
     for state in run.cib.status.all("node_state"):
         node, lists = run.cluster.node(state.id), state.find("lrm", "lrm_resources")
         if node is None or lists is None or wanted not in (None, node):
             continue
         if node.online or run.cluster.options.fencing_enabled:
             for history in lists.all("lrm_resource"):
-                elements += _list_history(run, node, history, everything)
-    if elements:
-        run.parsed.content.append(Element("operations", {}, tuple(elements)))
+                _print_history(run, node, history, everything)
     return 0
 
 
-def _list_history(run: Invocation, node: Node, history: Element, everything: bool) -> Iterator[Element]:
+def _print_history(run: Invocation, node: Node, history: Element, everything: bool) -> None:
     resource = next((leaf for leaf in run.cluster.leaves() if history.id in (leaf.id, leaf.history_name)), None)
     if resource is not None and run.resource_id in ("", history.id):
         operations = sort_by_age([read_entry(operation) for operation in history.all("lrm_rsc_op")])
@@ -111,7 +97,6 @@ def _list_history(run: Invocation, node: Node, history: Element, everything: boo
             return
         for operation in operations[max(start, 0) :]:
             _format_operation(run, resource, node, operation)
-            yield _build_operation_element(run, resource, node, operation)
 
 
 def _format_operation(run: Invocation, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
@@ -123,22 +108,6 @@ def _format_operation(run: Invocation, resource: Primitive, node: Node, operatio
         facts += f", last-rc-change='{changed}', exec={max(operation.exec_ms, 0)}ms"
     status = describe_execution_status(operation.status, run.dialect)
     run.out(f"{format_primitive(resource, bare)}: {key} ({facts}): {status}")
-
-
-def _build_operation_element(run: Invocation, resource: Primitive, node: Node, operation: HistoryEntry) -> Element:
-    attributes = {
-        "op": operation.operation_key or operation.id,
-        "node": node.name,
-        "call": str(operation.call_id),
-        "rc": str(operation.rc),
-        "status": describe_execution_status(operation.status, run.dialect),
-        "rsc": resource.name,
-        "agent": format_agent(resource, run.dialect).strip("()"),
-    }
-    if operation.last_rc_change >= 0:
-        attributes["last-rc-change"] = run.context.format_ctime(operation.last_rc_change)
-        attributes["exec-time"] = str(max(operation.exec_ms, 0))
-    return Element("operation", attributes)
 
 
 def query_xml(run: Invocation, *, raw: bool) -> int:
@@ -153,10 +122,6 @@ def query_xml(run: Invocation, *, raw: bool) -> int:
     text = write_xml(element if element is not None else resource.element)
     run.out("xml:" if run.dialect.uses_legacy_status_format else "Resource XML:")
     run.context.out(text)
-    shown = build_resource_element(resource, DisplayOptions(run.dialect, inactive=True), chosen=True)
-    written = Element("xml", {}, (Element(CDATA, {}, (), text),))
-    below = (written,) if shown is None else (shown, written)
-    run.parsed.content.append(Element("resource_config", {}, below))
     return 0
 
 
@@ -173,47 +138,35 @@ def show_why(run: Invocation) -> int:
     if run.resource_id:
         _show_why_one(run, run.require_resource(), node)
         return 0
-    elements = []
     if node is not None:
         for leaf in (leaf for resource in node.running for leaf in resource.leaves()):
             run.out(f"Resource {leaf.id} is running on host {node.name}")
-            attributes = {"id": leaf.id, "running": "true", "host": node.name}
-            elements.append(Element("resource", attributes, (_print_reasons(run, leaf),)))
+            _print_reasons(run, leaf)
     else:
         for resource in run.cluster.resources:
             active = bool(list_active_nodes(resource))
             run.out(f"Resource {resource.id} is {'running' if active else 'not running'}")
-            attributes = {"id": resource.id, "running": format_boolean(active)}
-            elements.append(Element("resource", attributes, (_print_reasons(run, resource),)))
-    run.parsed.content.append(Element("reason", {}, (Element("resources", {}, tuple(elements)),)))
+            _print_reasons(run, resource)
     return 0
 
 
 def _show_why_one(run: Invocation, resource: Resource, node: Node | None) -> None:
     places = [place for place, _ in list_locations(resource)] or list_active_nodes(resource)
-    attributes = {"running": format_boolean(bool(places))}
     if node is not None:
         run.out(f"Resource {resource.id} is {'' if node in places else 'not '}running on host {node.name}")
-        attributes = {"running_on": node.name} if node in places else {}
     else:
         run.out(f"Resource {resource.id} is {'' if places else 'not '}running")
-    run.parsed.content.append(Element("reason", attributes, (_print_reasons(run, resource),)))
+    _print_reasons(run, resource)
 
 
-def _print_reasons(run: Invocation, resource: Resource) -> Element:
+def _print_reasons(run: Invocation, resource: Resource) -> None:
     """Print the settings that keep a resource stopped or unmanaged, labeled with its outermost ancestor's name."""
     name = resource.top.configured_id
-    facts = {"id": name}
     if Role.parse(resource.meta.get("target-role", "")) is Role.STOPPED:
         run.out(f"Configuration specifies '{name}' should remain stopped")
-        facts["remain_stopped"] = "true"
     if not (resource.managed or resource.blocked or resource.maintenance or resource.removed):
         run.out(f"Configuration prevents cluster from stopping or starting unmanaged '{name}'")
-        facts["unmanaged"] = "true"
     print_shutdown_lock(run, resource)
-    if resource.lock_node is not None:
-        facts["locked-to"] = resource.lock_node.name
-    return Element("check", facts)
 
 
 def print_shutdown_lock(run: Invocation, resource: Resource) -> None:
@@ -225,22 +178,21 @@ def print_shutdown_lock(run: Invocation, resource: Resource) -> None:
 _STANDARDS = ("ocf", "lsb", "service", "systemd", "stonith")
 
 
-def _print_list(run: Invocation, names: list[str], tag: str, attributes: dict[str, str], item: str) -> int:
+def _print_list(run: Invocation, names: list[str]) -> int:
     for name in names:
         run.out(name)
-    run.parsed.content.append(Element(tag, attributes, tuple(Element(item, {}, (), name) for name in names)))
     return 0
 
 
 def list_standards(run: Invocation) -> int:
     """List the standards (classes) of agents (``--list-standards``)."""
-    return _print_list(run, list(_STANDARDS), "list", {"name": "standards", "count": str(len(_STANDARDS))}, "item")
+    return _print_list(run, list(_STANDARDS))
 
 
 def list_providers(run: Invocation) -> int:
     """List the providers of OCF agents (``--list-ocf-providers``)."""
     names = sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")})
-    return _print_list(run, names, "providers", {"standard": "ocf"}, "provider")
+    return _print_list(run, names)
 
 
 def list_agents(run: Invocation) -> int:
@@ -253,8 +205,7 @@ def list_agents(run: Invocation) -> int:
         raise ToolError(
             f"crm_resource: No agents found for {description}\nError performing operation: Error occurred", 1
         )
-    attributes = {"standard": standard} | ({"provider": provider} if provider else {})
-    return _print_list(run, sorted({name.split(":")[-1] for name in names}), "agents", attributes, "agent")
+    return _print_list(run, sorted({name.split(":")[-1] for name in names}))
 
 
 def list_alternatives(run: Invocation) -> int:
@@ -265,7 +216,7 @@ def list_alternatives(run: Invocation) -> int:
         raise ToolError(
             f"crm_resource: No OCF providers found for {wanted}\nError performing operation: No such object", NO_OBJECT
         )
-    return _print_list(run, names, "providers", {"for": wanted}, "provider")
+    return _print_list(run, names)
 
 
 def show_metadata(run: Invocation) -> int:
@@ -277,8 +228,6 @@ def show_metadata(run: Invocation) -> int:
     if not type_ or (standard == "ocf" and not provider):
         raise ToolError(f"crm_resource: '{specification}' is not a valid agent specification{ending}", NO_OBJECT)
     if text := query_script_metadata(specification):
-        if run.parsed.get("output-as") == "xml":
-            raise Unsupported("--show-metadata with XML output", "command", "show-metadata")
         run.out(text.removesuffix("\n"))
         return 0
     if text is None and (standard != "ocf" or specification in list_agent_names()):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 
-from hasim.core.cib import Element, Unsupported
+from hasim.core.cib import Unsupported
 from hasim.core.cib.duration import parse_duration
 from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.graph import format_meta_attributes
@@ -63,12 +63,11 @@ def execute(run: Invocation, command: str) -> int:
         agent = _make_call_from_resource(run, run.require_resource(), command)
     given = parse_overrides(run)
     agent.parameters.update(given | level)
-    if run.parsed.get("output-as") != "xml":
-        about = f" for '{agent.resource}'" if agent.resource else ""
-        for name, value in given.items():
-            run.out(f"Overriding the cluster configuration{about} with '{name}' = '{value}'")
+    about = f" for '{agent.resource}'" if agent.resource else ""
+    for name, value in given.items():
+        run.out(f"Overriding the cluster configuration{about} with '{name}' = '{value}'")
     done = _call_agent(run, agent, _ACTIONS.get(command, command.removeprefix("force-")))
-    _print_result(run, agent, command, done, given)
+    _print_result(run, agent, command, done)
     if done.rc and not run.dialect.uses_legacy_messages:
         raise ToolError(f"crm_resource: Error performing operation: {describe_exit_status(done.rc)}", done.rc)
     return done.rc
@@ -182,12 +181,9 @@ def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
         call = call.resume(outcome)
 
 
-def _print_result(run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str]) -> None:
+def _print_result(run: Invocation, agent: _AgentCall, command: str, done: ActionResult) -> None:
     if run.dialect.uses_legacy_messages:
         _print_legacy_result(run, agent, _ACTIONS.get(command, command.removeprefix("force-")), done)
-        return
-    run.parsed.content.append(_build_result_element(run, agent, command, done, given))
-    if run.parsed.get("output-as") == "xml":
         return
     about = f" for {agent.resource}" if agent.resource else ""
     head = f"Operation {command}{about} ({agent.name})"
@@ -210,25 +206,3 @@ def _print_legacy_result(run: Invocation, agent: _AgentCall, action: str, done: 
         for source, text in (("stdout", done.stdout), ("stderr", done.stderr)):
             for line in text.splitlines():
                 run.out(f" >  {source}: {line}")
-
-
-def _build_result_element(
-    run: Invocation, agent: _AgentCall, command: str, done: ActionResult, given: dict[str, str]
-) -> Element:
-    about = {"rsc": agent.resource} if agent.resource else {}
-    attributes = {"action": command, "class": agent.standard, "type": agent.type, **about}
-    if agent.provider:
-        attributes["provider"] = agent.provider
-    status = {
-        "code": str(done.rc),
-        "message": describe_agent_exit(done.rc, run.dialect),
-        "execution_code": str(done.status),
-        "execution_message": describe_execution_status(done.status, run.dialect),
-        **({"reason": done.reason} if done.reason else {}),
-    }
-    changed = (Element("override", {"name": name, "value": value, **about}) for name, value in given.items())
-    below = [Element("overrides", {}, tuple(changed)), Element("agent-status", status)]
-    sources = (("stdout", done.stdout), ("stderr", done.stderr))
-    if output := tuple(Element("output", {"source": source}, (), text) for source, text in sources if text):
-        below.append(Element("command", {"code": str(done.rc)}, output))
-    return Element("resource-agent-action", attributes, tuple(below))

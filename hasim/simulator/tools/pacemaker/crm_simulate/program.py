@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from hasim.core.cib import Cib, CibError, Element, Unsupported
+from hasim.core.cib import Cib, CibError, Unsupported
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.cib.dates import parse_date
 from hasim.core.cib.schema.enumerations import find_invalid_values
@@ -31,12 +31,6 @@ from hasim.simulator.tools.common.working_set import has_legacy_failures
 from hasim.simulator.tools.pacemaker.crm_simulate import text_output
 from hasim.simulator.tools.pacemaker.crm_simulate.graph_output import render_transition_dot, render_transition_xml
 from hasim.simulator.tools.pacemaker.crm_simulate.options import TOOL, SimulateOptions
-from hasim.simulator.tools.pacemaker.crm_simulate.xml_output import (
-    build_actions_element,
-    build_modifications_element,
-    build_status_element,
-    build_steps_element,
-)
 
 _ERROR, _UNIMPLEMENTED, _USAGE, _NO_INPUT, _UNREADABLE, _NOT_FOUND = 1, 3, 64, 66, 78, 105
 # The Unix times of the start of year 1 and the end of year 9999
@@ -50,13 +44,13 @@ def crm_simulate(context: ProgramContext, parsed: ParsedArgs) -> int:
     The exit status is 1 for an incomplete transition, 66 for missing input, 78 for invalid input, and 105 for an
     unknown node.
     """
-    return _run(context, SimulateOptions.from_parsed(parsed), parsed.content)
+    return _run(context, SimulateOptions.from_parsed(parsed))
 
 
-def _run(context: ProgramContext, options: SimulateOptions, content: list[Element]) -> int:
+def _run(context: ProgramContext, options: SimulateOptions) -> int:
     profile = options.get_last("profile")
     if profile is not None:
-        return _profile(context, options, profile, content)
+        return _profile(context, options, profile)
     try:
         cib = _read(context, options)
     except FileNotFoundError as error:
@@ -68,7 +62,7 @@ def _run(context: ProgramContext, options: SimulateOptions, content: list[Elemen
     # The real tool tries every schema from the named one onward.
     if (cib.root.get("validate-with") or "none") != "none" and (errors := list(find_invalid_values(cib.root, None))):
         return context.fail("\n".join(errors), _UNREADABLE)
-    return _Simulation(context, options, cib, content).run()
+    return _Simulation(context, options, cib).run()
 
 
 def _read(context: ProgramContext, options: SimulateOptions) -> Cib:
@@ -81,19 +75,19 @@ def _read(context: ProgramContext, options: SimulateOptions) -> Cib:
     return context.cluster.query() if options.source == "live-check" else Cib.parse(context.stdin)
 
 
-def _profile(context: ProgramContext, options: SimulateOptions, folder: str, content: list[Element]) -> int:
+def _profile(context: ProgramContext, options: SimulateOptions, folder: str) -> int:
     """Run the scheduler `--repeat` times on each XML file in a directory, and print the elapsed times."""
     path = context.resolve_path(folder)
     if not context.files.is_dir(path):
         return context.fail(f"crm_simulate: Could not read {folder}", _NO_INPUT)
     repeats = max(1, parse_integer(options.get_last("repeat")) or 1)
-    status, timings = 0, []
+    status = 0
     context.out("Timings:\n")
     for name in context.files.listdir(path):
         if not name.endswith(".xml"):
             continue
         context.out(f"  * Testing {folder.rstrip('/')}/{name} ...")
-        simulation = _Simulation(context, options, Cib.parse(context.files.read(f"{path}/{name}")), [])
+        simulation = _Simulation(context, options, Cib.parse(context.files.read(f"{path}/{name}")))
         begin = context.now
         try:
             for _ in range(repeats):
@@ -104,8 +98,6 @@ def _profile(context: ProgramContext, options: SimulateOptions, folder: str, con
             continue
         duration = context.now - begin
         context.out(f" {duration:.2f} secs\n")
-        timings.append(Element("timing", {"file": f"{folder.rstrip('/')}/{name}", "duration": f"{duration:f}"}))
-    content.append(Element("timings", {}, tuple(timings)))
     return status
 
 
@@ -116,8 +108,6 @@ class _Simulation:
     context: ProgramContext
     options: SimulateOptions
     cib: Cib
-    content: list[Element]
-    """The elements of the XML output."""
 
     @property
     def quiet(self) -> bool:
@@ -136,7 +126,6 @@ class _Simulation:
             except UnknownNodeError as error:
                 return self.context.fail(f"crm_simulate: Unknown node: {error}", _NOT_FOUND)
             self._print_list("Performing Requested Modifications", injected.items)
-            self.content.append(build_modifications_element(injected.changes))
             for problem in injected.problems:
                 self.context.err(problem + "\n")
             self.cib = injected.cib
@@ -208,8 +197,6 @@ class _Simulation:
         )
         lines = text_output.format_status(cluster, shown, self.context.format_ctime)
         self._print([*([""] if spaced else []), f"{title}:", *lines])
-        name = "cluster_status" if pending else "revised_cluster_status"
-        self.content.append(build_status_element(name, cluster, shown, self.context))
 
     # Files
 
@@ -241,7 +228,6 @@ class _Simulation:
         self._save("save-graph", render_transition_xml(decision.graph))
         self._save("save-dotfile", render_transition_dot(decision, all_actions=self.options.has("all-actions")))
         self._print_list("Transition Summary", format_summary(decision.summary))
-        self.content.append(build_actions_element(decision.summary, self.context))
         if self.options.simulates:
             return self._execute(decision)
         self._save_cib(self.cib)
@@ -253,13 +239,6 @@ class _Simulation:
             return
         rows = list(text_output.collect_score_rows(decision, scores=scores, utilization=utilization))
         lines = [text_output.format_score_row(row) for row in rows]
-        if not scores:
-            name = "utilizations"
-        elif utilization:
-            name = "allocations_utilizations"
-        else:
-            name = "allocations"
-        self.content.append(Element(name, {}, tuple(text_output.build_score_element(row) for row in rows)))
         if self.quiet:
             self.context.out("".join(f"{line}\n" for line in ["", *lines]))
             return
@@ -282,7 +261,6 @@ class _Simulation:
         self._print(["", "Executing Cluster Transition:"])
         for line, is_item in text_output.format_steps(played.steps):
             self._print([f"  * {line}" if is_item else line])
-        self.content.append(build_steps_element(played.steps))
         if not played.complete:
             self.context.err("Transition failed: terminated\n")
             self.context.err("An invalid transition was produced\n")

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from hasim.core.cib import Dialect, Element
-from hasim.core.cib.score import format_score
+from hasim.core.cib import Dialect
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.decision import Decision
@@ -148,18 +147,3 @@ def format_score_row(row: Row) -> str:
     if isinstance(row, CapacityRow):
         return f"{row.comment}: {row.node} capacity:{amounts}"
     return f"{_ASSIGN_LABEL}: {row.resource} utilization on {row.node}:{amounts}"
-
-
-def build_score_element(row: Row) -> Element:
-    """Return the XML element of a row."""
-    if isinstance(row, ScoreRecord):
-        score = format_score(row.score)
-        if row.function:
-            weight = {"function": row.function, "node": row.node, "score": score, "id": row.resource}
-            return Element("node_weight", weight)
-        node = {"node": row.node} if row.node else {}
-        return Element("promotion_score", {"id": row.resource, "score": score, **node})
-    below = tuple(Element(name, {}, (), str(value)) for name, value in row.amounts.items())
-    if isinstance(row, CapacityRow):
-        return Element("capacity", {"node": row.node, "comment": row.comment}, below)
-    return Element("utilization", {"resource": row.resource, "node": row.node, "function": _ASSIGN_LABEL}, below)

@@ -16,7 +16,6 @@ from hasim.simulator.tools.pacemaker.status_format.labels import (
 
 Clock = Callable[[float], str]
 
-_PENDING = 193
 _DONE = 0
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping, Sequence
 
 from hasim.simulator.stack.corosync.conf import ConfSection
@@ -26,12 +25,11 @@ from hasim.simulator.tools.pcs.cluster.pcsd_client import run_on_node, select_re
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.config_text import indent_lines
 from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError
-from hasim.simulator.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.simulator.tools.pcs.invocation import Invocation
 
 OPTION_PREFIXES = {"compression": "knet_compression_", "crypto": "crypto_"}
 _OFFLINE_ONLY_OPTIONS = ("ip_version", "netmtu")
 """Transport options that can only be changed while Corosync is stopped."""
-_FORMATS = ("text", "cmd", "json")
 Options = dict[str, str]
 
 
@@ -94,21 +92,10 @@ def _get_addresses(node: ConfSection) -> dict[str, str]:
 
 @command("cluster config show", "", options="--corosync_conf --output-format", default_of="cluster config", nargs=0)
 def show(run: Invocation, words: list[str]) -> None:
-    """Show the Corosync options as text, as JSON, or as the command that creates the cluster."""
-    form = run.options.get("--output-format", "text")
-    if form not in _FORMATS:
-        known = format_quoted_list(_FORMATS)
-        raise PcsUsageError(f"Unknown value '{form}' for '--output-format' option. Supported values are: {known}")
+    """Show the Corosync options."""
     tree = read_conf(run)
     device = next((device for quorum in tree.all("quorum") for device in quorum.all("device")), None)
-    if form == "cmd":
-        if device is not None:
-            run.warn("Quorum device configuration detected but not yet supported by this command.")
-        run.out(" \\\n".join(_format_commands(tree)))
-    elif form == "json":
-        run.out(json.dumps(_format_json(tree, device)))
-    else:
-        run.out("\n".join(_format_text(tree, device)))
+    run.out("\n".join(_format_text(tree, device)))
 
 
 def _format_labeled(label: str, options: Mapping[str, str]) -> list[str]:
@@ -151,22 +138,6 @@ def _get_device_options(device: ConfSection) -> tuple[Options, Options, Options]
     return dict(model.keys), generic, dict(device.first("heuristics").keys)
 
 
-def _format_commands(tree: ConfSection) -> list[str]:
-    parts = _group_options(tree)
-    lines = [f"pcs cluster setup {_get_totem_options(tree, 'cluster_name')}"]
-    for node in sorted(list_node_sections(tree), key=lambda node_section: node_section.keys.get("nodeid", "")):
-        lines.append(
-            " ".join([f"  {get_node_name(node)}", *(f"addr={address}" for address in _get_addresses(node).values())])
-        )
-    lines += ["  transport", f"  {get_transport(tree)}", *indent_lines(_format_words(parts["transport"]))]
-    for _, options in sorted(get_links(tree).items()):
-        lines += indent_lines(_format_words(options, "link"))
-    for name in ("compression", "crypto"):
-        lines += indent_lines(_format_words(parts[name], name))
-    lines += [*_format_words(parts["totem"], "totem"), *_format_words(parts["quorum"], "quorum")]
-    return lines if _get_totem_options(tree, "cluster_uuid") else [*lines, "  --no-cluster-uuid"]
-
-
 def list_setup_options(tree: ConfSection) -> list[str]:
     """Return the words that follow the nodes in `pcs cluster setup`, or none if the file has pcs's defaults."""
     parts = _group_options(tree)
@@ -184,46 +155,6 @@ def list_setup_options(tree: ConfSection) -> list[str]:
 def _format_words(options: Mapping[str, str], keyword: str = "") -> list[str]:
     pairs = indent_lines(f"{name}={value}" for name, value in sorted(options.items()))
     return indent_lines([*([keyword] if keyword else []), *pairs]) if pairs else []
-
-
-def _format_json(tree: ConfSection, device: ConfSection | None) -> dict[str, object]:
-    parts = _group_options(tree)
-    device_data: dict[str, object] | None = None
-    if device is not None:
-        model, generic, heuristics = _get_device_options(device)
-        device_data = {
-            "model": device.keys.get("model", ""),
-            "model_options": model,
-            "generic_options": generic,
-            "heuristics_options": heuristics,
-        }
-    return {
-        "cluster_name": _get_totem_options(tree, "cluster_name"),
-        "cluster_uuid": _get_totem_options(tree, "cluster_uuid") or None,
-        "transport": get_transport(tree).upper(),
-        "totem_options": parts["totem"],
-        "transport_options": parts["transport"],
-        "compression_options": parts["compression"],
-        "crypto_options": parts["crypto"],
-        "nodes": [_describe_node(node_section) for node_section in list_node_sections(tree)],
-        "links_options": get_links(tree),
-        "quorum_options": parts["quorum"],
-        "quorum_device": device_data,
-    }
-
-
-def _describe_node(node: ConfSection) -> dict[str, object]:
-    addresses = [
-        {"addr": address, "link": number, "type": _get_address_type(address)}
-        for number, address in _get_addresses(node).items()
-    ]
-    return {"name": get_node_name(node), "nodeid": node.keys.get("nodeid"), "addrs": addresses}
-
-
-def _get_address_type(address: str) -> str:
-    if ":" in address:
-        return "IPv6"
-    return "IPv4" if address.replace(".", "").isdecimal() else "FQDN"
 
 
 @command(

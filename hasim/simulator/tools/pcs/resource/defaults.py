@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
+from datetime import UTC, datetime
 
 from hasim.core.cib import Cib, Element, Unsupported
+from hasim.core.cib.dates import add_period, parse_date
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import update_nvset
 from hasim.simulator.tools.pcs.command_registry import command
@@ -24,8 +27,7 @@ _OPTIONS = ("id", "score")
 _ALLOWED = {"rsc_defaults": ("rsc_expression",), "op_defaults": ("rsc_expression", "op_expression", "expression")}
 """The expression tags, other than dates, that rules may contain in each section."""
 _EXPIRED = "expired"
-_STATES = {110: _EXPIRED, 111: "not yet in effect"}
-"""Maps each crm_rule exit status to the note that is shown on a rule."""
+_NOT_YET_IN_EFFECT = "not yet in effect"
 _PATHS = (
     ("resource defaults", "rsc_defaults"),
     ("resource op defaults", "op_defaults"),
@@ -74,8 +76,10 @@ def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: b
     Sets whose rule has expired are included only if `expired` is true. Rules are evaluated only if `check` is true.
     """
 
+    now = datetime.fromtimestamp(int(run.context.now), run.context.timezone)
+
     def state(rule: Element) -> str:
-        return _STATES.get(run.run_program("crm_rule", "--check", "--rule", rule.id)[0], "") if check else ""
+        return _describe_validity(rule, now) if check else ""
 
     nvsets = _list_sets(run.cib, section)
     if not nvsets:
@@ -91,6 +95,43 @@ def format_defaults(run: Invocation, section: str, *, with_ids: bool, expired: b
         for nvset in shown
         for line in format_nvset("Meta Attrs", nvset, with_ids=with_ids, pair_ids=pair_ids, state=state)
     ]
+
+
+def _describe_validity(rule: Element, now: datetime) -> str:
+    """Return a note if the rule has exactly one date expression, and its period is in the past or the future."""
+    dates = [element for element in rule.walk() if element.tag == "date_expression"]
+    if len(dates) != 1:
+        return ""
+    specification = dates[0].first("date_spec")
+    if specification is not None:
+        return _describe_years(specification, now)
+    return _describe_period(dates[0], now)
+
+
+def _describe_period(expression: Element, now: datetime) -> str:
+    start = parse_date(expression.get("start"), now.tzinfo or UTC)
+    end = parse_date(expression.get("end"), now.tzinfo or UTC)
+    duration = expression.first("duration")
+    if end is None and start is not None and duration is not None:
+        end = add_period(start, duration)
+    operation = expression.get("operation")
+    if operation == "gt":
+        return "" if start is not None and now > start else _NOT_YET_IN_EFFECT
+    if operation == "lt":
+        return "" if end is not None and now < end else _EXPIRED
+    if start is not None and now < start:
+        return _NOT_YET_IN_EFFECT
+    return _EXPIRED if end is not None and now > end else ""
+
+
+def _describe_years(specification: Element, now: datetime) -> str:
+    years = specification.get("years") or ""
+    numbers = [int(year) for year in re.findall(r"\d+", years)]
+    if not numbers or specification.get("moon") is not None:
+        return ""
+    if now.year < numbers[0]:
+        return _NOT_YET_IN_EFFECT
+    return _EXPIRED if now.year > numbers[-1] and not years.endswith("-") else ""
 
 
 @_register_for_all_kinds("update", "<name>=<value>...", "-f")

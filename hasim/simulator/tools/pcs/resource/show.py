@@ -3,20 +3,29 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.tools.pcs.arguments import parse_allowed_assignments
-from hasim.simulator.tools.pcs.command_registry import command
+from hasim.simulator.tools.pcs.command_registry import command, register_unsupported
 from hasim.simulator.tools.pcs.config_text import find_container, format_resource
 from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError
-from hasim.simulator.tools.pcs.invocation import Invocation, format_quoted_list
+from hasim.simulator.tools.pcs.invocation import Invocation
 from hasim.simulator.tools.pcs.lookup import find_parent
 from hasim.simulator.tools.pcs.releases import PcsRelease
-from hasim.simulator.tools.pcs.resource.output_formats import ResourceSelection, format_commands, format_json
 
 _LABELS = {True: "stonith device", False: "resource"}
-_FORMATS = ("text", "cmd", "json")
+
+
+@dataclass(frozen=True, slots=True)
+class ResourceSelection:
+    """The resources to print, by kind."""
+
+    primitives: Sequence[Element]
+    groups: Sequence[Element]
+    clones: Sequence[Element]
+    bundles: Sequence[Element]
 
 
 def format_config(run: Invocation, *, stonith: bool) -> list[str]:
@@ -72,7 +81,6 @@ def _select_by_id(run: Invocation, chosen: ResourceSelection, ids: Sequence[str]
 
 def show_config(run: Invocation, ids: Sequence[str], *, stonith: bool) -> None:
     """Print the configuration of the given resources or fence devices, or of all of them if `ids` is empty."""
-    form = run.options.get("--output-format", "text")
     chosen = _select_all(run.cib, stonith)
     for bundle in chosen.bundles:
         if find_container(bundle) is None:
@@ -82,23 +90,8 @@ def show_config(run: Invocation, ids: Sequence[str], *, stonith: bool) -> None:
             )
     if ids:
         chosen = _select_by_id(run, chosen, ids, _LABELS[stonith])
-    if form not in _FORMATS:
-        raise PcsUsageError(
-            f"Unknown value '{form}' for '--output-format' option. Supported values are: {format_quoted_list(_FORMATS)}"
-        )
-    if form == "cmd":
-        for bundle in chosen.bundles:
-            if find_container(bundle) is None:
-                run.warn(
-                    f"Bundle resource '{bundle.id}' uses unsupported container type, therefore pcs is unable to create "
-                    "it. The resource will be omitted."
-                )
-        text = format_commands(chosen)
-    elif form == "json":
-        text = format_json(chosen)
-    else:
-        tops = {element.id for element in run.cib.resources.walk() if stonith or find_parent(run.cib, element) is None}
-        text = "\n".join(_format_selection(run, chosen, lambda element: element.id in (ids or tops)))
+    tops = {element.id for element in run.cib.resources.walk() if stonith or find_parent(run.cib, element) is None}
+    text = "\n".join(_format_selection(run, chosen, lambda element: element.id in (ids or tops)))
     if text:
         run.out(text)
 
@@ -173,3 +166,6 @@ def _register_removed_show(noun: str) -> None:
 
 _register_removed_show("resource")
 _register_removed_show("stonith")
+
+
+register_unsupported("resource relations", "Show the relations of a resource as a tree.", "-f --full")

@@ -103,12 +103,8 @@ def delete_device_op(run: Invocation, words: list[str]) -> None:
 @command("stonith config", "[<stonith id>...]", options="-f --output-format")
 def show_device_config(run: Invocation, words: list[str]) -> None:
     """Show the configuration of fence devices."""
-    as_text = run.options.get("--output-format", "text") == "text"
-    if not as_text:
-        run.warn("Only 'text' output format is supported for stonith levels")
     show_config(run, words, stonith=True)
-    if as_text:
-        _show_levels(run)
+    _show_levels(run)
 
 
 @command("stonith status", "[<stonith id>] [node=<node>]", options="-f --hide-inactive", default_of="stonith")
