@@ -349,7 +349,7 @@ def test_tickets_survive_import_and_dc_election() -> None:
 
 @pytest.mark.parametrize("line", ["pcs acl enable", "pcs tag update t add a"])
 def test_script_continues_after_unsupported_command(line: str) -> None:
-    cib, failed = run_script(f"pcs resource create a Dummy\n{line}\npcs resource create b Dummy")
+    cib, failed = run_script(f"pcs resource create a systemd:a\n{line}\npcs resource create b systemd:b")
     assert [resource.id for resource in cib.resources.children] == ["a", "b"]
     (failure,) = failed
     assert failure.startswith(line)

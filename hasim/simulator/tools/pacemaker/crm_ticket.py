@@ -133,7 +133,7 @@ def _collect_changes(parsed: ParsedArgs) -> dict[str, str]:
     fixed = {"grant": ("granted", "true"), "revoke": ("granted", "false")}
     fixed |= {"standby": ("standby", "true"), "activate": ("standby", "false")}
     changes: dict[str, str] = {}
-    for name, value in parsed.given:
+    for name, _ in parsed.given:
         if name in fixed:
             attribute, wanted = fixed[name]
             changes[attribute] = wanted

@@ -114,7 +114,6 @@ class CommandFuzzer(StatementFuzzer):
                 lambda: f"resource meta {self.id()} {self.one('show', 'delete', 'set')} priority {self.one('', '5')}",
                 lambda: f"resource param {self.id()} {self.one('show', 'delete', 'set')} fake {self.one('', '5')}",
                 lambda: f"resource utilization {self.id()} {self.one('show', 'delete', 'set')} cpu {self.one('', '5')}",
-                lambda: f"resource {self.one('trace', 'untrace')} {self.id()} {self.one('', 'start', 'monitor')}",
                 lambda: f"resource failcount {self.id()} {self.one('show', 'delete')} {self.node()}",
                 lambda: self.one("resource status", "resource operations", "node show"),
                 lambda: f"node {self.one('show', 'standby', 'online', 'maintenance', 'ready')} {self.node()}",

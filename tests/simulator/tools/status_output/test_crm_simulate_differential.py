@@ -1,7 +1,7 @@
 """Tests that crm_simulate matches the real 2.1.5 on injected changes.
 
-The comparison covers the exit status, the resulting CIB, the transition graph (each action with its ID, attributes,
-and inputs), and the complete XML output. Text output and scores are excluded, because hasim follows a later release.
+The comparison covers the exit status, the resulting CIB, and the transition graph (each action with its ID, attributes,
+and inputs). Text output and scores are excluded, because hasim follows a later release.
 """
 
 from __future__ import annotations

@@ -50,11 +50,6 @@ ID_SUFFIXES: dict[str, str] = load_toml("crmsh")["id-suffixes"]
 """The suffix that each element type appends to its parent's ID to form its own ID."""
 
 
-def is_container(element: Element) -> bool:
-    """Return whether the element is a resource that contains resources."""
-    return element.tag in CONTAINER_TAGS
-
-
 def list_child_resources(element: Element) -> list[Element]:
     """Return the direct members of a container."""
     return element.all(*CHILD_TAGS)
