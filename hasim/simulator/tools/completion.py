@@ -240,12 +240,12 @@ def _complete_tool(known: ToolSpec, words: list[str], word: str, source: NodeCom
     """Complete an option of a low-level tool, or the value of the option before the cursor."""
     option = _find_pending_option(known, words)
     if option is not None:
-        yield from (Completion(text, kind) for text, kind in _iter_option_values(option, word, source))
+        yield from (Completion(text, kind) for text, kind in _iter_option_values(known, option, word, source))
     elif word.startswith("--") and "=" in word:
         spelling, _, begun = word.partition("=")
         given = next((option for option in known.options if spelling[2:] in option.spellings), None)
         if given is not None:
-            for text, kind in _iter_option_values(given, begun, source):
+            for text, kind in _iter_option_values(known, given, begun, source):
                 yield Completion(f"{spelling}={text}", kind)
     elif word.startswith("-"):
         yield from _complete_options(known)
@@ -273,7 +273,9 @@ def _find_pending_option(known: ToolSpec, words: list[str]) -> Option | None:
     return match if match is not None and match.takes is OptionArity.VALUE else None
 
 
-def _iter_option_values(option: Option, word: str, source: NodeCompletionSource) -> Iterator[tuple[str, str]]:
+def _iter_option_values(
+    known: ToolSpec, option: Option, word: str, source: NodeCompletionSource
+) -> Iterator[tuple[str, str]]:
     """Yield (text, kind) for the values that an option can take."""
     if option.name == "resource":
         yield from ((name, "name") for name in source.list_resources())
@@ -282,7 +284,7 @@ def _iter_option_values(option: Option, word: str, source: NodeCompletionSource)
     elif option.name in _TICKET_OPTIONS:
         yield from ((name, "name") for name in source.list_tickets())
     elif option.name in _WORDS:
-        yield from ((text, "value") for text in _WORDS[option.name])
+        yield from ((text, "value") for text in _WORDS[option.name] if text not in known.refused_forms)
     elif "file" in option.name or option.name.startswith("save") or option.name in ("original", "new", "patch"):
         yield from ((path, "path") for path in source.iter_paths(word))
 

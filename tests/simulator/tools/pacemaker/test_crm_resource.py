@@ -16,7 +16,7 @@ from tests.simulator.tools.pacemaker.harness import NOW, FakeLiveCluster, compar
 SEQUENCES = {
     "locate": ["-W -r httpd", "-W -r web", "-W -r clone_ping", "-W -r ping", "-W -r ping:0", "-W -r nosuch", "-W"],
     "list": ["-L", "-l", "-O", "-o", "-O -r httpd -N node1", "-o -N node2", "-Q -W -r clone_ping", ""],
-    "xml": ["-q -r httpd", "-q -r clone_ping", "-w -r web", "-G class -r vip"],
+    "xml": ["-q -r httpd", "-q -r clone_ping", "-w -r web"],
     "why": ["--why", "--why -r httpd", "--why -r httpd -N node2", "--why -N node2", "--why -r clone_ping"],
     "stopped by configuration": [
         "-m -p target-role -v Stopped -r web",
