@@ -122,7 +122,7 @@ def list_promoted_instances(resource: Resource) -> list[Resource]:
     return [child for child in resource.children if child.current_role is Role.PROMOTED]
 
 
-COMMANDS_WITH_OPERANDS = (*("validate", "force-demote", "force-stop", "force-start", "force-promote", "force-check"),)
+COMMANDS_WITH_OPERANDS = ("validate", "force-demote", "force-stop", "force-start", "force-promote", "force-check")
 """The commands that accept ``name=value`` operands."""
 
 
