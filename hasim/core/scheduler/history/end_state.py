@@ -93,7 +93,7 @@ def _apply_on_fail(state: HistoryState, on_fail: OnFail) -> None:
             resource.managed = False
             resource.blocked = True
         case OnFail.BAN:
-            ban(resource, node, CauseKind.FAILURE, detail=CauseDetail.of("on-fail", on_fail="migrate"))
+            ban(resource, node, CauseKind.FAILURE, detail=CauseDetail.of("on-fail", response="migrate"))
         case OnFail.STOP:
             resource.next_role = Role.STOPPED
         case OnFail.RESTART if resource.role > Role.STOPPED:
