@@ -89,7 +89,6 @@ def _create_instance_actions(plan: ActionPlan, clone: Resource) -> tuple[Action,
         _update_instance_state(child, state)
     start = get_pseudo_action(plan, clone, "start", optional=not state.starting, runnable=True)
     running = get_pseudo_action(plan, clone, "running", optional=not state.starting, runnable=False)
-    # With this priority, an action still fires after a failure has aborted the transition.
     running.priority = INFINITY
     if state.active or state.starting:
         running.flags |= RUNNABLE

@@ -210,7 +210,7 @@ def _remap_result(state: HistoryState, result: RecordedResult, expired: bool) ->
 def _remap_by_exit_status(state: HistoryState, result: RecordedResult, expired: bool) -> None:
     """Grade an exit status as a success, or as an error that is soft (retry), hard (this node), or fatal (all nodes).
 
-    A probe only asks for the state, so it succeeds whether it finds the resource started, stopped, or promoted.
+    A probe may find the resource started, stopped, or promoted. It fails if a promoted instance is merely started.
     """
     resource = state.resource
     match result.rc:
@@ -291,7 +291,7 @@ def _update_role(state: HistoryState, result: RecordedResult, rc: int) -> None:
         resource.role = Role.STOPPED
         ends_failure = False
     elif rc == AgentStatus.NOT_RUNNING:
-        pass  # `_remap_by_exit_status` has already set the role.
+        pass  # If the resource really was stopped, `_remap_by_exit_status` has set the role.
     elif task in ("start", "migrate_from"):
         resource.role = Role.STARTED
     elif task == "stop":

@@ -75,7 +75,7 @@ def unpack_failed_migration(resource: Primitive, node: Node, failed: HistoryEntr
         return
     # It is unknown how far the migration got, so the resource may be active at both ends.
     resource.role = Role.STARTED
-    # The other end counts as active unless its history is empty (a probe will tell) or has a newer state.
+    # The other end counts as active if it is online, and its history has a result but no newer state.
     if failed.operation == "migrate_to":
         arrival = _find_migration_step(cluster, resource, target, "migrate_from", source, successful=True)
         is_known = _has_known_result(cluster, resource, target)

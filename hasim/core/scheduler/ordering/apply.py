@@ -249,7 +249,7 @@ def _drop_invalid_edges(plan: ActionPlan) -> None:
 
 def _is_invalid_edge(edge: OrderingEdge, action: Action, resource: Resource) -> bool:
     """Return whether an edge would make an action wait for something that in turn depends on it."""
-    # A launcher cannot wait for an action inside the guest node that it provides.
+    # Only an edge with GUEST_ALLOWED may make a launcher wait for an action inside its guest node.
     if resource.launched and edge.action.resource is not None and not edge.flags & GUEST_ALLOWED:
         node = edge.action.node
         if node is not None and node.connection is not None and node.connection in resource.launched:

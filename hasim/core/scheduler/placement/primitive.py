@@ -123,11 +123,10 @@ def _choose_best_entry(resource: Primitive, prefer: Node | None) -> ScoreEntry |
     if preferred is not None and preferred.node.available and preferred.score >= max(best.score, 0):
         return preferred
     is_unique_instance = isinstance(resource.parent, Clone) and resource.parent.unique
-    # A tie at a positive score keeps the resource where it is. At 0, the node with fewer resources wins.
+    # A tie at a positive score keeps the resource where it is. At 0, the ranking alone decides.
     if not is_unique_instance and best.score > 0 and best.node.available:
         best = _keep_current(best, ranked, current)
         if best.score >= INFINITY and current is not None and current.available:
-            # INFINITY absorbs stickiness and all other preferences, so such a tie is worth a log message.
             count = sum(entry.score == best.score and entry.node.available for entry in ranked)
             if count > 1:
                 resource.cluster.diagnostics.append(TieDiagnostic(resource, best.node, count))

@@ -111,7 +111,7 @@ class StonithResource(ResourceAgent):
 
 
 def _build_failure(call: AgentCall, result: FenceResult) -> ActionResult:
-    """Return the result of a failed query. The fence agent's error is not an exit reason, unless it is missing."""
+    """Return the result of a failed query. Only a missing fence agent can produce an exit reason."""
     observation = Observation("error", result.reason.rstrip(".!"))
     if call.sim.dialect.explains_missing_agents and is_fence_agent_missing(call.sim, call.node, call.request.type):
         return ActionResult(ERROR, result.reason, result.after, ExecutionStatus.NOT_INSTALLED, observation=observation)

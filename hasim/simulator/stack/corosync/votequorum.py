@@ -32,7 +32,7 @@ def recalculate_quorum(
     total = count_votes(corosync, members, ids) + (count_device_votes(corosync) if corosync.has_device_vote else 0)
     if not conf.provider or not conf.votes:
         return replace(corosync, members=members, total=total, quorate=False)
-    # Joining nodes can raise the expected votes, but lost nodes do not lower them.
+    # Joining nodes can raise the expected votes, but by default, lost nodes do not lower them.
     expected = max(corosync.expected or conf.votes, total)
     if conf.allow_downscale and orderly and corosync.quorate and len(members) < len(corosync.members):
         lost_votes = corosync.total - total

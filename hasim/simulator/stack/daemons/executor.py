@@ -44,7 +44,7 @@ from hasim.util.fast_replace import replace
 CANCELED = 1
 """The execution status of a canceled operation. `ExecutionStatus` has the others."""
 NO_CALL_ID = -1
-"""The call ID of an operation that no executor has accepted."""
+"""The call ID in a pending history entry, and of an operation that no executor has accepted."""
 INSUFFICIENT_PRIVILEGES = 4
 """The exit status if the agent file is not executable."""
 KILL_DELAY_MS = 3

@@ -296,7 +296,7 @@ def fire(sim: Simulation, event: ScheduledEvent[events.GraphExecutionDue]) -> No
 
 
 def _is_post_notification(synapse: Synapse) -> bool:
-    """Return whether a synapse notifies clone instances of a completed action. Only those have infinite priority."""
+    """Return whether a synapse notifies clone instances of a completed action."""
     return synapse.priority >= INFINITY and all(action.operation == "notify" for action in synapse.actions)
 
 
@@ -393,7 +393,7 @@ _MIGRATIONS = ("migrate_to", "migrate_from")
 
 
 def _is_throttled(run: ActiveTransition, counts: _ActionCounts, limits: _ActionLimits, action: GraphAction) -> bool:
-    """Return whether batch-limit or the node's limits delay this operation. A limit below 1 does not apply."""
+    """Return whether batch-limit or the node's limits delay this operation."""
     if action.kind != "rsc_op":
         return False
     batch_limit = parse_integer(run.graph.attributes.get("batch-limit")) or 0

@@ -208,7 +208,7 @@ def _start_attempt(sim: Simulation, operation: FenceOperation) -> None:
         _handle_failure(sim, operation, "No such device")
         return
     delay_ms = RETRY_DELAY_MS if operation.attempt else 0
-    # The configured delays apply once per operation, and never to unfencing.
+    # The fencer's own delays apply once per operation, and never to unfencing.
     if not operation.attempt and not operation.delayed and attempt.action != "on" and operation.allows_delays:
         delay_ms = operation.delay + device.delay(operation.target, operation.id)
     operation = replace(operation, attempt=operation.attempt + 1, delegate=attempt.peer, delayed=True)
