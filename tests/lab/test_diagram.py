@@ -9,10 +9,12 @@ from docs.generators.diagrams import MOMENTS, run_large_cluster, run_lesson, sho
 
 pytestmark = pytest.mark.browser
 
-MEASURE = """() => {
+MEASURE = """(mayScroll) => {
   const view = document.querySelector(".hasim-viewport").getBoundingClientRect();
   const diagram = document.querySelector(".hasim-diagram");
   const outside = [...diagram.querySelectorAll("div, span")].filter((element) => {
+    // A crowded card scrolls by design. How far its content extends depends on the installed fonts.
+    if (mayScroll && element.parentElement.closest(".overflowing > [tabindex]")) return false;
     const { width, top, bottom, left, right } = element.getBoundingClientRect();
     return width && Math.max(view.top - top, bottom - view.bottom, view.left - left, right - view.right) > 1;
   }).map((element) => element.className);
@@ -32,9 +34,9 @@ def test_diagram_fits_and_shows_expected_labels(page: Any, tmp_path: Path, monke
     scenes = [(run_lesson(MOMENTS[name]), words) for name, words in SUBJECTS.items()]
     scenes.append((run_large_cluster(16, 100), ("node16", "web1", "mail20")))
     for traits, words in scenes:
-        for size in ((560, 300), (640, 420)):
+        for size, may_scroll in (((560, 300), True), ((640, 420), False)):
             show_scene(page, traits, size)
-            result = page.evaluate(MEASURE)
+            result = page.evaluate(MEASURE, may_scroll)
             assert not result["outside"]
             assert result["size"] >= 8.5
         assert [word for word in words if word not in result["text"]] == []
