@@ -70,6 +70,13 @@ def _run(context: NodeContext, options: ParsedOptions, config: str) -> int:
         return 0 if dirty else 2
     if not options.has("x", "u"):
         return 0
+    return _synchronize(context, options, peers, dirty, records)
+
+
+def _synchronize(
+    context: NodeContext, options: ParsedOptions, peers: list[str], dirty: list[str], records: dict[str, str]
+) -> int:
+    """Copy the dirty files to every peer. Those that fail stay dirty."""
     log = context.err if "v" in options else lambda _: None
     log("".join(f"Marking file as dirty: {path}\n" for path in dirty))
     failed: list[str] = []

@@ -11,6 +11,7 @@ from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.printf import unescape
 from hasim.simulator.linux.programs.program_base import (
     CommandUsageError,
+    ParsedOptions,
     command,
     getopt,
     parse_integer,
@@ -199,16 +200,7 @@ def xargs(context: MachineContext, arguments: list[str]) -> int:
     if parsed.get("I"):
         runs = [[word.replace(parsed.get("I"), line) for word in words] for line in split_lines(context.stdin) if line]
     else:
-        separator = "\0" if "0" in parsed else unescape(parsed.get("d"))
-        if separator:
-            items = context.stdin.removesuffix(separator).split(separator) if context.stdin else []
-        else:
-            items, fault = _split_items(context.stdin)
-        if "L" in parsed:
-            raise Unsupported("xargs -L")
-        size = parse_integer("xargs", parsed.get("n") or str(len(items) or 1), "invalid number for -n option") or 1
-        groups = [items[i : i + size] for i in range(0, len(items), size)] or ([] if "r" in parsed or fault else [[]])
-        groups = groups[: len(items) // size] if fault else groups
+        groups, fault = _group_items(parsed, context.stdin)
         runs = [[*words, *group] for group in groups]
     status = 0
     for run in runs:
@@ -216,6 +208,25 @@ def xargs(context: MachineContext, arguments: list[str]) -> int:
             context.err(" ".join(run) + "\n")
         status = 123 if context.execute(run, "") else status
     return context.fail(f"xargs: {fault}") if fault else status
+
+
+def _group_items(parsed: ParsedOptions, text: str) -> tuple[list[list[str]], str]:
+    """Return the arguments for each command that xargs runs, and the error that ended its input, if any."""
+    fault = ""
+    separator = "\0" if "0" in parsed else unescape(parsed.get("d"))
+    if separator:
+        items = text.removesuffix(separator).split(separator) if text else []
+    else:
+        items, fault = _split_items(text)
+    if "L" in parsed:
+        raise Unsupported("xargs -L")
+    size = parse_integer("xargs", parsed.get("n") or str(len(items) or 1), "invalid number for -n option") or 1
+    groups = [items[i : i + size] for i in range(0, len(items), size)]
+    if fault:
+        return groups[: len(items) // size], fault
+    if not groups and "r" not in parsed:
+        groups = [[]]
+    return groups, ""
 
 
 @command("bash")
@@ -307,15 +318,7 @@ def seq(context: MachineContext, arguments: list[str]) -> int:
     """Print a sequence of numbers (``seq [-w] [-s SEPARATOR] [-f FORMAT] [FIRST [STEP]] LAST``)."""
     begin = next((n for n, word in enumerate(arguments) if re.match(r"-[.\d]", word)), len(arguments))
     parsed = getopt("seq", arguments[:begin], "ws:f:", ("equal-width", "separator=", "format="), permute=False)
-    words = parsed.operands + arguments[begin:]
-    numbers = [_parse_number(word) for word in words]
-    if not 1 <= len(numbers) <= 3:
-        raise CommandUsageError(f"seq: extra operand '{words[3]}'{_TRY}" if numbers else f"seq: missing operand{_TRY}")
-    first = numbers[0] if len(numbers) > 1 else Decimal(1)
-    step = numbers[1] if len(numbers) > 2 else Decimal(1)
-    last = numbers[-1]
-    if not step:
-        raise CommandUsageError(f"seq: invalid Zero increment value: '{words[1]}'{_TRY}")
+    first, step, last = _parse_sequence(parsed.operands + arguments[begin:])
     count = max(int((last - first) / step) + 1, 0) if (last - first) / step >= 0 else 0
     places = max(_count_decimals(first), _count_decimals(step))
     width = max(len(f"{value:.{places}f}") for value in (first, last)) if parsed.has("w", "equal-width") else 0
@@ -330,6 +333,18 @@ def seq(context: MachineContext, arguments: list[str]) -> int:
     separator = parsed.get("s") or parsed.get("separator", "\n")
     context.out(separator.join(formatted) + "\n" if formatted else "")
     return 0
+
+
+def _parse_sequence(words: list[str]) -> tuple[Decimal, Decimal, Decimal]:
+    """Parse ``[FIRST [STEP]] LAST``."""
+    numbers = [_parse_number(word) for word in words]
+    if not 1 <= len(numbers) <= 3:
+        raise CommandUsageError(f"seq: extra operand '{words[3]}'{_TRY}" if numbers else f"seq: missing operand{_TRY}")
+    first = numbers[0] if len(numbers) > 1 else Decimal(1)
+    step = numbers[1] if len(numbers) > 2 else Decimal(1)
+    if not step:
+        raise CommandUsageError(f"seq: invalid Zero increment value: '{words[1]}'{_TRY}")
+    return first, step, numbers[-1]
 
 
 def _parse_number(text: str) -> Decimal:

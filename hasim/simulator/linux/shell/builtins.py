@@ -55,37 +55,45 @@ def _cd(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) 
 
 @builtin("export", "declare", "typeset", "local", "readonly")
 def _declare(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
-    state, status, verb = shell.state, 0, arguments[0]
+    state, verb = shell.state, arguments[0]
     if verb == "local" and not shell.saved:
         return _report_error(shell, streams, "local: can only be used in a function")
     letters = "".join(argument[1:] for argument in arguments[1:] if argument.startswith("-"))
-    is_local = bool(shell.saved) and verb in ("local", "declare", "typeset") and "g" not in letters
-    is_readonly = verb == "readonly" or "r" in letters
-    if set(letters) - set("xpngr-") or ("n" in letters and verb != "export") or (is_readonly and not state.is_script):
+    letters += {"readonly": "r", "export": "x"}.get(verb, "")
+    supported = "xpngr-" if verb == "export" else "xpgr-"
+    if set(letters) - set(supported) or ("r" in letters and not state.is_script):
         raise UnsupportedSyntaxError(" ".join(arguments[:2]))
     names = [argument for argument in arguments[1:] if not argument.startswith("-")]
     if not names:
         for name in sorted(state.exported & state.variables.keys()):
             streams.out(f'declare -x {name}="{state.variables[name]}"\n')
+    status = 0
     for argument in names:
-        name, equals, value = argument.partition("=")
-        if not _NAME.fullmatch(name):
-            status = _report_error(shell, streams, f"{verb}: `{argument}': not a valid identifier")
-            continue
-        if name in state.readonly and (equals or is_local):
-            status = _report_error(shell, streams, f"{name}: readonly variable")
-            continue
-        if is_local and name not in shell.saved[-1]:
-            shell.saved[-1][name] = state.variables.pop(name, None)
-        if equals:
-            state.assign(name, value)
-        if is_readonly:
-            state.readonly |= {name}
-        if "n" in letters:
-            state.exported.discard(name)
-        elif verb == "export" or "x" in letters:
-            state.exported.add(name)
+        if problem := _declare_variable(shell, verb, letters, argument):
+            status = _report_error(shell, streams, problem)
     return status
+
+
+def _declare_variable(shell: ShellInterpreter, verb: str, letters: str, argument: str) -> str:
+    """Declare ``NAME[=VALUE]`` with the options in `letters`, and return an error message or ""."""
+    state = shell.state
+    is_local = bool(shell.saved) and verb in ("local", "declare", "typeset") and "g" not in letters
+    name, equals, value = argument.partition("=")
+    if not _NAME.fullmatch(name):
+        return f"{verb}: `{argument}': not a valid identifier"
+    if name in state.readonly and (equals or is_local):
+        return f"{name}: readonly variable"
+    if is_local and name not in shell.saved[-1]:
+        shell.saved[-1][name] = state.variables.pop(name, None)
+    if equals:
+        state.assign(name, value)
+    if "r" in letters:
+        state.readonly |= {name}
+    if "n" in letters:
+        state.exported.discard(name)
+    elif "x" in letters:
+        state.exported.add(name)
+    return ""
 
 
 @builtin("unset")
@@ -374,10 +382,14 @@ def _getopts(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
     letter, rest, problem = word[offset], word[offset + 1 :], ""
     if letter == ":" or letter not in letters:
         problem = "illegal option"
-    elif f"{letter}:" in letters and (rest or index < len(words)):
-        variables["OPTARG"], index, rest = rest or words[index], index + (not rest), ""
     elif f"{letter}:" in letters:
-        problem = "option requires an argument"
+        if rest:
+            variables["OPTARG"], rest = rest, ""
+        elif index < len(words):
+            variables["OPTARG"] = words[index]
+            index += 1
+        else:
+            problem = "option requires an argument"
     if rest:
         variables[f"getopts {index}"] = str(offset + 1)
     variables.update({name: "?" if problem else letter, "OPTIND": str(index + (not rest))})

@@ -162,22 +162,30 @@ def _build_resource(section: Statement, common: Sequence[Statement], machine: Ma
     if hosts and not own:
         return None
     statements = [*(item for item in body if item not in hosts), *own]
-    declared = _select(statements, "volume")
-    volumes = tuple(
-        _build_volume(number, [*statements, *_merge_bodies([item for item in declared if item.words[-1] == number])])
-        for number in sorted({item.words[-1] for item in declared}) or ["0"]
-    )
+    volumes = tuple(_iter_volumes(statements))
     settings = list(_iter_settings([*common, *statements]))
     addresses = [words for words in settings if words[0] == "address" or (words[0] == "host" and is_local(*words[1:2]))]
-    ports = [port for words in addresses if is_number(port := words[-1].rpartition(":")[2])]
     return DrbdResource(
         section.words[-1],
         volumes,
         tuple(name for host in hosts for name in host.words[1:] if not is_local(name)),
-        int(ports[-1]) if ports else _DEFAULT_PORT,
+        _find_port(addresses),
         {words[0]: " ".join(words[1:]) or "yes" for words in settings},
         section,
     )
+
+
+def _iter_volumes(statements: Sequence[Statement]) -> Iterator[DrbdVolume]:
+    """Yield the declared volumes of a resource, or else its implicit volume 0."""
+    declared = _select(statements, "volume")
+    for number in sorted({item.words[-1] for item in declared}) or ["0"]:
+        own = _merge_bodies([item for item in declared if item.words[-1] == number])
+        yield _build_volume(number, [*statements, *own])
+
+
+def _find_port(addresses: Sequence[Sequence[str]]) -> int:
+    ports = [port for words in addresses if is_number(port := words[-1].rpartition(":")[2])]
+    return int(ports[-1]) if ports else _DEFAULT_PORT
 
 
 def read_resources(machine: Machine) -> dict[str, DrbdResource]:

@@ -128,15 +128,18 @@ class CrmGenerator(HighLevelGenerator):
         if old is None or new is None or not set(old.attributes) <= set(new.attributes):
             return self._fall_back(change)
         changed = {name: text for name, text in new.attributes.items() if old.get(name) != text and name != "id"}
-        task, interval = old.get("name") or "", old.get("interval") or ""
-        if old.id != f"{change.resource}-{task}-{interval}":
-            path = f"{change.resource}.{task}"
-            resource = self.get_resource(change.resource)
-            if sum(descendant.tag == "op" and descendant.get("name") == task for descendant in resource.walk()) != 1:
-                return self._fall_back(change)
-        else:
-            path = f"{change.resource}.{task}.{interval}"
+        path = self._find_operation_path(change.resource, old)
+        if not path:
+            return self._fall_back(change)
         return [make_command("crm", "configure", "set", f"{path}.{name}", text) for name, text in changed.items()]
+
+    def _find_operation_path(self, resource: str, operation: Element) -> str:
+        """Return the path of an operation for ``crm configure set``, or "" if it would be ambiguous."""
+        task, interval = operation.get("name") or "", operation.get("interval") or ""
+        if operation.id == f"{resource}-{task}-{interval}":
+            return f"{resource}.{task}.{interval}"
+        count = sum(item.tag == "op" and item.get("name") == task for item in self.get_resource(resource).walk())
+        return f"{resource}.{task}" if count == 1 else ""
 
     def _create(self, change: changes.ObjectCreation) -> list[ShellCommand]:
         move_or_ban = match_move_or_ban(self.cib, change)

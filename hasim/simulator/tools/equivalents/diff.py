@@ -217,10 +217,8 @@ def _diff_resources(old: Element, new: Element) -> list[Change] | None:
     """Return the resource changes, or None if a resource moved between containers in an unsupported way."""
     theirs, ours = _index_by_id(old), _index_by_id(new)
     inside_now = {child.id: child for top in ours.values() for child in top.all(*_MEMBERS)}
-    inside_before = {child.id for top in theirs.values() for child in top.all(*_MEMBERS)}
     first: list[Change] = []
     inner: list[Change] = []
-    last: list[Change] = []
     for id, element in theirs.items():
         if id in ours or id in inside_now:
             target = ours.get(id) or inside_now[id]
@@ -232,18 +230,28 @@ def _diff_resources(old: Element, new: Element) -> list[Change] | None:
                 inner += _diff_resource(child, ours[child.id])
         else:
             first.append(ObjectDeletion("resources", element))
+    last = _list_creations(theirs, ours)
+    if last is None or _is_moved(first, new) or _is_moved(last, old):
+        return None
+    return [*first, *inner, *last]
+
+
+def _list_creations(theirs: dict[str, Element], ours: dict[str, Element]) -> list[Change] | None:
+    """Return the changes that add what only `ours` has, or None if a new container has both old and new members."""
+    inside_before = {child.id for top in theirs.values() for child in top.all(*_MEMBERS)}
+    creations: list[Change] = []
     for id, element in ours.items():
         if id in theirs or id in inside_before:
             continue
         members = element.all(*_MEMBERS)
         known = [child.id in theirs for child in members]
         if members and all(known):
-            last.append(ContainerCreation(element))
+            creations.append(ContainerCreation(element))
         elif any(known):
             return None
         else:
-            last.append(ObjectCreation("resources", element))
-    return None if _is_moved(first, new) or _is_moved(last, old) else [*first, *inner, *last]
+            creations.append(ObjectCreation("resources", element))
+    return creations
 
 
 def _list_deleted_members(old: Element, new: Element, resources: Element) -> list[Change]:

@@ -56,32 +56,38 @@ def _build_primitive_commands(element: Element) -> list[ShellCommand] | None:
     allowed = {"id", "class", "provider", "type"}
     sets = {tag: _format_values(element, tag) for tag in SET_TAGS}
     operations = [operation for holder in element.all("operations") for operation in holder.all("op")]
-    plain = not any(operation.children for operation in operations) and not any(
-        block.attributes for block in element.all("operations")
-    )
-    if set(element.attributes) - allowed or any(values is None for values in sets.values()) or not plain:
+    has_nested_sets = any(operation.children for operation in operations)
+    has_named_block = any(block.attributes for block in element.all("operations"))
+    if set(element.attributes) - allowed or None in sets.values() or has_nested_sets or has_named_block:
         return None
-    name = ":".join(text for text in (element.get("class"), element.get("provider"), element.get("type")) if text)
-    stonith = element.get("class") == "stonith"
-    parameters = sets["instance_attributes"] or {}
-    words = (
-        ["pcs", "stonith", "create", element.id, element.get("type") or ""]
-        if stonith
-        else ["pcs", "resource", "create", element.id, name]
+    creation = _build_create_command(
+        element, sets["instance_attributes"] or {}, sets["meta_attributes"] or {}, operations
     )
+    return [creation, *_iter_fixup_commands(element, sets["utilization"] or {}, operations)]
+
+
+def _build_create_command(
+    element: Element, parameters: Mapping[str, str], meta: Mapping[str, str], operations: Sequence[Element]
+) -> ShellCommand:
+    is_stonith = element.get("class") == "stonith"
+    if is_stonith:
+        words = ["pcs", "stonith", "create", element.id, element.get("type") or ""]
+    else:
+        name = ":".join(text for text in (element.get("class"), element.get("provider"), element.get("type")) if text)
+        words = ["pcs", "resource", "create", element.id, name]
     words += [f"{key}={value}" for key, value in parameters.items()]
     for operation in operations:
         words += ["op", operation.get("name") or "", *format_assignments(operation, without=("name",))]
-    meta = [f"{key}={value}" for key, value in (sets["meta_attributes"] or {}).items()]
-    words += ["meta", *meta] if meta else []
+    if meta:
+        words += ["meta", *(f"{key}={value}" for key, value in meta.items())]
+    if not is_stonith:
+        words.append("--no-default-ops")
     agent = get_resource_agent(element)
-    required = (
-        [parameter.name for parameter in agent.parameters.values() if parameter.required] if agent is not None else []
-    )
-    good = has_parameters(agent, list(parameters)) and all(name in parameters for name in required)
-    words += ["--no-default-ops"] if not stonith else []
-    commands = [make_command(*words, *([] if good else ["--force"]))]
-    return commands + list(_iter_fixup_commands(element, sets["utilization"] or {}, operations))
+    known = agent.parameters.values() if agent is not None else ()
+    lacks_required = any(parameter.required and parameter.name not in parameters for parameter in known)
+    if lacks_required or not has_parameters(agent, list(parameters)):
+        words.append("--force")
+    return make_command(*words)
 
 
 def _iter_fixup_commands(

@@ -52,9 +52,7 @@ def split_options(arguments: Sequence[str], release: PcsRelease) -> tuple[dict[s
     given = [argument if not argument.startswith("--wait=") else "--wait" for argument in arguments]
     seconds = [argument.removeprefix("--wait=") for argument in arguments if argument.startswith("--wait=")]
     numbers = [] if "--" in given else _find_number_positions(given)
-    known = list_options(release)
-    short = "".join(option.short + ":" * (option.takes is _VALUE) for option in known if option.short)
-    long = [option.long + "=" * (option.takes is _VALUE) for option in known if option.long]
+    short, long = _build_getopt_syntax(release)
     pairs, words = getopt.gnu_getopt(
         [f"\0{argument}" if at in numbers else argument for at, argument in enumerate(given)], short, long
     )
@@ -65,6 +63,14 @@ def split_options(arguments: Sequence[str], release: PcsRelease) -> tuple[dict[s
             raise PcsError(f"{spelling} can only be used once")
         options[name] = seconds[-1] if name == "--wait" and seconds else value
     return options, [argument.removeprefix("\0") for argument in words]
+
+
+def _build_getopt_syntax(release: PcsRelease) -> tuple[str, list[str]]:
+    """Return the short and the long options in the notation of getopt."""
+    known = list_options(release)
+    short = "".join(option.short + ":" * (option.takes is _VALUE) for option in known if option.short)
+    long = [option.long + "=" * (option.takes is _VALUE) for option in known if option.long]
+    return short, long
 
 
 def find_negative_numbers(arguments: Sequence[str]) -> list[str]:

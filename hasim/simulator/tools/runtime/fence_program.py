@@ -47,8 +47,7 @@ _POWERED_OFF = 2
 def run_fence_agent(host: MachineHost, name: str, arguments: Sequence[str], streams: CommandStreams) -> int:
     """Run a fence agent's status, list, monitor, validate-all, on, off or reboot action, and return its exit status."""
     if {"-h", "--help"} & set(arguments):
-        options = (f"   -{letter}, --{option.replace('_', '-')}=VALUE\n" for letter, option in _SHORT_OPTIONS.items())
-        streams.out(f"Usage:\n\t{name} [options]\nOptions that hasim accepts:\n{''.join(options)}")
+        streams.out(_format_help(name))
         return 0
     agent, parameters = find_fence_agent(name, host.sim.stub_agents), _parse_options(name, arguments)
     action, plug = parameters.get("action", "reboot").lower(), parameters.get("plug") or parameters.get("port", "")
@@ -76,14 +75,27 @@ def run_fence_agent(host: MachineHost, name: str, arguments: Sequence[str], stre
         streams.out(_format_list(host, name, agent, call, with_status=action == "list-status"))
     if action in ("monitor", "list", "list-status"):
         return 0
+    return _run_power_action(host, name, agent, call, action, streams)
+
+
+def _format_help(name: str) -> str:
+    options = (f"   -{letter}, --{option.replace('_', '-')}=VALUE\n" for letter, option in _SHORT_OPTIONS.items())
+    return f"Usage:\n\t{name} [options]\nOptions that hasim accepts:\n{''.join(options)}"
+
+
+def _run_power_action(
+    host: MachineHost, name: str, agent: FenceAgent, call: FenceCall, action: str, streams: CommandStreams
+) -> int:
+    """Report or switch the power of the machine that a call refers to."""
+    dependency, _ = classify_agent(name)
     victim = agent.find_victim(call)
-    if not victim and isinstance(agent, StubFenceAgent) and (plug or dependency is FenceDependency.BMC):
+    if not victim and isinstance(agent, StubFenceAgent) and (call.plug or dependency is FenceDependency.BMC):
         raise Unsupported(f"a machine that is neither a node name nor in the pcmk_host_map of a {name} device")
-    if not victim and plug and agent.no_plug != NO_PLUG:
+    if not victim and call.plug and agent.no_plug != NO_PLUG:
         streams.err(format_errors([agent.no_plug, USAGE_HINT], to_local_time(host.sim.now, host.sim.timezone)))
         return 1
     if not victim:
-        streams.err(f"{NO_PLUG if plug else 'Failed: You have to enter plug number or machine identification'}\n")
+        streams.err(f"{NO_PLUG if call.plug else 'Failed: You have to enter plug number or machine identification'}\n")
         return 1
     if action == "status":
         is_off = host.sim.machines[victim].power is PowerState.OFF

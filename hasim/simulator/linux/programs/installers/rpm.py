@@ -151,12 +151,8 @@ def _install(context: MachineContext, parsed: ParsedOptions) -> int:
         raise CommandUsageError(f"\tpackage {selection.present[0].full_name} is already installed")
     candidates = (*selection.wanted, *selection.present)
     chosen = [package for package in candidates if "F" not in parsed or package.name in context.machine.packages]
-    available = {*context.machine.packages, *(package.name for package in chosen)}
-    for package in chosen:
-        missing = [need for need in package.requires if need not in available]
-        if missing and "nodeps" not in parsed:
-            needs = "".join(f"\t{need} is needed by {package.full_name}\n" for need in missing)
-            raise CommandUsageError(f"error: Failed dependencies:\n{needs.rstrip()}")
+    if "nodeps" not in parsed:
+        _check_dependencies(context, chosen)
     if "test" in parsed:
         return 0
     marks = "#" * 33 + " [100%]\n"
@@ -166,6 +162,15 @@ def _install(context: MachineContext, parsed: ParsedOptions) -> int:
             context.out(f"   {number}:{package.name + '-' + package.version:<32} {marks}")
     transaction.install_packages(context, chosen)
     return 0
+
+
+def _check_dependencies(context: MachineContext, chosen: list[Package]) -> None:
+    available = {*context.machine.packages, *(package.name for package in chosen)}
+    for package in chosen:
+        missing = [need for need in package.requires if need not in available]
+        if missing:
+            needs = "".join(f"\t{need} is needed by {package.full_name}\n" for need in missing)
+            raise CommandUsageError(f"error: Failed dependencies:\n{needs.rstrip()}")
 
 
 def _erase(context: MachineContext, parsed: ParsedOptions) -> int:

@@ -89,23 +89,19 @@ def select_packages(context: MachineContext, offered: Sequence[Package], operand
     selection, skipped = PackageSelection(), []
     catalog = list_catalog(context)
     for operand in operands:
-        name = operand
-        is_file = "://" in operand or operand.endswith((".rpm", ".deb"))
-        if is_file:
-            name = _read_package_name(context, operand)
-        generic = (
-            name
-            if name in list_entries(context.machine.os, "foreign_names")
-            else get_package_name(context.machine.os, name)
-        )
-        found = manager.find_newest(catalog if is_file else offered, generic) or list_installed(context, [name])
+        name, candidates = operand, offered
+        if "://" in operand or operand.endswith((".rpm", ".deb")):
+            name, candidates = _read_package_name(context, operand), catalog
+        is_foreign = name in list_entries(context.machine.os, "foreign_names")
+        generic = name if is_foreign else get_package_name(context.machine.os, name)
+        found = manager.find_newest(candidates, generic) or list_installed(context, [name])
         if _REPOSITORY_PACKAGE.fullmatch(name) and not any(
             package.repository == "file" for package in catalog if package.name == name
         ):
             context.report_no_effect(name, kind="repository")
         elif not found and (not name or _is_mistake(context, name)):
             selection.missing.append(operand)
-        elif not found and not (found := _find_stand_in(context, catalog if is_file else offered, name)):
+        elif not found and not (found := _find_stand_in(context, candidates, name)):
             skipped.append(name)
         for package in found:
             group = selection.present if is_installed(context, package) else selection.wanted

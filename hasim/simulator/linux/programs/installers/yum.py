@@ -78,13 +78,7 @@ def _manage_packages(context: MachineContext, arguments: list[str], installer: s
     parsed = getopt(
         "yum", arguments, "yx:", _LONG, ignored=_IGNORED_OPTIONS, refused="version disableexcludes= downloadonly"
     )
-    verb, *names = parsed.operands or ["help"]
-    if verb == "module":
-        verb, *names = (name.partition(":")[0] for name in names)
-    elif verb in ("group", "groups"):
-        verb, names = f"group{names[0] if names else 'list'}", names[1:]
-    if verb in ("groupinstall", "groupremove"):
-        verb, names = verb.removeprefix("group"), [f"@{name}" for name in names]
+    verb, names = _split_verb(parsed.operands)
     if verb not in _VERBS:
         if verb.startswith("group") or verb in _UNSIMULATED_VERBS.split():
             raise Unsupported(f"{installer} {verb}")
@@ -95,6 +89,18 @@ def _manage_packages(context: MachineContext, arguments: list[str], installer: s
         return _VERBS[verb](call)
     except ValueError as error:
         return context.fail(str(error))
+
+
+def _split_verb(operands: list[str]) -> tuple[str, list[str]]:
+    """Return the verb and its names, rewriting a command for modules or groups as one for packages."""
+    verb, *names = operands or ["help"]
+    if verb == "module":
+        verb, *names = (name.partition(":")[0] for name in names)
+    elif verb in ("group", "groups"):
+        verb, names = f"group{names[0] if names else 'list'}", names[1:]
+    if verb in ("groupinstall", "groupremove"):
+        verb, names = verb.removeprefix("group"), [f"@{name}" for name in names]
+    return verb, names
 
 
 @command("repoquery")

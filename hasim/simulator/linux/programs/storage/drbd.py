@@ -9,7 +9,7 @@ from collections.abc import Callable
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.machine_context import MachineContext
-from hasim.simulator.linux.programs.program_base import CommandUsageError, command, getopt
+from hasim.simulator.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
 from hasim.simulator.linux.programs.storage.partitions import report_local_disk
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.linux.storage.device_paths import (
@@ -52,6 +52,11 @@ def drbdadm(context: MachineContext, arguments: list[str]) -> int:
         raise Unsupported(f"drbdadm {verb}")
     if verb not in _VERBS:
         raise CommandUsageError(f"drbdadm: Unknown command '{verb}'", 20)
+    return _run_verb(context, parsed, verb, names)
+
+
+def _run_verb(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
+    """Apply a drbdadm command to each resource, until it fails for one."""
     try:
         configured = read_resources(context.machine)
     except DrbdConfigError as error:

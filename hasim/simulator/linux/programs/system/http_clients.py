@@ -84,26 +84,21 @@ def curl(context: MachineContext, arguments: list[str]) -> int:
 
 def _curl_one(context: MachineContext, parsed: ParsedOptions, url: str) -> int:
     quiet = parsed.has("s", "silent") and not parsed.has("S", "show-error")
+    form = parsed.get("w") or parsed.get("write-out")
     host, port, answer = _fetch(context, url)
     if answer is None or isinstance(answer, ConnectFailure) or not answer.status:
         code, text = _describe_curl_error(context, parsed, host, port, answer)
         if not quiet:
             context.err(f"curl: ({code}) {text}\n")
-        if form := parsed.get("w") or parsed.get("write-out"):
+        if form:
             context.out(_expand_write_out(form, 0, 0))
         return code
     failed = answer.status >= 400 and parsed.has("f", "fail")
     if failed and not quiet:
         context.err(f"curl: (22) The requested URL returned error: {answer.status} {answer.reason}\n")
-    text = ""
     if parsed.has("v", "verbose"):
         context.err(f"* Connected to {host} port {port}\n< HTTP/1.1 {answer.status} {answer.reason}\n")
-    if parsed.has("I", "i", "head", "include"):
-        length = len(answer.body.encode())
-        text = f"HTTP/1.1 {answer.status} {answer.reason}\r\n"
-        text += f"Server: {answer.server}\r\n" if answer.server else ""
-        text += f"Content-Length: {length}\r\n"
-        text += f"Content-Type: {answer.kind}\r\n\r\n"
+    text = _format_headers(answer) if parsed.has("I", "i", "head", "include") else ""
     if not parsed.has("I", "head") and not failed:
         text += answer.body
     output = _get_file_name(url) if parsed.has("O", "remote-name") else parsed.get("o") or parsed.get("output")
@@ -111,9 +106,17 @@ def _curl_one(context: MachineContext, parsed: ParsedOptions, url: str) -> int:
         context.files.write(resolve_operand(context, output), text)
     else:
         context.out(text)
-    if form := parsed.get("w") or parsed.get("write-out"):
+    if form:
         context.out(_expand_write_out(form, answer.status, len(answer.body.encode())))
     return 22 if failed else 0
+
+
+def _format_headers(answer: HttpResponse) -> str:
+    server = f"Server: {answer.server}\r\n" if answer.server else ""
+    return (
+        f"HTTP/1.1 {answer.status} {answer.reason}\r\n{server}"
+        f"Content-Length: {len(answer.body.encode())}\r\nContent-Type: {answer.kind}\r\n\r\n"
+    )
 
 
 def _get_file_name(url: str) -> str:

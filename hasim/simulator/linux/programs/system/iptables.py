@@ -211,6 +211,14 @@ def _edit_ufw_rules(rules: list[FilterRule], words: list[str]) -> list[FilterRul
         if not 0 <= index < len(rules):
             raise CommandUsageError(f"ERROR: Could not find rule '{index + 1}'")
         return rules[:index] + rules[index + 1 :]
+    new = _parse_ufw_rule(words)
+    if verb == "delete":
+        return [rule for rule in rules if rule not in new]
+    return [*rules[:index], *(rule for rule in new if rule not in rules), *rules[index:]]
+
+
+def _parse_ufw_rule(words: list[str]) -> list[FilterRule]:
+    """Return one filter rule for each protocol that a ufw rule covers."""
     if not words or words[0] not in _UFW_TARGETS or "out" in words:
         raise Unsupported(f"ufw {' '.join(words)}")
     text = " ".join(words[1:]).partition(" comment ")[0]
@@ -222,12 +230,9 @@ def _edit_ufw_rules(rules: list[FilterRule], words: list[str]) -> list[FilterRul
     options += [word for key in "sd" if match[key] not in (None, "any") for word in (f"-{key}", match[key])]
     protocols = [protocol] if protocol else protocols or (["tcp", "udp"] if ports else [""])
     try:
-        new = [parse_rule([*options, "-p", name]) for name in protocols]
+        return [parse_rule([*options, "-p", name]) for name in protocols]
     except ValueError as error:
         raise CommandUsageError(f"ERROR: {error}") from None
-    if verb == "delete":
-        return [rule for rule in rules if rule not in new]
-    return [*rules[:index], *(rule for rule in new if rule not in rules), *rules[index:]]
 
 
 def _format_ufw_status(rules: list[FilterRule], is_numbered: bool) -> str:

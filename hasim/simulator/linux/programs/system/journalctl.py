@@ -67,17 +67,22 @@ def journalctl(context: MachineContext, arguments: list[str]) -> int:
 
     if parsed.has("f", "follow"):
         context.follow(render)
+    _print_entries(context, entries[::-1] if parsed.has("r", "reverse") else entries, is_quiet)
+    return 0
+
+
+def _print_entries(context: MachineContext, entries: list[tuple[str, str]], is_quiet: bool) -> None:
+    """Print (boot ID, line) pairs, with a separator between boots."""
     if context.dialect.has_systemd_219 and not is_quiet:
         start, end = (format_systemd_time(t, context.sim.timezone) for t in (context.sim.start, context.now))
         context.out(f"-- Logs begin at {start}, end at {end}. --\n")
     if not entries and not is_quiet:
         context.out("-- No entries --\n")
-    groups = groupby(reversed(entries) if parsed.has("r", "reverse") else entries, key=itemgetter(0))
+    groups = groupby(entries, key=itemgetter(0))
     for index, (boot_id, group) in enumerate(groups):
         if index and not is_quiet:
             context.out("-- Reboot --\n" if context.dialect.has_systemd_219 else f"-- Boot {boot_id} --\n")
         context.out("".join(f"{line}\n" for _, line in group))
-    return 0
 
 
 def _attach_boot_descriptors(arguments: list[str]) -> list[str]:

@@ -354,16 +354,20 @@ def _send_packets(context: MachineContext, parsed: ParsedOptions, host: str, add
         if deadline is not None:
             pause = min(pause, (deadline - context.sim.time) / 1000)
         context.wait(pause)
-    count = number
-    loss = 100 * (count - received) // count if count else 0
-    context.out(f"\n--- {host} ping statistics ---\n")
-    shown = f", +{errors} errors" if errors else ""
-    elapsed = context.sim.time - begin
-    context.out(f"{count} packets transmitted, {received} received{shown}, {loss}% packet loss, time {elapsed}ms\n")
+    context.out(_format_statistics(host, number, received, errors, context.sim.time - begin))
     if received:
         time = _format_round_trip(context, address)
         context.out(f"rtt min/avg/max/mdev = {time}/{time}/{time}/0.000 ms\n")
     return 0 if received else 1
+
+
+def _format_statistics(host: str, sent: int, received: int, errors: int, elapsed_ms: int) -> str:
+    loss = 100 * (sent - received) // sent if sent else 0
+    shown = f", +{errors} errors" if errors else ""
+    return (
+        f"\n--- {host} ping statistics ---\n"
+        f"{sent} packets transmitted, {received} received{shown}, {loss}% packet loss, time {elapsed_ms}ms\n"
+    )
 
 
 def _format_sender(context: MachineContext, address: str, is_numeric: bool) -> str:

@@ -190,21 +190,7 @@ def _read_pid_file(context: MachineContext, name: str, operand: str) -> int:
 
 
 def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) -> list[Process]:
-    advice = f"Try `{name} --help' for more information."
-    if not parsed.operands and not parsed.has("u", "P", "F", "pidfile"):
-        raise CommandUsageError(f"{name}: no matching criteria specified\n{advice}", 2)
-    if len(parsed.operands) > 1:
-        raise CommandUsageError(f"{name}: only one pattern can be provided\n{advice}", 2)
-    try:
-        pattern = re.compile(parsed.operands[0] if parsed.operands else "")
-    except re.error:
-        raise CommandUsageError(f"{name}: invalid regular expression", 2) from None
-    pattern_text = parsed.operands[0] if parsed.operands else ""
-    if len(pattern_text) > _COMM_LENGTH and not parsed.has("f", "full") and not context.dialect.has_centos_7_programs:
-        context.err(
-            f"{name}: pattern that searches for process name longer than {_COMM_LENGTH} characters will result in zero"
-        )
-        context.err(f" matches\nTry `{name} -f' option to match against the complete command line.\n")
+    pattern = _compile_pattern(context, name, parsed)
     pid_file = parsed.get("F") or parsed.get("pidfile")
     pid = _read_pid_file(context, name, pid_file) if pid_file else None
     matches = []
@@ -221,6 +207,29 @@ def _find_matching(context: MachineContext, name: str, parsed: ParsedOptions) ->
     if "n" in parsed:
         return matches[-1:]
     return matches[:1] if "o" in parsed else matches
+
+
+def _compile_pattern(context: MachineContext, name: str, parsed: ParsedOptions) -> re.Pattern[str]:
+    """Check the operands of pgrep or pkill, and return the pattern."""
+    advice = f"Try `{name} --help' for more information."
+    if not parsed.operands and not parsed.has("u", "P", "F", "pidfile"):
+        raise CommandUsageError(f"{name}: no matching criteria specified\n{advice}", 2)
+    if len(parsed.operands) > 1:
+        raise CommandUsageError(f"{name}: only one pattern can be provided\n{advice}", 2)
+    try:
+        pattern = re.compile(parsed.operands[0] if parsed.operands else "")
+    except re.error:
+        raise CommandUsageError(f"{name}: invalid regular expression", 2) from None
+    if (
+        len(pattern.pattern) > _COMM_LENGTH
+        and not parsed.has("f", "full")
+        and not context.dialect.has_centos_7_programs
+    ):
+        context.err(
+            f"{name}: pattern that searches for process name longer than {_COMM_LENGTH} characters will result in zero"
+        )
+        context.err(f" matches\nTry `{name} -f' option to match against the complete command line.\n")
+    return pattern
 
 
 @command("pgrep")

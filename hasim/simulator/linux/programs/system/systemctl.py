@@ -78,12 +78,11 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
         refused="no-legend plain H= M= o= output= user",
     )
     verb, *names = parsed.operands or ["list-units"]
-    action = _VERBS.get(verb)
     if verb in _NO_EFFECT_VERBS:
         return context.report_no_effect(f"systemctl {verb}")
     if verb in _UNSUPPORTED_VERBS.split():
         raise Unsupported(f"systemctl {verb}")
-    if action is None:
+    if verb not in _VERBS:
         if context.dialect.has_systemd_219:
             raise CommandUsageError(f"Unknown operation '{verb}'.")
         raise CommandUsageError(f"Unknown command verb {verb}.")
@@ -91,6 +90,17 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
         raise Unsupported(f"systemctl {verb} without a unit (name a unit, or use systemctl list-units)")
     if verb not in _WITHOUT_UNITS and not names:
         raise CommandUsageError("Too few arguments.")
+    units = _select_units(context, verb, names)
+    status = _VERBS[verb](context, parsed, verb, units) if units or not names else 0
+    if verb in _STARTING_VERBS or (verb == "enable" and "now" in parsed):
+        for process in context.machine.processes.by_pid.values():
+            if process.unit in units and isinstance(config := process.data.get("server"), ServerConfig):
+                context.err(config.notice)
+    return status
+
+
+def _select_units(context: MachineContext, verb: str, names: list[str]) -> list[str]:
+    """Return the simulated units among the names. Any other is reported as having no effect, or refused."""
     units = [_resolve_alias(context, unitfile.normalize_unit_name(name)) for name in names]
     unrelated = [name for name in units if _is_unrelated(context, name)]
     if verb == "stop" and _NETWORK_UNITS & set(unrelated):
@@ -105,12 +115,7 @@ def systemctl(context: MachineContext, arguments: list[str]) -> int:
     for name in units:
         if is_skipped_unit(context.machine, context.dialect, name):
             reject_skipped_package(context.machine, name)
-    status = action(context, parsed, verb, units) if units or not unrelated else 0
-    if verb in _STARTING_VERBS or (verb == "enable" and "now" in parsed):
-        for process in context.machine.processes.by_pid.values():
-            if process.unit in units and isinstance(config := process.data.get("server"), ServerConfig):
-                context.err(config.notice)
-    return status
+    return units
 
 
 def _resolve_alias(context: MachineContext, name: str) -> str:

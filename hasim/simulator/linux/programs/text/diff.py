@@ -87,10 +87,7 @@ def _compute_changes(old: list[str], new: list[str]) -> list[_Change]:
     while tail < min(len(old), len(new)) - head and old[-1 - tail] == new[-1 - tail]:
         tail += 1
     a, b = old[head : len(old) - tail], new[head : len(new) - tail]
-    table = [[0] * (len(b) + 1) for _ in range(len(a) + 1)]
-    for i in range(len(a) - 1, -1, -1):
-        for j in range(len(b) - 1, -1, -1):
-            table[i][j] = table[i + 1][j + 1] + 1 if a[i] == b[j] else max(table[i + 1][j], table[i][j + 1])
+    table = _measure_common_subsequences(a, b)
     changes: list[_Change] = []
     i = j = 0
     while i < len(a) or j < len(b):
@@ -105,6 +102,15 @@ def _compute_changes(old: list[str], new: list[str]) -> list[_Change]:
                 j += 1
         changes.append((start_i + head, i + head, start_j + head, j + head))
     return changes
+
+
+def _measure_common_subsequences(a: list[str], b: list[str]) -> list[list[int]]:
+    """Return the length of the longest common subsequence of ``a[i:]`` and ``b[j:]``, indexed by i and j."""
+    table = [[0] * (len(b) + 1) for _ in range(len(a) + 1)]
+    for i in range(len(a) - 1, -1, -1):
+        for j in range(len(b) - 1, -1, -1):
+            table[i][j] = table[i + 1][j + 1] + 1 if a[i] == b[j] else max(table[i + 1][j], table[i][j + 1])
+    return table
 
 
 def _print_normal(context: MachineContext, old: list[str], new: list[str], changes: list[_Change]) -> None:

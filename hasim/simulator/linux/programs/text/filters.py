@@ -320,12 +320,8 @@ def tr(context: MachineContext, arguments: list[str]) -> int:
         shown = parsed.operands[0]
         raise CommandUsageError(f"tr: missing operand after '{shown}'\nTwo strings must be given when translating.")
     inverted = parsed.has("c", "C", "complement")
-    table = (
-        {char: second[min(index, len(second) - 1)] for index, char in reversed(list(enumerate(first)))}
-        if second
-        else {}
-    )
-    squeezed = second if second else first
+    squeezed = second or first
+    table = _map_characters(first, second) if second else {}
     result: list[str] = []
     spend(len(context.stdin) // 2)
     for char in context.stdin:
@@ -341,6 +337,11 @@ def tr(context: MachineContext, arguments: list[str]) -> int:
         result.append(new)
     context.out("".join(result))
     return 0
+
+
+def _map_characters(first: str, second: str) -> dict[str, str]:
+    """Pair the characters of two sets. The last character of the second is repeated as needed."""
+    return {char: second[min(index, len(second) - 1)] for index, char in reversed(list(enumerate(first)))}
 
 
 def _parse_cut_ranges(text: str) -> Callable[[int], bool]:

@@ -95,14 +95,18 @@ class HaproxyConfig(ServerConfig):
             if is_http and request is not None and uri and request.path.startswith(uri):
                 body = f"<html><body>HAProxy on {machine.name}: statistics are not simulated by hasim</body></html>\n"
                 return HttpResponse(200, body, "OK", "text/html", server="")
-        lines = (words for words in backend.find_all("server") if len(words) > 1 and "disabled" not in words)
-        servers = [(parse_endpoint(words[1], socket[1]), "backup" in words[2:]) for words in lines]
-        return Forward(
-            tuple(server for server, is_backup in servers if server and not is_backup),
-            tuple(server for server, is_backup in servers if server and is_backup),
-            rotate=backend.get("balance") in ("", "roundrobin", "static-rr", "leastconn"),
-            failure=_UNAVAILABLE if is_http else None,
-        )
+        return _build_forward(backend, socket[1], is_http=is_http)
+
+
+def _build_forward(backend: HaproxySection, default_port: int, *, is_http: bool) -> Forward:
+    lines = (words for words in backend.find_all("server") if len(words) > 1 and "disabled" not in words)
+    servers = [(parse_endpoint(words[1], default_port), "backup" in words[2:]) for words in lines]
+    return Forward(
+        tuple(server for server, is_backup in servers if server and not is_backup),
+        tuple(server for server, is_backup in servers if server and is_backup),
+        rotate=backend.get("balance") in ("", "roundrobin", "static-rr", "leastconn"),
+        failure=_UNAVAILABLE if is_http else None,
+    )
 
 
 def _is_match(frontend: HaproxySection, condition: tuple[str, ...], request: HttpRequest | None) -> bool:
@@ -124,19 +128,7 @@ def read_config(machine: Machine, arguments: list[str]) -> HaproxyConfig:
     path = find_option(arguments, "-f", CONFIG)
     if not machine.files.is_file(path):
         raise ServerError(f"[ALERT] : Cannot open configuration file/directory {path} : No such file or directory")
-    parsed: list[tuple[list[str], list[tuple[str, ...]]]] = []
-    for number, line in enumerate(machine.files.read(path).splitlines(), 1):
-        words = line.partition("#")[0].split()
-        if words and words[0] in _SECTIONS:
-            defaults = [[], *(lines for header, lines in parsed if header[0] == "defaults")][-1]
-            # Before HAProxy 1.6, the address could follow the name of the section.
-            binds = [("bind", word) for word in words[2:3] if ":" in word]
-            parsed.append(([*words, ""], [*(defaults if words[0] != "defaults" else ()), *binds]))
-        elif words and not parsed:
-            raise ServerError(f"[ALERT] : parsing [{path}:{number}]: unknown keyword '{words[0]}' out of section.")
-        elif words:
-            parsed[-1][1].append(tuple(words))
-    sections = [HaproxySection(header[0], header[1], tuple(lines)) for header, lines in parsed]
+    sections = _parse_sections(path, machine.files.read(path))
     proxies = tuple(section for section in sections if section.kind in ("frontend", "backend", "listen"))
     pid_file = next((section.get("pidfile") for section in sections if section.kind == "global"), "")
     sockets = tuple(dict.fromkeys(socket for section in proxies for socket in section.iter_sockets()))
@@ -147,3 +139,19 @@ def read_config(machine: Machine, arguments: list[str]) -> HaproxyConfig:
                 if "%" not in name and config.find_backend(name) is None:
                     raise ServerError(f"[ALERT] : Proxy '{section.name}': unable to find required {keyword}: '{name}'.")
     return config
+
+
+def _parse_sections(path: str, text: str) -> list[HaproxySection]:
+    parsed: list[tuple[list[str], list[tuple[str, ...]]]] = []
+    for number, line in enumerate(text.splitlines(), 1):
+        words = line.partition("#")[0].split()
+        if words and words[0] in _SECTIONS:
+            defaults = [[], *(lines for header, lines in parsed if header[0] == "defaults")][-1]
+            # Before HAProxy 1.6, the address could follow the name of the section.
+            binds = [("bind", word) for word in words[2:3] if ":" in word]
+            parsed.append(([*words, ""], [*(defaults if words[0] != "defaults" else ()), *binds]))
+        elif words and not parsed:
+            raise ServerError(f"[ALERT] : parsing [{path}:{number}]: unknown keyword '{words[0]}' out of section.")
+        elif words:
+            parsed[-1][1].append(tuple(words))
+    return [HaproxySection(header[0], header[1], tuple(lines)) for header, lines in parsed]

@@ -197,13 +197,10 @@ def _parse_file(files: FileSystem, path: str, depth: int, opened: list[str]) -> 
     opened.append(path)
     if not files.is_file(path) or depth > MAX_INCLUDE_DEPTH:
         raise ServerError(f'nginx: [emerg] open() "{path}" failed (2: No such file or directory)')
-    lines = list(enumerate(files.read(path).splitlines(), 1))
-    tokens = ((token, f"{path}:{number}") for number, line in lines for token in _TOKEN.findall(line))
+    lines = files.read(path).splitlines()
     blocks: list[tuple[NginxDirective, list[NginxDirective]]] = [(NginxDirective(""), [])]
     words: list[str] = []
-    for token, place in tokens:
-        if token.startswith("#"):
-            continue
+    for token, place in _iter_tokens(path, lines):
         if token not in ("{", "}", ";"):
             words.append(token.strip("\"'"))
         elif token == "}" and not words and len(blocks) > 1:
@@ -226,3 +223,11 @@ def _parse_file(files: FileSystem, path: str, depth: int, opened: list[str]) -> 
         expected = '";" or "}"' if words else '"}"'
         raise _make_error(f"unexpected end of file, expecting {expected}", f"{path}:{len(lines) + 1}")
     return tuple(blocks[0][1])
+
+
+def _iter_tokens(path: str, lines: list[str]) -> Iterator[tuple[str, str]]:
+    """Yield each token other than a comment, with its place as ``PATH:LINE``."""
+    for number, line in enumerate(lines, 1):
+        for token in _TOKEN.findall(line):
+            if not token.startswith("#"):
+                yield token, f"{path}:{number}"

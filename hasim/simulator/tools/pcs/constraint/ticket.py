@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.core.cib import Element
+from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import parse_assignments
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated
 from hasim.simulator.tools.pcs.constraint.config_text import format_ticket
@@ -63,20 +63,18 @@ def _add(run: Invocation, ticket: str, role: str, resource: str, options: dict[s
         run.abort(problem)
     attributes = {**({"loss-policy": policy} if policy else {}), **({"rsc-role": stored} if role else {})}
     element = Element("rsc_ticket", {**attributes, "rsc": resource, "ticket": ticket, "id": id})
-    same = [
-        constraint
-        for constraint in cib.constraints.all("rsc_ticket")
-        if _get_ticket_key(constraint) == _get_ticket_key(element)
-    ]
+    _check_duplicates(run, cib, element)
+    run.store(add_constraint(cib, element))
+
+
+def _check_duplicates(run: Invocation, cib: Cib, element: Element) -> None:
+    key = _get_ticket_key(element)
+    same = [constraint for constraint in cib.constraints.all("rsc_ticket") if _get_ticket_key(constraint) == key]
     if same:
-        run.err(
-            "\n".join(
-                ["Duplicate constraints:", *(f"  {format_ticket(constraint, with_ids=True)}" for constraint in same)]
-            )
-        )
+        lines = [f"  {format_ticket(constraint, with_ids=True)}" for constraint in same]
+        run.err("\n".join(["Duplicate constraints:", *lines]))
         run.error_unless_forced("duplicate constraint already exists")
         run.raise_if_failed()
-    run.store(add_constraint(cib, element))
 
 
 def _get_ticket_key(element: Element) -> tuple[str | None, ...]:

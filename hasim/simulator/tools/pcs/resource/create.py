@@ -37,13 +37,7 @@ def create(run: Invocation, words: list[str]) -> None:
     that the agent recommends."""
     id, name = words[:2]
     containers = _LEGACY_CONTAINERS if run.release is PcsRelease.V0_9 else _CONTAINERS
-    if "--future" in run.options:
-        run, words = _translate_future_syntax(run, words)
-    elif run.release is PcsRelease.V0_12:
-        _warn_about_future_syntax(run, words[2:])
-    elif run.release is PcsRelease.V0_9 and words[2:3] == ["params"]:  # Many guides for EL 7.0 to 7.3 use this syntax.
-        run.err(format_notice("pcs-params"))
-        words = [*words[:2], *words[3:]]
+    run, words = _normalize_syntax(run, words)
     groups = group_by_keyword(words[2:], ("op", "meta", *containers))
     flat = {keyword: [word for word_list in lists for word in word_list] for keyword, lists in groups.items()}
     meta = parse_assignments(flat.get("meta", []))
@@ -51,13 +45,7 @@ def create(run: Invocation, words: list[str]) -> None:
     described = parse_operations(groups.get("op", []))
     container = next((keyword for keyword in containers if keyword in groups), "")
     _check_placement_options(run, groups.keys() & set(containers), flat.get("bundle"))
-    clone_id, clone_meta = _parse_clone_arguments(flat[container]) if container not in ("", "bundle") else ("", {})
-    if clone_id and run.release is PcsRelease.V0_9:
-        raise PcsUsageError(f"missing value of '{clone_id}' option")
-    if container == "promotable":
-        if "promotable" in clone_meta:
-            raise PcsError("you cannot specify both promotable option and promotable keyword")
-        clone_meta["promotable"] = "true"
+    clone_id, clone_meta = _read_clone_settings(run, container, flat.get(container, []))
     agent = find_agent(run, name)
     if container and not is_promotable_agent(agent) and is_true(clone_meta.get("promotable", "0")):
         run.report_unknown(f"Clone option 'promotable' is not compatible with '{agent.name}' resource agent")
@@ -78,6 +66,30 @@ def create(run: Invocation, words: list[str]) -> None:
         cib = cib.with_section(cib.resources.with_child(primitive))
     run.store(cib)
     wait_for(run, id, running="--disabled" not in run.options and meta.get("target-role") != "Stopped")
+
+
+def _normalize_syntax(run: Invocation, words: list[str]) -> tuple[Invocation, list[str]]:
+    """Rewrite the forms of the command that only some releases of pcs accept."""
+    if "--future" in run.options:
+        run, words = _translate_future_syntax(run, words)
+    elif run.release is PcsRelease.V0_12:
+        _warn_about_future_syntax(run, words[2:])
+    elif run.release is PcsRelease.V0_9 and words[2:3] == ["params"]:  # Many guides for EL 7.0 to 7.3 use this syntax.
+        run.err(format_notice("pcs-params"))
+        words = [*words[:2], *words[3:]]
+    return run, words
+
+
+def _read_clone_settings(run: Invocation, container: str, words: list[str]) -> tuple[str, dict[str, str]]:
+    """Return the ID and the meta attributes of the clone, if the keyword `container` asks for one."""
+    clone_id, clone_meta = _parse_clone_arguments(words) if container not in ("", "bundle") else ("", {})
+    if clone_id and run.release is PcsRelease.V0_9:
+        raise PcsUsageError(f"missing value of '{clone_id}' option")
+    if container == "promotable":
+        if "promotable" in clone_meta:
+            raise PcsError("you cannot specify both promotable option and promotable keyword")
+        clone_meta["promotable"] = "true"
+    return clone_id, clone_meta
 
 
 def _translate_future_syntax(run: Invocation, words: list[str]) -> tuple[Invocation, list[str]]:
