@@ -224,6 +224,7 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
     plans: _Plans = {}
     stopped_on: dict[str, str] = {}
     failed_starts: set[tuple[str, str]] = set()
+    since_start: dict[str, list[records.OperationRecord]] = {}
     for record in events:
         if isinstance(record, records.TransitionRecord):
             plans = _update_plans(plans, record)
@@ -232,6 +233,7 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
         name = record.resource.partition(":")[0]
         operation = "start" if record.operation == "migrate_from" else record.operation
         plan = plans.pop((name, record.node, operation), None)
+        since_start.setdefault(name, []).append(record)
         if record.failed and operation == "start":
             failed_starts.add((name, record.node))
         if plan is None or record.failed:
@@ -242,12 +244,38 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
             yield Outcome(name, _OUTCOME_KINDS[operation], record.node, record.time, plan.decision)
             continue
         # Find where it ran before: according to the plan, or else where it was last stopped.
-        origin, last_stop = plan.row.origin, stopped_on.pop(name, "")
-        if not origin and ":" not in plan.row.resource:  # Another instance of a clone may have been stopped.
-            origin = last_stop
+        origin, last_stop, results = plan.row.origin, stopped_on.pop(name, ""), since_start.pop(name)
+        if ":" not in plan.row.resource:  # Another instance of a clone may have been stopped.
+            origin = _correct_origin(origin or last_stop, record, plan.decision, results)
         if (name, origin) in failed_starts:  # It has only been tried there.
             origin = ""
         yield _describe_start(name, record, plan.decision, origin)
+
+
+def _correct_origin(
+    origin: str,
+    start: records.OperationRecord,
+    decision: records.TransitionRecord,
+    results: Sequence[records.OperationRecord],
+) -> str:
+    """Return the node that a primitive came from, given the results of its operations since its previous start.
+
+    The scheduler stops a primitive on every node where it may be active, but its plan names only one as the origin.
+    """
+    stopped = [each.node for each in results if each.operation == "stop" and each.time >= decision.time]
+    if len(set(stopped)) < 2:
+        return origin
+    if sources := [each.node for each in results if each.operation == "migrate_to"]:
+        return sources[-1]  # A failed live migration is stopped at both ends.
+    # ``crm_resource --fail`` also reports a failure on a node that does not run the primitive.
+    reported = set()
+    for state in decision.cib.status.children:
+        if any((each.id, each.get("operation")) == (f"{start.resource}_last_0", "asyncmon") for each in state.walk()):
+            reported.add(state.get("uname"))
+    hosts = [node for node in stopped if node not in reported] or stopped
+    if start.node in hosts:
+        return start.node
+    return origin if origin in hosts else hosts[0]
 
 
 def _update_plans(plans: _Plans, transition: records.TransitionRecord) -> _Plans:

@@ -137,6 +137,7 @@ UNPLUG, CUT, HEAL = (
 )
 BLOCK = {"fault": "unreachable", "node": "node2", "host": GATEWAY}
 MAINTENANCE = "crm configure property maintenance-mode=true"
+DATABASE = "property stonith-enabled=false\nprimitive db ocf:pacemaker:Dummy\n"
 SLOW = "crm configure primitive slow ocf:pacemaker:Dummy params op_sleep=15 op start timeout=30s op stop timeout=10s"
 
 
@@ -181,6 +182,22 @@ def test_resource_that_also_ran_elsewhere_has_not_moved_away() -> None:
     session.settle()
     summary = animate(session, *run_and_settle("ip link set ens33 down", "node2")).summary
     assert "vip and httpd now run only on node1" in summary
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("line", ["crm_resource -F -r db -N {}", "crm_resource --force-start -r db; crm_resource -R"])
+@pytest.mark.parametrize(("home", "other"), [PAIR, PAIR[::-1]])
+def test_resource_that_is_also_stopped_on_another_node_has_not_moved(line: str, home: str, other: str) -> None:
+    session = Session("two-servers", configure=f"{DATABASE}location home db 100: {home}")
+    assert f"db restarted on {home}" in animate(session, *run_and_settle(line.format(other), other)).summary
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("home", "other"), [PAIR, PAIR[::-1]])
+def test_resource_that_starts_where_a_failure_was_only_reported_has_moved(home: str, other: str) -> None:
+    session = Session("two-servers", configure=f"{DATABASE}location home db 100: {home}")
+    session.run(home, "crm configure location away db rule 200: defined fail-count-db#asyncmon_0")
+    assert f"db moved to {other}" in animate(session, *run_and_settle(f"crm_resource -F -r db -N {other}")).summary
 
 
 @pytest.mark.slow
