@@ -165,7 +165,10 @@ def _choose_layout(full: Headline, episode: Narrative, lang: str) -> Headline:
             omits_reason=not reason,
         )
         candidates.setdefault(flaws, headline)
-    return candidates[min(candidates)]
+    least = min(candidates)
+    if least.is_too_long and full.causes and full.results:  # The final state matters more than its cause.
+        return _choose_layout(replace(full, causes=()), episode, lang)
+    return candidates[least]
 
 
 def _select_essential(claims: Sequence[Claim]) -> list[Claim]:
@@ -193,9 +196,9 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
             worded = [_shorten(cause) for cause in worded]
         # The remark ends the last of these sentences.
         first = format_sentence(worded, context, lang, "" if results else remark, is_abridged=full.is_abridged)
-        second = format_sentence(results, context, lang, remark)
+        second = format_sentence(results, context, lang, remark, is_abridged=full.is_abridged and not causes)
         impact = full.impact if remark else None
-        text = join_sentences([first, second, full.reason], lang)
+        text = join_sentences([first if causes else "", second, full.reason], lang)
         return replace(full, text=text, causes=causes, results=results, impact=impact)
 
     def fits(selected: Sequence[Claim], remark: str = "") -> bool:

@@ -62,6 +62,7 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
     """
     results = [*_list_promotions(episode), *_list_resource_results(episode), *_list_node_results(episode)]
     if episode is not narrative:  # There were earlier episodes.
+        results = _restate_omitted_starts(results, episode, narrative)
         named = {name for result in results for name in result.resources}
         for earlier in _list_resource_results(narrative):
             if earlier.priority > MINOR and named.isdisjoint(earlier.resources):
@@ -76,6 +77,13 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
     # Clones and fence devices are mentioned only if nothing else has changed.
     major = [result for result in results if result.priority > MINOR]
     return sorted(major or results, key=lambda claim: claim.time)
+
+
+def _restate_omitted_starts(results: list[Claim], episode: Narrative, narrative: Narrative) -> list[Claim]:
+    """Reword the starts that came before the first cause of the last episode, and so are not among its claims."""
+    omitted = {claim.resources for claim in narrative.claims if claim.key in START_KEYS}
+    omitted -= {claim.resources for claim in episode.claims if claim.key in START_KEYS}
+    return [restate_start(each) if each.key == "started" and each.resources in omitted else each for each in results]
 
 
 def _list_damage(narrative: Narrative) -> list[Claim]:

@@ -201,6 +201,29 @@ def test_resource_that_starts_where_a_failure_was_only_reported_has_moved(home: 
 
 
 @pytest.mark.slow
+def test_last_episode_without_a_captioned_cause_is_one_sentence() -> None:
+    summary = animate(Session("tutorial"), *run_and_settle("pkill -9 httpd; sleep 20; crm_resource -R")).summary
+    assert "events, httpd is running" in summary
+
+
+@pytest.mark.slow
+def test_start_before_the_stated_cause_is_not_its_result() -> None:
+    inputs: list[Data] = [{"at": "node1", "run": "reboot"}, {"wait": 0.3}, {"wait": 0.3}, {"wait": 0.3}, SETTLE]
+    summary = animate(Session("tutorial"), *run_and_settle("pkill -9 httpd"), *inputs).summary
+    assert "running on node2" in summary
+
+
+@pytest.mark.slow
+def test_result_is_kept_if_its_cause_does_not_fit() -> None:
+    session = start_session("four 2.1")
+    for data in (SETTLE, {"fault": "cut", "between": ["node3", "node2"]}, SETTLE):
+        session.apply(data)
+    before = session.world
+    steps = [session.apply(data) for node in ("node1", "node3") for data in run_and_settle("pkill -9 httpd", node)]
+    assert "スプリットブレイン" in check_narration(before, steps, "ja").summary
+
+
+@pytest.mark.slow
 def test_probe_that_finds_a_running_resource_is_not_a_failure() -> None:
     summary = animate(Session("tutorial"), *run_and_settle("kill -9 $(pidof pacemaker-controld)")).summary
     assert "vip and httpd moved to node2" in summary
