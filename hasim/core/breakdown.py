@@ -122,8 +122,8 @@ def describe_score_cause(cause: ScoreCause, lang: str = "en") -> str:
     """
     if cause.detail is not None and cause.detail.key == "apart":
         return translate("cause.anti-colocation", lang, id=cause.id, resource=cause.resource)
-    indirect = f"cause.{cause.kind}.of"
-    key = indirect if cause.resource and has_message(indirect) else f"cause.{cause.kind}"
+    key_with_resource = f"cause.{cause.kind}.of"
+    key = key_with_resource if cause.resource and has_message(key_with_resource) else f"cause.{cause.kind}"
     text = translate(key, lang, id=cause.id, resource=cause.resource)
     detail = describe_fact(cause.detail, lang) if cause.detail is not None else ""
     rule = translate("cause.rule", lang, rule=cause.rule) if cause.rule else ""
@@ -136,7 +136,7 @@ def describe_fact(fact: CauseDetail, lang: str = "en") -> str:
 
     Parameters
     ----------
-    fact : Fact
+    fact : CauseDetail
         The ``detail`` of a `ScoreCause`.
     lang : str, default "en"
         Language of the text.
@@ -161,6 +161,7 @@ class ScoreIndex:
     """The final score of each resource on each node."""
 
     def __init__(self, scores: Iterable[ScoreRecord]) -> None:
+        # Later records replace earlier ones. Those without a function are promotion scores.
         self._last = {(record.resource, record.node): record for record in scores if record.function}
 
     def get_breakdown(self, resource: str, node: str, lang: str = "en") -> ScoreBreakdown:

@@ -126,7 +126,7 @@ class ClusterModel:
         >>> cluster.running()["web"]
         ['c']
         """
-        self._get_partition(node)
+        check_name("node", node, self._names, self.lang)
         self._configure(configuration.add_location(self.cib(), resource, node, score, self.lang))
 
     def add_colocation(self, resource: str, with_resource: str, score: float = INFINITY) -> None:
@@ -195,7 +195,7 @@ class ClusterModel:
         >>> cluster.running()["web"]
         ['c']
         """
-        self._get_partition(node)
+        check_name("node", node, self._names, self.lang)
         current = [host.name for host in self._get_resource(resource).current_nodes]
         if node in current and not force:
             raise self._create_error("already_there", resource=resource, node=node)
@@ -213,7 +213,7 @@ class ClusterModel:
         >>> cluster.cib().constraints.children
         ()
         """
-        self._get_resource(resource)
+        self._get_resource(resource)  # Rejects an unknown name.
         self._configure(remove_constraints(self.cib(), moves.list_clearable(self.cib(), resource)))
 
     def standby(self, node: str) -> None:
@@ -261,7 +261,7 @@ class ClusterModel:
         >>> cluster.has_quorum("a"), cluster.running()
         (False, {'vip': [], 'web': []})
         """
-        self._get_partition(node)
+        check_name("node", node, self._names, self.lang)
         if on not in (True, False):  # A string such as "off" would be truthy.
             raise self._create_error("boolean", name="on", value=on)
         self._regroup(self._network, self._off - {node} if on else self._off | {node})
@@ -313,7 +313,8 @@ class ClusterModel:
         >>> make_example().fail_count("web", "a")
         0
         """
-        names, state = [leaf.id for leaf in self._get_resource(resource).leaves()], self._get_partition(node).state
+        names = [leaf.id for leaf in self._get_resource(resource).leaves()]
+        state = self._get_partition(node).state
         host = self._get_node(node)
         return sum_fail_counts(get_fail_count(leaf, host).count for leaf in state.leaves() if leaf.id in names)
 
@@ -372,15 +373,16 @@ class ClusterModel:
         reachable = ([name for name in powered if name in segment] for segment in network)
         groups = [members for members in reachable if members]
         # wait_for_all: a node that has been off keeps waiting until all nodes are together again.
-        waiting = frozenset() if self._names in groups else self._waiting | off
+        all_together = self._names in groups
+        waiting = frozenset() if all_together else self._waiting | off
         partitions = [
             self._settle(members, merge_copies({name: copies[name] for name in members}, waiting=members[0] in waiting))
             for members in groups
         ]
         # The main partition comes first: one with quorum, then the largest, then the one with the first node.
         partitions.sort(key=lambda p: (not p.state.quorate, -len(p.members), self._names.index(p.members[0])))
-        stored = [self._settle([name], take_down_all(copies[name])) for name in self._names if name in off]
-        partitions += sorted(stored, key=lambda partition: partition.cib.version, reverse=True)
+        powered_off = [self._settle([name], take_down_all(copies[name])) for name in self._names if name in off]
+        partitions += sorted(powered_off, key=lambda partition: partition.cib.version, reverse=True)
         self._partitions, self._network, self._off, self._waiting = partitions, network, off, waiting
 
     def _update(self, cibs: Mapping[SettledPartition, Cib]) -> None:

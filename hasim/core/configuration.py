@@ -60,7 +60,10 @@ def add_order(cib: Cib, first: str, then: str, lang: str) -> Cib:
 
 
 def _add_constraint(cib: Cib, kind: str, resources: Mapping[str, str], options: Mapping[str, str], lang: str) -> Cib:
-    """Add a constraint between distinct, existing resources, with an ID such as ``order-vip-web``."""
+    """Add a constraint between distinct, existing resources, with an ID such as ``order-vip-web``.
+
+    `resources` and `options` both become XML attributes, such as ``{"first": "vip"}`` and ``{"kind": "Mandatory"}``.
+    """
     references = {key: get_resource_element(cib, name, lang).id for key, name in resources.items()}
     names = list(references.values())
     if len(set(names)) < len(names):

@@ -147,9 +147,8 @@ def get_fail_count(
     count = sum_fail_counts(counts)
     if count > 0 and resource.failure_timeout > 0 and _has_blocking_failure(resource, node, entry):
         return FailCount(count, last_failure_time, is_blocking=True)
-    expires = (
-        last_failure_time + resource.failure_timeout if resource.failure_timeout > 0 and last_failure_time > 0 else 0
-    )
+    can_expire = resource.failure_timeout > 0 and last_failure_time > 0
+    expires = last_failure_time + resource.failure_timeout if can_expire else 0
     has_expired = effective and 0 < expires < resource.cluster.now
     return FailCount(0 if has_expired else count, last_failure_time, expires)
 
@@ -176,6 +175,7 @@ def _has_blocking_failure(resource: Primitive, node: Node, entry: HistoryEntry |
 
 
 def _list_history(resource: Primitive, node: Node, name: str) -> list[HistoryEntry]:
+    """Return the operations recorded on a node under the history name `name`."""
     state = next((element for element in resource.cluster.node_states if element.get("uname") == node.name), None)
     if state is None:
         return []

@@ -89,7 +89,8 @@ def has_tie_breaker_node(members: Collection[int], last_majority: Collection[int
     if choice == "highest":
         return max(last_majority) in members
     preferred = (int(node_id) for node_id in choice.split() if is_number(node_id))
-    return next((node_id for node_id in preferred if node_id in last_majority), 0) in members
+    deciding_node = next((node_id for node_id in preferred if node_id in last_majority), 0)
+    return deciding_node in members
 
 
 def can_set_expected_votes(total_votes: int, expected_votes: int) -> bool:

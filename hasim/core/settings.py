@@ -102,6 +102,7 @@ class SettingSpec:
         return max(-INFINITY, min(number, INFINITY))
 
     def _read_seconds(self, value: Any) -> float | None:
+        """Convert a number, a time delta, or a text such as "2min" to whole seconds. Return None if it is invalid."""
         value = convert_timedelta64(value)
         if isinstance(value, timedelta):
             value = value.total_seconds()
@@ -137,7 +138,8 @@ class SettingSpec:
             return to_seconds(parse_duration(text))
         if self.unit:
             return parse_score(text)
-        if True in self.choices:
+        is_boolean = True in self.choices
+        if is_boolean:
             flag = parse_boolean(text)
             return self.default if flag is None else flag
         by_lowercase = {choice.lower(): choice for choice in self.choices}
@@ -329,10 +331,10 @@ def _write_interval(cib: Cib, primitive: Element, seconds: int) -> Cib:
         return cib
     # Pacemaker needs a different interval for each role, also between the commands that change them.
     used_ms = set(map(_read_interval_ms, monitors))
-    free = (interval for interval in count(seconds) if interval * 1000 not in used_ms)
+    free_intervals = (interval for interval in count(seconds) if interval * 1000 not in used_ms)
     for monitor in monitors:
         if _read_interval_ms(monitor) != seconds * 1000:
-            cib = cib.edit(monitor, monitor.with_attributes({"interval": f"{next(free)}s"}))
+            cib = cib.edit(monitor, monitor.with_attributes({"interval": f"{next(free_intervals)}s"}))
     return cib
 
 

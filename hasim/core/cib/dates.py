@@ -73,13 +73,14 @@ def add_period(start: datetime, period: Element) -> datetime | None:
     def amount(name: str) -> int:
         return parse_integer(period.get(name)) or 0
 
-    months = start.year * 12 + start.month - 1 + amount("years") * 12 + amount("months")
-    year, month = divmod(months, 12)
+    months_since_year_0 = start.year * 12 + start.month - 1 + amount("years") * 12 + amount("months")
+    year, month_index = divmod(months_since_year_0, 12)
+    month = month_index + 1
     try:
-        day = min(start.day, monthrange(year, month + 1)[1])
-        moved = start.replace(year=year, month=month + 1, day=day)
+        day = min(start.day, monthrange(year, month)[1])
+        shifted = start.replace(year=year, month=month, day=day)
         names = ("weeks", "days", "hours", "minutes", "seconds")
-        return moved + timedelta(**{name: amount(name) for name in names})
+        return shifted + timedelta(**{name: amount(name) for name in names})
     except (ValueError, OverflowError):
         return None
 

@@ -237,9 +237,9 @@ def infer_dialect(cib: Cib) -> Dialect:
     """Infer the Pacemaker version from dc-version or the feature set, defaulting to 2.1."""
     pairs = (pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair"))
     version = next((pair.get("value") or "" for pair in pairs if pair.get("name") == "dc-version"), "")
-    named = {"1": Dialect.V1_1, "2": Dialect.V2_1, "3": Dialect.V3_0}.get(version[:1])
-    if named is not None or not cib.feature_set:
-        return named or Dialect.V2_1
+    from_dc_version = {"1": Dialect.V1_1, "2": Dialect.V2_1, "3": Dialect.V3_0}.get(version[:1])
+    if from_dc_version is not None or not cib.feature_set:
+        return from_dc_version or Dialect.V2_1
     if cib.feature_set < (3, 1):
         return Dialect.V1_1
     return Dialect.V2_1 if cib.feature_set < (3, 20) else Dialect.V3_0

@@ -168,11 +168,11 @@ def _replace_descendant(element: Element, old: Element, new: Element | None) -> 
         return new
     for index, child in enumerate(element.children):
         if child is old:
-            middle = () if new is None else (new,)
+            replacement = () if new is None else (new,)
         else:
             changed = _replace_descendant(child, old, new)
             if changed is None:
                 continue
-            middle = (changed,)
-        return element.with_children((*element.children[:index], *middle, *element.children[index + 1 :]))
+            replacement = (changed,)
+        return element.with_children((*element.children[:index], *replacement, *element.children[index + 1 :]))
     return None

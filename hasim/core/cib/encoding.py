@@ -20,7 +20,7 @@ _UNICODE_SIGNATURES: Final = tuple(
 _XML_DECLARATION: Final = re.compile(rb"""\s*<\?xml\s[^>]{0,100}?encoding\s*=\s*["']([\w.:-]{1,40})["']""")
 _WINDOWS_JAPANESE: Final = re.compile(r"(x-)?(shift[-_]?jis|sjis|windows-31j|ms_kanji)", re.IGNORECASE)
 _DOUBLE_BYTE_RUN: Final = re.compile(r"[\u2010-\u9fff\uff01-\uff5e]+")
-_NOT_JAPANESE: Final = re.compile(r"[\x80-\x9f\ue000-\uf8ff]")
+_CONTROL_OR_PRIVATE_USE: Final = re.compile(r"[\x80-\x9f\ue000-\uf8ff]")
 _HALF_WIDTH_KANA: Final = re.compile(r"[\uff61-\uff9f]")
 _ASCII_BYTES: Final = bytes(range(128))
 
@@ -57,12 +57,12 @@ def decode_bytes(data: bytes, *, cut: bool = False) -> str:
     >>> decode_bytes("予備のノード".encode("cp932")), decode_bytes("<cib/>".encode("utf-16"))
     ('予備のノード', '<cib/>')
     """
-    signed = next((encoding for signature, encoding in _UNICODE_SIGNATURES if signature.match(data)), None)
-    candidates = [signed] if signed else [*_find_declared_encoding(data), "utf-8"]
+    by_signature = next((encoding for signature, encoding in _UNICODE_SIGNATURES if signature.match(data)), None)
+    candidates = [by_signature] if by_signature else [*_find_declared_encoding(data), "utf-8"]
     for encoding in candidates:
         if (text := _try_decode(data, encoding, cut)) is not None:
             return text.removeprefix("\ufeff")
-    if not signed and (text := _try_decode(data, "cp932", cut)) is not None and _is_japanese(text, data):
+    if not by_signature and (text := _try_decode(data, "cp932", cut)) is not None and _is_japanese(text, data):
         return text
     raise UnknownEncodingError
 
@@ -88,12 +88,20 @@ def _try_decode(data: bytes, encoding: str, cut: bool) -> str | None:
 
 
 def _is_japanese(text: str, data: bytes) -> bool:
-    """Distinguish Japanese text from Latin-1, EUC-JP, and damaged UTF-8, which are often valid cp932 too."""
+    """Return whether `text`, which is `data` decoded as cp932, is plausible Japanese.
+
+    Damaged UTF-8, EUC-JP, and Latin-1 often decode as cp932 without an error, so each is ruled out in turn.
+    """
+    # In damaged UTF-8, most of the non-ASCII bytes still form valid characters.
     valid_utf8 = data.decode(errors="ignore").encode()
-    if 2 * len(valid_utf8.translate(None, _ASCII_BYTES)) > len(data.translate(None, _ASCII_BYTES)):
+    non_ascii_count = len(data.translate(None, _ASCII_BYTES))
+    valid_count = len(valid_utf8.translate(None, _ASCII_BYTES))
+    if 2 * valid_count > non_ascii_count:
         return False
+    # Many bytes of EUC-JP are half-width kana in cp932, so these outnumber the double-byte characters.
     runs = _DOUBLE_BYTE_RUN.findall(text)
-    if _NOT_JAPANESE.search(text) or len(_HALF_WIDTH_KANA.findall(text)) > sum(map(len, runs)):
+    if _CONTROL_OR_PRIVATE_USE.search(text) or len(_HALF_WIDTH_KANA.findall(text)) > sum(map(len, runs)):
         return False
     # Latin-1 text decodes to rare kanji, never to kana (first byte 0x82 or 0x83) or pairs of common kanji.
-    return any(re.search(rb"[\x82\x83]|[\x88-\x98]{2}", run.encode("cp932")[::2]) for run in runs)
+    kana_or_two_common_kanji = rb"[\x82\x83]|[\x88-\x98]{2}"  # Matched against the first byte of each character.
+    return any(re.search(kana_or_two_common_kanji, run.encode("cp932")[::2]) for run in runs)

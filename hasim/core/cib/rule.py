@@ -147,6 +147,7 @@ def _get_reference_value(source: str, value: str, context: RuleContext) -> str |
 
 
 def _infer_type(given: str | None, operation: str, actual: str | None, wanted: str | None) -> str:
+    """Return the type to compare as. By default, equality compares strings, and the other operations numbers."""
     if given:
         return given.lower()
     if operation in ("eq", "ne"):
@@ -214,6 +215,7 @@ def _evaluate_date_expression(condition: Element, context: RuleContext) -> bool:
 
 
 def _get_range_end(condition: Element, start: datetime | None, end: datetime | None) -> datetime | None:
+    """Return the end of a date range: its ``end`` attribute if it has one, or else its start plus its duration."""
     period = condition.first("duration")
     if end is None and start is not None and period is not None and "end" not in condition.attributes:
         return add_period(start, period)
@@ -232,6 +234,7 @@ def _record_boundaries(context: RuleContext, operation: str, start: datetime | N
 
 
 def _is_in_range(condition: Element, now: datetime, start: datetime | None, end: datetime | None) -> bool:
+    """Return whether `now` is in an inclusive range. A range with an invalid date, or with no dates, never matches."""
     unreadable = any(date is None and name in condition.attributes for name, date in (("start", start), ("end", end)))
     if unreadable or (start is None and end is None):
         return False

@@ -78,8 +78,8 @@ def is_secret(name: str) -> bool:
     >>> [is_secret(name) for name in ("passwd", "api_token", "secretKey", "passwd_script", "login_timeout")]
     [True, True, True, False, False]
     """
-    plain = re.sub(r"(?<=[a-z\d])(?=[A-Z])|\W", "_", name).lower()
-    return _NAMED.search(plain) is not None and _SECRET_METADATA_NAME.search(plain) is None
+    snake_case = re.sub(r"(?<=[a-z\d])(?=[A-Z])|\W", "_", name).lower()
+    return _NAMED.search(snake_case) is not None and _SECRET_METADATA_NAME.search(snake_case) is None
 
 
 def find_secrets(text: str, programs: Collection[str] = ()) -> list[Span]:
@@ -131,23 +131,24 @@ def _iter_assigned_secrets(text: str) -> Iterator[re.Match[str]]:
 
 def _iter_password_options(text: str, programs: Collection[str]) -> Iterator[re.Match[str]]:
     """Yield the values of short options such as ``-pX`` and ``-P X``."""
+    # Pairs of a pattern for a program's name and the option letters with which that program takes a password.
     clients = list(
         zip(_load_patterns("password_options"), load_toml("secrets")["password_options"].values(), strict=True)
     )
     for command in _COMMAND.finditer(text):
         # Assume -p and -P until a word names a client with options of its own, or a harmless program.
-        password_letters, has_client, position = "pP", False, 0
+        password_letters, has_client, value_end = "pP", False, 0
         for word in _WORD.finditer(text, command.start(), command.end()):
             name = word[0].rpartition("/")[2]
-            if word.start() < position:
+            if word.start() < value_end:
                 continue
             if word[0][0] == "-":
                 takes_password = len(word[0]) > 1 and word[0][1] in password_letters
                 if takes_password and (value := _OPTION_VALUE.match(text, word.start() + 2)):
-                    position = value.end()
+                    value_end = value.end()
                     yield value
-            elif known := next((letters for client, letters in clients if client.fullmatch(name)), ""):
-                password_letters, has_client = known, True
+            elif client_letters := next((letters for client, letters in clients if client.fullmatch(name)), ""):
+                password_letters, has_client = client_letters, True
             elif name in programs and not has_client:
                 password_letters = ""
 
@@ -161,13 +162,15 @@ def _iter_password_input(text: str) -> Iterator[Span]:
         for printer in reversed(list(_PRINTER.finditer(text, position, end))):
             gap = text[printer.end() : end]
             is_group = is_group or ")" in gap or "}" in gap
-            if gap.strip(" \t\n;&)}" if is_group else " \t"):
+            intervening_text = gap.strip(" \t\n;&)}" if is_group else " \t")
+            if intervening_text:
                 break
             yield from _split_input(text, printer.span("words"), pipe["reader"])
             end = printer.start()
         position = pipe.end()
     for match in _HERE_STRING.finditer(text):
         yield from _split_input(text, match.span("words"), match["reader"])
+    # `delimiter` is set while inside a here-document, every line of which holds a password.
     delimiter = reader = ""
     for line in re.finditer(r"\S.*", text):
         if delimiter and line[0].rstrip(" \"'") == delimiter:
@@ -217,6 +220,7 @@ def is_masked(value: str) -> bool:
 
 
 def _is_harmless(name: str, value: str) -> bool:
+    """Return whether a value is already masked, or is a number whose name only looks like that of a secret."""
     is_setting = name == "key" or (name.startswith("token") and len(value) <= 6)  # Corosync's token is a timeout.
     return is_masked(value) or (is_setting and _NUMBER.fullmatch(value) is not None)
 
@@ -238,8 +242,10 @@ def mask_value(name: str, value: str) -> str:
     if is_secret(name) or _is_generated(value):
         return MASK
     words = value.split(maxsplit=1)
-    if _OPTION.search(value) or (len(words) > 1 and _COMMAND_PARAMETER.search(name)):
-        return f"{words[0]} {MASK}" if re.fullmatch(r"(?!-)[\w/.-]+", words[0]) else MASK
+    is_command_line = _OPTION.search(value) or (len(words) > 1 and _COMMAND_PARAMETER.search(name))
+    if is_command_line:
+        starts_with_program = re.fullmatch(r"(?!-)[\w/.-]+", words[0])
+        return f"{words[0]} {MASK}" if starts_with_program else MASK
     return mask_text(value)
 
 
@@ -286,7 +292,7 @@ def rewrite_attributes(cib: Cib, rewrite: Callable[[Element, str, tuple[str, ...
         if attributes != element.attributes:
             changed_ids.append(element.id or element.tag)
         elif not element.text and list(map(id, children)) == list(map(id, element.children)):
-            return element
+            return element  # Nothing changed, so the new CIB shares this element with the old one.
         return Element(element.tag, attributes, children)
 
     return Cib(visit(cib.root, ())), changed_ids
@@ -297,14 +303,14 @@ def mask_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
 
     Values that affect placement are kept: scores, utilization, and attributes that constraints refer to.
     """
-    referenced, known = list_rule_attributes(cib), _list_secret_values(cib)
+    referenced, known_secrets = list_rule_attributes(cib), _list_secret_values(cib)
 
     def mask(element: Element, attribute: str, ancestors: tuple[str, ...]) -> str:
         value, name = element.attributes[attribute], element.get("name") or ""
         if attribute == "description" and any(map(is_secret, re.findall(r"[\w-]+", value))):
             return MASK
         if attribute in ("description", "exit-reason"):
-            return _mask_prose(value, known)
+            return _mask_prose(value, known_secrets)
         if element.tag == "expression" or "utilization" in ancestors:
             return value
         if attribute == "value" and element.tag == "nvpair":

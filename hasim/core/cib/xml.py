@@ -119,14 +119,14 @@ def escape_like_pacemaker(value: str) -> str:
     Tabs become four spaces, and other control characters become backslash escapes. Escaping stops at the first
     non-ASCII character, so the result may be invalid XML.
     """
-    start, rest = _split_at_non_ascii(value)
-    return "".join(_MARKUP.get(character) or _escape_control(character) for character in start) + rest
+    ascii_prefix, rest = _split_at_non_ascii(value)
+    return "".join(_MARKUP.get(character) or _escape_control(character) for character in ascii_prefix) + rest
 
 
 def round_trip_value(value: str) -> str:
     """Return what a parser reads back from the output of `escape_like_pacemaker`, assuming that it is valid."""
-    start, rest = _split_at_non_ascii(value)
-    return "".join(map(_escape_control, start)) + "".join(
+    ascii_prefix, rest = _split_at_non_ascii(value)
+    return "".join(map(_escape_control, ascii_prefix)) + "".join(
         " " if character in _CONTROL else character for character in rest
     )
 
@@ -145,6 +145,7 @@ def _quote_like_pacemaker(value: str) -> str:
 
 
 def _write(element: Element, depth: int, indent: int, lines: list[str], quote: Callable[[str], str]) -> None:
+    """Append the lines of an element and its descendants to `lines`. `quote` formats an attribute value."""
     lead = " " * (depth * indent)
     if element.tag == COMMENT:
         lines.append(f"{lead}<!--{element.text}-->")

@@ -53,7 +53,7 @@ def read_op_options(resource: Primitive, name: str, interval: int) -> dict[str, 
 
 def get_on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
     """Return the failure policy for an operation. `interval` is in milliseconds."""
-    fencing = resource.cluster.options.fencing_enabled
+    fencing_enabled = resource.cluster.options.fencing_enabled
     options = read_op_options(resource, task, interval)
     value = _get_valid_on_fail(resource, task, interval, options)
     is_probe = task == "monitor" and interval == 0
@@ -62,12 +62,12 @@ def get_on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
     if connection_lost and not resource.managed:
         return OnFail.STOP
     if value is not None:
-        chosen = _ON_FAIL_VALUES.get(value.lower())
-        if chosen is OnFail.FENCE and not fencing:
+        configured = _ON_FAIL_VALUES.get(value.lower())
+        if configured is OnFail.FENCE and not fencing_enabled:
             return OnFail.STOP
-        lacks_container = chosen is OnFail.RESTART_CONTAINER and resource.launcher is None
-        if chosen is not None and not lacks_container:
-            return chosen
+        lacks_container = configured is OnFail.RESTART_CONTAINER and resource.launcher is None
+        if configured is not None and not lacks_container:
+            return configured
     # Nothing usable is configured, so the defaults apply.
     if resource.launcher is not None:
         return OnFail.RESTART_CONTAINER
@@ -75,7 +75,7 @@ def get_on_fail(resource: Primitive, task: str, interval: int) -> OnFail:
         return OnFail.RESET_REMOTE
     if task == "stop":
         # The resource may still be running, so it cannot safely start elsewhere unless the node is fenced.
-        return OnFail.FENCE if fencing else OnFail.BLOCK
+        return OnFail.FENCE if fencing_enabled else OnFail.BLOCK
     return OnFail.RESTART
 
 

@@ -21,6 +21,7 @@ def apply_failure_timeout(
     failures = get_fail_count(resource, node, effective=effective, entry=entry)
     if failures.is_blocking:
         resource.failure_timeout = 0
+    # Failures still count at the time `expires`, so the recheck is one second later.
     recheck_times = resource.cluster.rules.boundaries
     if effective and failures.count > 0 and failures.expires and failures.expires + 1 not in recheck_times:
         recheck_times.append(failures.expires + 1)

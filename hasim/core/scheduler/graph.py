@@ -206,12 +206,13 @@ def _add_maintenance_action(plan: ActionPlan) -> None:
 
 
 def _list_maintenance_changes(cluster: WorkingSet) -> tuple[tuple[str, bool], ...]:
+    """Return (node ID, new state) for each remote or guest node that has entered or left maintenance mode."""
     changed = (node for node in cluster.nodes if node.is_remote and node.maintenance is not node.remote_maintenance)
     return tuple((node.id, node.maintenance) for node in changed)
 
 
 def _list_downed(plan: ActionPlan, action: Action) -> tuple[str, ...]:
-    """Return the IDs of the nodes that an action takes down, including a fenced node's guests and remote nodes."""
+    """Return the IDs of the nodes that fencing (guests included), a connection's stop, or a shutdown takes down."""
     if action.node is None:
         return ()
     if action.task == "stonith" and action.meta.get("stonith_action") in ("off", "reboot"):
@@ -246,10 +247,11 @@ def _build_attributes(plan: ActionPlan, action: Action, *, with_node: bool) -> M
     for name, value in build_action_meta(action).items():
         if "#" not in name and ":" not in name:
             attributes.setdefault(_format_meta_name(name), value)
-    while resource is not None:
-        for name, value in _build_resource_meta(resource).items():
+    ancestor = resource
+    while ancestor is not None:
+        for name, value in _build_resource_meta(ancestor).items():
             attributes.setdefault(_format_meta_name(name), value)
-        resource = resource.parent
+        ancestor = ancestor.parent
     if with_node and action.node is not None:
         attributes |= {"CRM_meta_on_node": action.node.name, "CRM_meta_on_node_uuid": action.node.id}
     return dict(sorted(attributes.items()))

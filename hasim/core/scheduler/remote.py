@@ -69,7 +69,7 @@ def _build_implied_connection(launcher: Element) -> Element | None:
     if name is None:
         return None
     options = {option: meta[meta_name] for meta_name, option in _INHERITED_META.items() if meta_name in meta}
-    parameters = {name: meta[f"remote-{name}"] for name in ("addr", "port") if f"remote-{name}" in meta}
+    parameters = {key: meta[f"remote-{key}"] for key in ("addr", "port") if f"remote-{key}" in meta}
     return build_connection(
         name, launcher.id, options, parameters, start_timeout=meta.get("remote-connect-timeout", "")
     )

@@ -166,11 +166,11 @@ class _RowBuilder:
             return [self._build_row("Reload", start)]
         if start is None or start.optional:
             if demote is not None and demote.required and promote is not None and promote.required:
-                return [self._build_row("Re-promote", promote, demote)]
+                return [self._build_row("Re-promote", promote, reason_from=demote)]
             return []
         if not start.runnable:
-            source = stop if stop is not None and stop.reason else start
-            return [self._build_row("Stop", stop, source, stopped_on=self.current)]
+            reason_from = stop if stop is not None and stop.reason else start
+            return [self._build_row("Stop", stop, reason_from, stopped_on=self.current)]
         if self.moving:
             return [self._build_row("Recover" if self.resource.failed else "Move", stop)]
         if self.resource.failed:
@@ -185,7 +185,7 @@ class _RowBuilder:
         if stop is not None and (resource.next_role is Role.STOPPED or (start is not None and not start.runnable)):
             return [self._build_stop_row(node, start) for node in resource.active_on]
         if stop is not None and resource.failed and resource.stop_if_failed:
-            return [self._build_row("Recover", stop, start)]
+            return [self._build_row("Recover", stop, reason_from=start)]
         if self.moving:
             return [self._build_row("Move", stop)]
         if resource in self.plan.reloading:
@@ -202,5 +202,5 @@ class _RowBuilder:
 
     def _build_stop_row(self, node: Node, start: Action | None) -> ResourceRow:
         stop = self._find_oldest("stop", node)
-        source = stop if stop is not None and stop.reason else start
-        return self._build_row("Stop", stop, source, stopped_on=node)
+        reason_from = stop if stop is not None and stop.reason else start
+        return self._build_row("Stop", stop, reason_from, stopped_on=node)

@@ -93,10 +93,10 @@ def can_fence(cluster: WorkingSet, node: Node, seen: frozenset[Node] = frozenset
     if cluster.quorate or cluster.options.no_quorum_policy == "ignore":
         return True
     # Without quorum, a partition may fence only its own members.
-    return node.online and (not node.is_remote or _is_reachable(cluster, node))
+    return node.online and (not node.is_remote or _can_fence_remote_without_quorum(cluster, node))
 
 
-def _is_reachable(cluster: WorkingSet, node: Node) -> bool:
+def _can_fence_remote_without_quorum(cluster: WorkingSet, node: Node) -> bool:
     """Return whether a remote node can be fenced without quorum, which requires all its possible hosts to be online."""
     if cluster.options.fence_remote_without_quorum:
         return True

@@ -143,6 +143,7 @@ class _Injector:
         self.draft.node(name, node.id if node else "").attributes |= {**state, "crm-debug-origin": "crm_simulate"}
 
     def _make_node(self, name: str) -> None:
+        """Add a node to the configuration and the status section, unless it is already known."""
         if self.cluster.node(name) is None:
             entry = Element("node", {"id": name, "uname": name})
             self.cib = self.cib.with_section(self.cib.nodes.with_child(entry))
@@ -207,13 +208,13 @@ def _count_fields(text: str) -> int:
 def _set_property(cib: Cib, name: str, value: str) -> Cib:
     """Return the CIB with a cluster option set."""
     sets = cib.crm_config.all("cluster_property_set")
-    target = next((nvset for nvset in sets if nvset.id == BOOTSTRAP), sets[0] if sets else None)
-    if target is None:
+    target_set = next((nvset for nvset in sets if nvset.id == BOOTSTRAP), sets[0] if sets else None)
+    if target_set is None:
         pair = Element("nvpair", {"id": f"{BOOTSTRAP}-{name}", "name": name, "value": value})
         added = Element("cluster_property_set", {"id": BOOTSTRAP}, (pair,))
         return cib.with_section(cib.crm_config.with_child(added))
-    for pair in target.children:
+    for pair in target_set.children:
         if pair.get("name") == name:
             return cib.edit(pair, pair.with_attributes({"value": value}))
-    pair = Element("nvpair", {"id": f"{target.id}-{name}", "name": name, "value": value})
-    return cib.edit(target, target.with_child(pair))
+    pair = Element("nvpair", {"id": f"{target_set.id}-{name}", "name": name, "value": value})
+    return cib.edit(target_set, target_set.with_child(pair))

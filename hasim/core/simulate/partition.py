@@ -50,17 +50,19 @@ def merge_copies(copies: dict[str, Cib], *, waiting: bool = False) -> Cib:
     ``wait_for_all``, so a node that is `waiting` to see the other one for the first time has no quorum.
     """
     cib = max(copies.values(), key=lambda copy: copy.version)
-    status, nodes = StatusBuilder(cib), {str(node.get("uname")): node.id for node in cib.nodes.children}
-    for name, node_id in nodes.items():
+    status = StatusBuilder(cib)
+    node_ids = {str(node.get("uname")): node.id for node in cib.nodes.children}
+    for name, node_id in node_ids.items():
         state = status.node(name, node_id)
         if name in copies:
             state.attributes |= UP
             state.children = StatusBuilder(copies[name]).node(name).children
         else:
             state.take_down()
-    two_node = len(nodes) == 2
-    quorum = calculate_quorum(len(copies), len(nodes), two_node=two_node, waiting=waiting and two_node)
-    attributes = {"have-quorum": str(int(quorum.is_quorate)), "dc-uuid": nodes[next(iter(copies))]}
+    two_node = len(node_ids) == 2
+    quorum = calculate_quorum(len(copies), len(node_ids), two_node=two_node, waiting=waiting and two_node)
+    first_member = next(iter(copies))
+    attributes = {"have-quorum": str(int(quorum.is_quorate)), "dc-uuid": node_ids[first_member]}
     return status.cib().with_root_attributes(attributes)
 
 
@@ -74,12 +76,12 @@ def take_down_all(cib: Cib) -> Cib:
 
 def clear_failures(cib: Cib, resources: Collection[str], nodes: Collection[str]) -> Cib:
     """Delete the fail counts and the failed operations of primitives on some nodes."""
-    operations = {f"{name}_last_failure_0" for name in resources}
+    failure_entry_ids = {f"{name}_last_failure_0" for name in resources}
     for state in cib.status.children:
         if state.get("uname") not in nodes:
             continue
         for element in state.walk():
             attribute = parse_name(element.get("name") or "")
-            if (attribute and attribute.resource in resources) or element.id in operations:
+            if (attribute and attribute.resource in resources) or element.id in failure_entry_ids:
                 cib = cib.edit(element, None)
     return cib

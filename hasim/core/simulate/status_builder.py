@@ -96,15 +96,16 @@ class NodeStateBuilder:
             self.children.append(Element("transient_attributes", {"id": id}))
             index = len(self.children) - 1
         transient = self.children[index]
-        sets = list(transient.all("instance_attributes")) or [Element("instance_attributes", {"id": f"status-{id}"})]
-        pair = Element("nvpair", {"id": f"status-{id}-{name.replace('#', '.')}", "name": name, "value": value})
-        positions = {child.get("name"): number for number, child in enumerate(sets[0].children)}
-        pairs = list(sets[0].children)
+        sets = transient.all("instance_attributes") or [Element("instance_attributes", {"id": f"status-{id}"})]
+        first_set, *other_sets = sets
+        new_pair = Element("nvpair", {"id": f"status-{id}-{name.replace('#', '.')}", "name": name, "value": value})
+        positions = {child.get("name"): number for number, child in enumerate(first_set.children)}
+        pairs = list(first_set.children)
         if name in positions:
             pairs[positions[name]] = pairs[positions[name]].with_attributes({"value": value})
         else:
-            pairs.append(pair)
-        self.children[index] = transient.with_children((sets[0].with_children(pairs), *sets[1:]))
+            pairs.append(new_pair)
+        self.children[index] = transient.with_children((first_set.with_children(pairs), *other_sets))
 
     def _list_attribute_sets(self) -> list[Element]:
         sections = [child for child in self.children if child.tag == "transient_attributes"]

@@ -168,15 +168,16 @@ class _TransitionSimulator:
         return False
 
     def _find_failure(self, action: GraphAction, *names: str) -> OperationSpec | None:
+        """Return the injected failure for an action, which may refer to the resource by any of `names`."""
         for spec in self.failures:
-            same = (spec.task, spec.interval_ms) == (action.operation, action.interval_ms)
-            if same and spec.resource in names and spec.node.lower() == action.node.lower():
+            same_operation = (spec.task, spec.interval_ms) == (action.operation, action.interval_ms)
+            if same_operation and spec.resource in names and spec.node.lower() == action.node.lower():
                 return spec
         return None
 
 
 def record_result(
-    entry: ResourceHistoryBuilder,
+    history: ResourceHistoryBuilder,
     action: GraphAction,
     name: str,
     rc: int,
@@ -191,17 +192,17 @@ def record_result(
     `exit_reason` is recorded only for an unexpected result. If `with_digest` is false, an overwritten entry keeps its
     old digest.
     """
-    ids = _list_entry_ids(action, name, rc)
-    call = entry.get_last_call() + 1
+    entry_ids = _list_entry_ids(action, name, rc)
+    call_id = history.get_last_call() + 1
     if action.operation == "notify":
         rc = 0
-    values = _build_result(action, name, rc, call, now, feature_set)
+    values = _build_result(action, name, rc, call_id, now, feature_set)
     if rc != action.target_rc:
         values["exit-reason"] = exit_reason
     if with_digest:
         values["op-digest"] = compute_parameter_digest(action.attributes, recurring=action.interval_ms > 0)
-    for id in ids:
-        entry.put(Element("lrm_rsc_op", {"id": id, **values}))
+    for id in entry_ids:
+        history.put(Element("lrm_rsc_op", {"id": id, **values}))
 
 
 def _list_entry_ids(action: GraphAction, name: str, rc: int) -> tuple[str, ...]:
@@ -232,6 +233,7 @@ def _build_result(action: GraphAction, name: str, rc: int, call: int, now: int, 
         key = _list_entry_ids(action, name, 0)[0]
     else:
         key = f"{name}_{task}_{interval}"
+    # The format is ACTION:TRANSITION:EXPECTED_RC:CONTROLLER.
     transition_key = f"{call}:-1:{action.target_rc}:{FAKE_UUID}"
     values = {
         "operation_key": key,
@@ -253,4 +255,6 @@ def _build_result(action: GraphAction, name: str, rc: int, call: int, now: int, 
     if task in ("migrate_to", "migrate_from"):
         values["migrate_source"] = action.attributes.get("CRM_meta_migrate_source", "")
         values["migrate_target"] = action.attributes.get("CRM_meta_migrate_target", "")
-    return {name: value for name, value in values.items() if value or name != "crm_feature_set"}
+    if not feature_set:
+        del values["crm_feature_set"]
+    return values

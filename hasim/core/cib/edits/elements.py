@@ -83,12 +83,12 @@ def _count_update(changed: Cib, cib: Cib) -> Cib:
     return changed.with_root_attributes({"num_updates": str(changed.version[2] + 1)})
 
 
-_COUNT = re.compile(r"(?:\+\+|\+=(-?\d+))$")
+_INCREMENT = re.compile(r"(?:\+\+|\+=(-?\d+))$")
 
 
 def expand_increment(present: Element, name: str, value: str) -> str:
     """Return the new value of an attribute, evaluating increments such as ``epoch++`` and ``value+=5``."""
-    increment = _COUNT.match(value.removeprefix(name)) if value.startswith(name) else None
+    increment = _INCREMENT.match(value.removeprefix(name)) if value.startswith(name) else None
     if increment is None:
         return value
     return str(parse_score(present.get(name) or "0") + int(increment[1] or 1))
@@ -178,7 +178,9 @@ def select(root: Element, expression: str) -> list[XPathMatch]:
     matches: dict[ElementTree.Element, XPathMatch] = {}
     tree = ElementTree.ElementTree(_copy_to_etree(root, (), matches))
     try:
-        result = elementpath.select(tree, _LAST_ATTRIBUTE.sub(r"[@\1]", expression), parser=XPath1Parser)
+        # For example, "//op/@name" becomes "//op[@name]".
+        element_expression = _LAST_ATTRIBUTE.sub(r"[@\1]", expression)
+        result = elementpath.select(tree, element_expression, parser=XPath1Parser)
     except (elementpath.ElementPathError, ArithmeticError, ValueError, TypeError) as error:
         raise XPathError(expression) from error
     return [matches[item] for item in result if item in matches] if isinstance(result, list) else []

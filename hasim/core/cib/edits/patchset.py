@@ -53,18 +53,20 @@ def _iter_deletions(old: Element, new: Element, path: str) -> Iterator[Element]:
 def _iter_changes(old: Element, new: Element, path: str) -> Iterator[Element]:
     """Yield the modifications, creations, and moves that turn `old` into `new`."""
     if list(old.attributes.items()) != list(new.attributes.items()):  # The order matters too.
-        listed = tuple(_iter_attribute_changes(old, new))
+        attribute_changes = tuple(_iter_attribute_changes(old, new))
         result = Element("change-result", {}, (new.with_children(()),))
-        if listed:
-            yield Element("change", {"operation": "modify", "path": path}, (Element("change-list", {}, listed), result))
-    moved = _find_moved(old, new)
+        if attribute_changes:
+            yield Element(
+                "change", {"operation": "modify", "path": path}, (Element("change-list", {}, attribute_changes), result)
+            )
+    moved_positions = _find_moved(old, new)
     for position, child in enumerate(new.children):
-        before = _find_counterpart(child, old.children)
-        if before is None:
+        old_child = _find_counterpart(child, old.children)
+        if old_child is None:
             yield Element("change", {"operation": "create", "path": path, "position": str(position)}, (child,))
             continue
-        yield from _iter_changes(before, child, _extend_path(path, child))
-        if position in moved:
+        yield from _iter_changes(old_child, child, _extend_path(path, child))
+        if position in moved_positions:
             yield Element("change", {"operation": "move", "path": _extend_path(path, child), "position": str(position)})
 
 
@@ -158,6 +160,7 @@ def _read_position(change: Element, child_count: int) -> int:
 
 
 def _apply_change(element: Element, change: Element, operation: str) -> Element | None:
+    """Delete `element` (giving None), create a child in it, or replace its attributes."""
     if operation == "delete":
         return None
     if operation == "create":

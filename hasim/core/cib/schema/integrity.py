@@ -39,8 +39,8 @@ _DOUBLING = {
 }
 """Optional attributes that affect error output. Each doubles how often the real validator reports a dangling reference.
 """
-_UNKNOWN = 'validity error : IDREF attribute {} references an unknown ID "{}"'
-_SHARED_IDS = (
+_UNKNOWN_ID_MESSAGE = 'validity error : IDREF attribute {} references an unknown ID "{}"'
+_TAGS_WITH_SHARED_IDS = (
     "acl_target",
     "node",
     "role",
@@ -68,11 +68,13 @@ def find_schema_violations(cib: Cib, *, shape: bool = True) -> list[str]:
     if violations or not shape or not schema.startswith("pacemaker-"):
         return violations
     version = parse_schema_version(schema)
-    too_new = (tag for tag, first in _FIRST_VERSIONS.items() if version < first and cib.configuration.all(tag))
+    too_new_sections = (
+        tag for tag, introduced in _FIRST_VERSIONS.items() if version < introduced and cib.configuration.all(tag)
+    )
     return [
         *(
             f"element {tag}: Relax-NG validity error : Element configuration has extra content: {tag}"
-            for tag in too_new
+            for tag in too_new_sections
         ),
         *find_invalid_values(cib.root, version),
         *(find_structure_violations(cib.root) if version[0] == 3 else ()),
@@ -93,7 +95,9 @@ def _check_required(cib: Cib) -> Iterator[str]:
 
 
 def _check_duplicates(cib: Cib) -> Iterator[str]:
-    owners = [element for element in cib.configuration.walk() if element.id and element.tag not in _SHARED_IDS]
+    owners = [
+        element for element in cib.configuration.walk() if element.id and element.tag not in _TAGS_WITH_SHARED_IDS
+    ]
     for id, number in Counter(element.id for element in owners).items():
         if number > 1:
             last = [element for element in owners if element.id == id][-1]
@@ -108,19 +112,19 @@ def _check_references(cib: Cib) -> Iterator[str]:
         references = ("id-ref", "template") if element.tag == "primitive" else ("id-ref",)
         for name in references:
             if element.get(name, "") not in known_or_absent:
-                yield f"element {element.tag}: {_UNKNOWN.format(name, element.get(name))}"
+                yield f"element {element.tag}: {_UNKNOWN_ID_MESSAGE.format(name, element.get(name))}"
         if element.tag == "acl_permission" and element.get("reference", "") not in known_or_absent:
-            yield f"element acl_permission: {_UNKNOWN.format('reference', element.get('reference'))}"
+            yield f"element acl_permission: {_UNKNOWN_ID_MESSAGE.format('reference', element.get('reference'))}"
         if element.tag == "role" and element.id not in known:
-            yield f"element role: {_UNKNOWN.format('id', element.id)}"
+            yield f"element role: {_UNKNOWN_ID_MESSAGE.format('id', element.id)}"
     for element in cib.constraints.walk():
         for name in _REFERENCES.get(element.tag, ()):
             wanted = element.get(name)
             if wanted is not None and wanted not in known:
                 repetitions = 2 ** sum(attribute in element.attributes for attribute in _DOUBLING.get(element.tag, ()))
-                yield from [f"element {element.tag}: {_UNKNOWN.format(name, wanted)}"] * repetitions
+                yield from [f"element {element.tag}: {_UNKNOWN_ID_MESSAGE.format(name, wanted)}"] * repetitions
         if element.tag == "resource_ref" and element.id not in known:
-            yield f"element resource_ref: {_UNKNOWN.format('id', element.id)}"
+            yield f"element resource_ref: {_UNKNOWN_ID_MESSAGE.format('id', element.id)}"
 
 
 def _check_contradictions(cib: Cib) -> Iterator[str]:

@@ -58,6 +58,7 @@ def _check_section(section: Element) -> tuple[str, ...]:
 
 
 def _check_element(element: Element) -> Iterator[str]:
+    """Check an element and its descendants. An element whose tag has no rule is skipped with all that it contains."""
     if element.tag in split_toml("schema") and element.tag != "configuration":
         rule = _load_rule(element.tag)
         yield from _check_attributes(element, rule)
@@ -111,7 +112,7 @@ _SIDES = {
 def _check_choices(element: Element) -> Iterator[str]:
     """Check the rules that involve several attributes or children of an element."""
     has = element.attributes.__contains__
-    violations = {
+    is_invalid_by_tag = {
         "primitive": not has("template") and not _has_agent(element),
         "template": not _has_agent(element),
         "nvpair": not has("id-ref") and not (has("id") and has("name")),
@@ -126,7 +127,7 @@ def _check_choices(element: Element) -> Iterator[str]:
     }
     sides = _SIDES.get(element.tag, ())
     lacks_resources = bool(sides) and not element.all("resource_set") and not any(all(map(has, side)) for side in sides)
-    if violations.get(element.tag, False) or lacks_resources:
+    if is_invalid_by_tag.get(element.tag, False) or lacks_resources:
         yield _format_error(element, f"Element {element.tag} failed to validate attributes")
 
 

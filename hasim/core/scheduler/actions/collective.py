@@ -81,19 +81,19 @@ def _create_clone_actions(plan: ActionPlan, clone: Clone) -> None:
         _create_promotable_actions(plan, clone, notifications)
 
 
-def _create_instance_actions(plan: ActionPlan, clone: Resource) -> tuple[Action, Action, Action, Action]:
-    """Schedule the instances' actions and the clone's start, running, stop, and stopped pseudo-actions."""
+def _create_instance_actions(plan: ActionPlan, collective: Resource) -> tuple[Action, Action, Action, Action]:
+    """Schedule the instances' actions, and return the start, running, stop, and stopped of their clone or bundle."""
     state = _InstanceState()
-    for child in clone.instances:
+    for child in collective.instances:
         create_actions(plan, child)
         _update_instance_state(child, state)
-    start = get_pseudo_action(plan, clone, "start", optional=not state.starting, runnable=True)
-    running = get_pseudo_action(plan, clone, "running", optional=not state.starting, runnable=False)
+    start = get_pseudo_action(plan, collective, "start", optional=not state.starting, runnable=True)
+    running = get_pseudo_action(plan, collective, "running", optional=not state.starting, runnable=False)
     running.priority = INFINITY
     if state.active or state.starting:
         running.flags |= RUNNABLE
-    stop = get_pseudo_action(plan, clone, "stop", optional=not state.stopping, runnable=True)
-    stopped = get_pseudo_action(plan, clone, "stopped", optional=not state.stopping, runnable=True)
+    stop = get_pseudo_action(plan, collective, "stop", optional=not state.stopping, runnable=True)
+    stopped = get_pseudo_action(plan, collective, "stopped", optional=not state.stopping, runnable=True)
     stopped.priority = INFINITY
     if not state.restarting:
         stop.flags |= MIGRATABLE

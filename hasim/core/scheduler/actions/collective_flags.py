@@ -72,6 +72,7 @@ def _get_group_flags(plan: ActionPlan, action: Action, group: Group, node: Node 
     """Return the flags of a group action. It is required as soon as one member's action is."""
     flags = OPTIONAL | RUNNABLE | PSEUDO
     task = COMPLETES.get(action.task, action.task)
+    is_completion = task != action.task
     for member in group.children:  # Group members are always primitives.
         child_action = plan.find_newest(member, task, node)
         if child_action is None:
@@ -83,7 +84,7 @@ def _get_group_flags(plan: ActionPlan, action: Action, group: Group, node: Node 
             flags &= ~OPTIONAL
             action.flags &= ~OPTIONAL
         # A completion, such as "running", is reached only if every member can do its part.
-        if task != action.task and flags & RUNNABLE and not child_action.flags & RUNNABLE:
+        if is_completion and flags & RUNNABLE and not child_action.flags & RUNNABLE:
             flags &= ~RUNNABLE
             action.flags &= ~RUNNABLE
     return flags

@@ -116,7 +116,8 @@ def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operat
 
 def _check_definition(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
     """Handle a changed operation, and forget the failures that happened under its old definition."""
-    if _handle_definition_change(plan, resource, node, operation) and apply_failure_timeout(resource, node).count:
+    has_changed = _handle_definition_change(plan, resource, node, operation)
+    if has_changed and apply_failure_timeout(resource, node).count:
         clear_failcount(plan, resource, node)
 
 
@@ -202,6 +203,7 @@ def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) ->
 
 
 def _has_own_parameters(resource: Primitive, operation: HistoryEntry) -> bool:
+    """Return whether the ``op`` element has instance attributes in addition to those of the resource."""
     op = find_operation(resource, operation.operation, operation.interval_ms)
     return op is not None and any(pairs.children for pairs in op.all("instance_attributes"))
 

@@ -119,6 +119,7 @@ def _create_shutdown(plan: ActionPlan, node: Node) -> Action:
 
 
 def _order_around_fencing(plan: ActionPlan, node: Node, fence: Action) -> None:
+    """Order the starts, promotions, stops, and demotes of all managed resources relative to the fencing of a node."""
     for leaf in plan.cluster.leaves():
         if leaf.managed:
             _order_starts(leaf, node, fence)

@@ -76,16 +76,16 @@ def create_notify_actions(
     # The sequence is pre, pre_done, action, complete, post, post_done. The instances are notified within each pair.
     pre = pre_done = None
     if action is not None:
-        pre = _create_pseudo_action(plan, resource, "pre", "notify", action.task, action)
+        pre = _create_pseudo_action(plan, resource, "pre", "notify", action)
         pre.flags |= RUNNABLE
-        pre_done = _create_pseudo_action(plan, resource, "confirmed-pre", "notified", action.task, action)
+        pre_done = _create_pseudo_action(plan, resource, "confirmed-pre", "notified", action)
         pre_done.flags |= RUNNABLE
         for milestone in (pre, pre_done):
             milestone.meta |= {"notify_type": "pre", "notify_operation": task}
         connect(pre, pre_done, ORDERED)
         connect(pre_done, action, ORDERED)
-    post = _create_pseudo_action(plan, resource, "post", "notify", complete.task, complete)
-    post_done = _create_pseudo_action(plan, resource, "confirmed-post", "notified", complete.task, complete)
+    post = _create_pseudo_action(plan, resource, "post", "notify", complete)
+    post_done = _create_pseudo_action(plan, resource, "confirmed-post", "notified", complete)
     for milestone in (post, post_done):
         milestone.priority = INFINITY
         # A task that cannot complete is not announced as completed.
@@ -95,17 +95,16 @@ def create_notify_actions(
     connect(post, post_done, FIRST_IMPLIES_THEN)
     if pre_done is not None:
         connect(pre_done, post, ORDERED)
+    # Without `action`, the post-notifications fill the empty fields. `_notify_stop_or_demote` checks for this.
     return NotifyActions(task, pre or post, pre_done or post_done, post, post_done)
 
 
-def _create_pseudo_action(
-    plan: ActionPlan, resource: Resource, kind: str, task: str, announced_task: str, announced: Action
-) -> Action:
+def _create_pseudo_action(plan: ActionPlan, resource: Resource, kind: str, task: str, announced: Action) -> Action:
     """Create one notification milestone, which is optional if the action that it announces is."""
-    key = make_notify_key(resource.id, kind, announced_task)
+    key = make_notify_key(resource.id, kind, announced.task)
     action = plan.get(resource, task, None, optional=announced.optional, key=key)
     action.flags |= PSEUDO
-    action.meta |= {"notify_key_type": kind, "notify_key_operation": announced_task}
+    action.meta |= {"notify_key_type": kind, "notify_key_operation": announced.task}
     return action
 
 
@@ -206,16 +205,16 @@ def _collect_notify_data(collective: Resource) -> _NotifyData:
 
 
 def _format_names(entries: list[_NotifyEntry]) -> tuple[str, str]:
-    """Return the resource names and node names, without duplicates and sorted by resource ID."""
+    """Return space-separated resource IDs, sorted and without duplicates, and their node names in the same order."""
     ordered = sorted(entries, key=lambda entry: (entry.resource.id, entry.node.id if entry.node else ""))
     resources: list[str] = []
     nodes: list[str] = []
-    last = ""
+    previous_id = ""
     for entry in ordered:
-        if entry.resource.id == last:
+        if entry.resource.id == previous_id:
             continue
-        last = entry.resource.id
-        resources.append(last)
+        previous_id = entry.resource.id
+        resources.append(entry.resource.id)
         if entry.node is not None:
             nodes.append(entry.node.name)
     # Pacemaker writes an empty list as a single space.
@@ -281,14 +280,15 @@ def _notify_stop_or_demote(
         return
     if notify_actions.pre is not notify_actions.post:  # Fencing has no pre-notification.
         _notify(plan, leaf, node, notify_actions, "pre", notify_meta)
-    if notify_actions.task == "demote" or stop is None or stop.optional:
+    keeps_running = notify_actions.task == "demote" or stop is None or stop.optional
+    if keeps_running:
         _notify(plan, leaf, node, notify_actions, "post", notify_meta)
 
 
 def _notify(
     plan: ActionPlan, leaf: Primitive, node: Node, notify_actions: NotifyActions, kind: str, notify_meta: dict[str, str]
 ) -> None:
-    """Notify one instance. Its recurring operations are ordered after all post-notifications."""
+    """Schedule one instance's "pre" or "post" notification. Recurring operations wait for all post-notifications."""
     if kind == "pre":
         begin, done = notify_actions.pre, notify_actions.pre_done
     else:

@@ -73,13 +73,13 @@ def _build_context(resource: Resource, name: str, interval: int) -> RuleContext:
 
 def _find_monitor_timeout(resource: Primitive) -> str | None:
     """Return the timeout of the most frequent enabled monitor, which a probe uses if it has none of its own."""
-    shortest, timeout = 0, None
+    shortest_interval, timeout = 0, None
     for op in resource.operations:
         if op.get("name") != "monitor" or parse_boolean(op.get("enabled")) is False:
             continue
         interval = parse_duration(op.get("interval"))
-        if interval > 0 and (not shortest or interval < shortest):
-            shortest, timeout = interval, op.get("timeout")
+        if interval > 0 and (not shortest_interval or interval < shortest_interval):
+            shortest_interval, timeout = interval, op.get("timeout")
     return timeout
 
 

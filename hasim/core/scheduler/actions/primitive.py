@@ -46,18 +46,18 @@ _NEXT_ROLE = {
 
 def find_main_node(resource: Primitive) -> tuple[Node | None, int, int]:
     """Return a resource's main active node, the number of its active nodes, and the number of those that are clean."""
-    current: Node | None = None
+    main_node: Node | None = None
     clean_count = 0
     # The source of a partial migration comes first. Unclean nodes are passed over unless fencing is required.
-    source = resource.partial_source if resource.partial_source in resource.active_on else None
+    migration_source = resource.partial_source if resource.partial_source in resource.active_on else None
     for node in resource.active_on:
         is_clean = node.online and not node.unclean
         clean_count += is_clean
-        if current is None and (resource.needs_fencing or is_clean):
-            current = node
-    if current is None and resource.active_on:
-        current = resource.active_on[0]
-    return source or current, len(resource.active_on), clean_count
+        if main_node is None and (resource.needs_fencing or is_clean):
+            main_node = node
+    if main_node is None and resource.active_on:
+        main_node = resource.active_on[0]
+    return migration_source or main_node, len(resource.active_on), clean_count
 
 
 @dataclass(slots=True)
@@ -108,8 +108,8 @@ def _handle_multiple_active(
     clean_count: int,
 ) -> None:
     """Continue or abort a partial migration, and recover a resource that is active on multiple nodes."""
-    partial = resource.partial_source is not None or resource.partial_target is not None
-    if partial:
+    is_mid_migration = resource.partial_source is not None or resource.partial_target is not None
+    if is_mid_migration:
         has_both_ends = resource.partial_source is not None and resource.partial_target is not None
         same_route = current is resource.partial_source and resource.assigned is resource.partial_target
         # Halfway through a migration, it is normal to be active on exactly the source and the target.
@@ -118,6 +118,7 @@ def _handle_multiple_active(
         resource.partial_source = resource.partial_target = None
         need.stop, need.migrate = True, False
         return
+    # Offline and unclean nodes count only if the resource requires fencing.
     count = active_count if resource.needs_fencing else clean_count
     if count <= 1:
         plan.stop_unexpected.discard(resource)

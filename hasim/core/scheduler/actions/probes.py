@@ -47,6 +47,7 @@ def _probe(plan: ActionPlan, resource: Resource, node: Node) -> bool:
     if isinstance(resource, Clone):
         return _probe_clone(plan, resource, node)
     if isinstance(resource, Bundle):
+        # Build a list, because `any` would stop a generator after the first probe.
         scheduled = [_probe_replica(plan, replica, node) for replica in resource.replicas]
         return any(scheduled)
     if isinstance(resource, Group):
@@ -135,12 +136,12 @@ def _probe_primitive(plan: ActionPlan, resource: Primitive, node: Node) -> bool:
     elif resource.role is Role.PROMOTED:
         probe.meta["op_target_rc"] = str(AgentStatus.PROMOTED)
     # The start waits for the probe, so that a resource that is already running is not started a second time.
-    top = resource.top if isinstance(resource.top, Clone) else resource
+    waiting_resource = resource.top if isinstance(resource.top, Clone) else resource
     flags = ORDERED
-    if not probe.runnable and not top.is_active():
+    if not probe.runnable and not waiting_resource.is_active():
         flags |= UNRUNNABLE_FIRST_BLOCKS
-    plan.order(resource, probe, top, make_key(top.id, "start"), flags)
-    plan.order(resource, probe, top, make_key(resource.id, "reload-agent"), ORDERED)
+    plan.order(resource, probe, waiting_resource, make_key(waiting_resource.id, "start"), flags)
+    plan.order(resource, probe, waiting_resource, make_key(resource.id, "reload-agent"), ORDERED)
     return True
 
 

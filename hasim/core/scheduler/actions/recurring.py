@@ -51,9 +51,9 @@ def list_recurring_operations(resource: Primitive) -> list[RecurringOperation]:
     for (name, interval), op in resource.operation_by_key.items():
         if interval <= 0 or name in _NEVER_RECURRING or (name, interval) in resource.ambiguous or not _is_enabled(op):
             continue
-        text = op.get("role")
-        role = Role.parse(text)
-        if text and role is Role.UNKNOWN:
+        role_text = op.get("role")
+        role = Role.parse(role_text)
+        if role_text and role is Role.UNKNOWN:
             continue
         operations.append(RecurringOperation(name, interval, make_key(resource.id, name, interval), role))
     return operations

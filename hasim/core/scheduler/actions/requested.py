@@ -29,6 +29,7 @@ def create_requested_actions(plan: ActionPlan, requests: Iterable[RequestedActio
 
 
 def _create_requested_action(plan: ActionPlan, request: RequestedAction) -> None:
+    """Create the action for one request. STOPS_OPTIONAL changes the existing stops instead."""
     resource, node, kind = request.resource, request.node, request.kind
     assert node is not None
     if resource is None:  # Only fencing requests have no resource.

@@ -78,6 +78,7 @@ def unpack_operation(state: HistoryState, operation: HistoryEntry) -> None:
     if not 0 <= operation.rc <= 255 and not state.cluster.policy.takes_any_exit_status:
         return
     result = read_result(operation)
+    # A masked probe failure counts as "stopped" rather than "failed". This does not apply within a bundle.
     result.masked = result.masked and state.resource.bundle is None
     expired = operation.status != ExecutionStatus.NOT_INSTALLED and _check_expiry(state, operation)
     _remap_result(state, result, expired)
@@ -176,8 +177,8 @@ def _force_reschedule(history: ResourceHistory, operation: HistoryEntry) -> None
     Pacemaker calculates the current digests only once per configured operation. This therefore has no effect if
     another entry for that operation, recorded since the resource became active, is compared first.
     """
-    start, _ = find_active_range(history.sorted_operations)
-    for other in history.sorted_operations[max(start, 0) :]:
+    start_index, _ = find_active_range(history.sorted_operations)
+    for other in history.sorted_operations[max(start_index, 0) :]:
         if (other.operation, other.interval_ms) == (operation.operation, operation.interval_ms):
             if other is not operation:
                 return
@@ -190,7 +191,7 @@ def _force_reschedule(history: ResourceHistory, operation: HistoryEntry) -> None
 
 
 def _remap_result(state: HistoryState, result: RecordedResult, expired: bool) -> None:
-    """Determine whether an operation succeeded, based on its type and exit status."""
+    """Rewrite `result` so that its status is DONE for a success, based on the type of operation and its exit status."""
     # A degraded resource still works. It is listed among the failures, but is not recovered.
     if result.rc in (AgentStatus.DEGRADED, AgentStatus.DEGRADED_PROMOTED):
         if result.operation.operation == "monitor" or not state.cluster.policy.only_monitors_find_degraded:
@@ -314,6 +315,7 @@ def _update_role(state: HistoryState, result: RecordedResult, rc: int) -> None:
 
 
 def _has_same_key(left: HistoryEntry | None, right: HistoryEntry) -> bool:
+    """Return whether two entries are results of the same operation."""
     return left is not None and (left.operation_key or left.id) == (right.operation_key or right.id)
 
 

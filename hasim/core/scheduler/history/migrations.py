@@ -44,7 +44,7 @@ def unpack_successful_migration(resource: Primitive, node: Node, departure: Hist
     target_node = cluster.node(target)
     active_target = target_node if target_node is not None and target_node.online and not target_changed else None
     if arrival is not None and arrival.status != ExecutionStatus.PENDING:  # The ``migrate_from`` operation failed.
-        _mark_active_on(resource, active_target)
+        _mark_active_or_failed(resource, active_target)
         return
     if target_node is not None and target_node.online and not _has_known_result(cluster, resource, target):
         return  # The history was probably cleaned up, so a probe will determine the state.
@@ -54,10 +54,10 @@ def unpack_successful_migration(resource: Primitive, node: Node, departure: Hist
         if node.online:
             resource.partial_source, resource.partial_target = node, active_target
     elif not source_changed:
-        _mark_active_on(resource, None)
+        _mark_active_or_failed(resource, None)
 
 
-def _mark_active_on(resource: Primitive, node: Node | None) -> None:
+def _mark_active_or_failed(resource: Primitive, node: Node | None) -> None:
     """Record that the resource is also active on `node`, or that the migration failed if `node` is None."""
     if node is not None:
         add_running(resource, node)
@@ -164,11 +164,11 @@ def _has_newer_state(
 
     The migration's entry on that node is compared if it exists, because call IDs are more precise than times.
     """
-    event = departure or arrival
-    assert event is not None
-    source, _ = _get_source_and_target(event)
+    any_step = departure or arrival
+    assert any_step is not None
+    source, _ = _get_source_and_target(any_step)
     local_step = departure if node == source else arrival
-    event = local_step or event
+    event = local_step or any_step
     same_node = local_step is not None
     if _has_moved_after(cluster, resource, node, event, same_node=same_node):
         return True

@@ -63,8 +63,8 @@ def has_restart_digest_changed(operation: HistoryEntry, values: dict[str, str]) 
     recorded = operation.other.get("op-restart-digest")
     if recorded is None:
         return False
-    names = operation.other.get("op-force-restart")
-    only = names.split() if names is not None else None
+    restart_parameters = operation.other.get("op-force-restart")
+    only = restart_parameters.split() if restart_parameters is not None else None
     return compute_parameter_digest(values, recurring=operation.interval_ms > 0, only=only) != recorded
 
 
@@ -106,7 +106,7 @@ def compute_device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
     changed = False
     features = cluster.cib.feature_set
     hides_pcmk = bool(features) and features < _FENCER_DIGEST_FEATURE_SET
-    recorded = node.attributes.get(_NODE_ALL)
+    recorded_everything = node.attributes.get(_NODE_ALL)
     recorded_public = node.attributes.get(_NODE_SECURE) or ""
     devices = [leaf for leaf in cluster.leaves() if leaf.is_fence_device and leaf.meta.get("provides") == "unfencing"]
     for device in reversed(devices):
@@ -115,7 +115,11 @@ def compute_device_digests(cluster: WorkingSet, node: Node) -> DeviceDigests:
         prefix = f"{device.id}:{device.type}:"
         everything.append(f"{prefix}{compute_parameter_digest(values)}")
         public.append(f"{prefix}{compute_parameter_digest(values, without=hidden)}")
-        if recorded is not None and everything[-1] not in recorded and public[-1] not in recorded_public:
+        if (
+            recorded_everything is not None
+            and everything[-1] not in recorded_everything
+            and public[-1] not in recorded_public
+        ):
             changed = True
     return DeviceDigests(
         "".join(f"{digest}," for digest in everything), "".join(f"{digest}," for digest in public), changed

@@ -71,11 +71,11 @@ def _compare_by_time(left: HistoryEntry, right: HistoryEntry) -> int:
 
 def _compare_by_transition(left: HistoryEntry, right: HistoryEntry) -> int:
     """Compare two entries by transition number. If their controllers differ, treat the pending entry as newer."""
-    first, second = _parse_transition(left), _parse_transition(right)
-    if first is None or second is None:
+    left_transition, right_transition = _parse_transition(left), _parse_transition(right)
+    if left_transition is None or right_transition is None:
         return 0
-    left_number, left_controller = first
-    right_number, right_controller = second
+    left_number, left_controller = left_transition
+    right_number, right_controller = right_transition
     if left_controller != right_controller or left_number == right_number:
         return -1 if right.call_id == PENDING else 1
     # The number -1 sorts after every real transition.
@@ -102,7 +102,7 @@ def find_active_range(operations: Sequence[HistoryEntry]) -> tuple[int, int]:
     `operations` is sorted oldest first. If there is no start, the last promote or demote is used, or else the first
     monitor after the stop that found the resource active.
     """
-    start = stop = monitor = promotion = -1
+    start = stop = monitor = role_change = -1
     for index, operation in enumerate(operations):
         task = operation.operation
         if task == "stop" and operation.status == ExecutionStatus.DONE:
@@ -113,9 +113,9 @@ def find_active_range(operations: Sequence[HistoryEntry]) -> tuple[int, int]:
             if operation.rc in (AgentStatus.OK, AgentStatus.PROMOTED):
                 monitor = index
         elif task in ("promote", "demote"):
-            promotion = index
+            role_change = index
     if start == -1:
-        start = promotion if promotion != -1 else monitor
+        start = role_change if role_change != -1 else monitor
     return start, stop
 
 

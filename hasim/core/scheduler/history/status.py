@@ -94,25 +94,27 @@ def unpack_histories(cluster: WorkingSet, builder: ResourceBuilder) -> None:
     An offline node's history is unpacked only if fencing or shutdown locks are enabled. Remote and guest nodes are
     unpacked once their connections are known to be active. Any that remain are unpacked last, if fencing is enabled.
     """
-    read: set[Node] = set()
+    unpacked_nodes: set[Node] = set()
     progress = True
     while progress:
-        progress = _read_states(cluster, builder, read)
+        progress = _read_states(cluster, builder, unpacked_nodes)
     if cluster.options.fencing_enabled:
-        _read_states(cluster, builder, read, everything=True)
+        _read_states(cluster, builder, unpacked_nodes, include_unready=True)
     for container in cluster.containers_to_stop:
         if container.current_node is not None:
             request_stop(cluster, container, container.current_node)
-    finalize_remote_nodes(cluster, read)
+    finalize_remote_nodes(cluster, unpacked_nodes)
 
 
-def _read_states(cluster: WorkingSet, builder: ResourceBuilder, read: set[Node], *, everything: bool = False) -> bool:
+def _read_states(
+    cluster: WorkingSet, builder: ResourceBuilder, unpacked_nodes: set[Node], *, include_unready: bool = False
+) -> bool:
     """Unpack the histories that are ready, and return whether there were any. This may make more histories ready."""
     progress = False
     for state in cluster.node_states:
         node = find_state_node(cluster, state)
-        if node is not None and node not in read and (everything or _is_readable(cluster, node)):
-            read.add(node)
+        if node is not None and node not in unpacked_nodes and (include_unready or _is_readable(cluster, node)):
+            unpacked_nodes.add(node)
             progress = True
             _read_state(cluster, builder, node, state)
     return progress
@@ -126,6 +128,7 @@ def _is_readable(cluster: WorkingSet, node: Node) -> bool:
 
 
 def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state: Element) -> None:
+    """Unpack the resource histories in a ``node_state`` element, and the state of the node itself if it is remote."""
     if node.is_remote:
         read_remote_state(cluster, node, state)
     lrm_resources = state.find("lrm", "lrm_resources")
@@ -197,20 +200,20 @@ def read_entry(element: Element) -> HistoryEntry:
 def _find_history_owner(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
     """Return the configured resource that a history called `name` on `node` belongs to."""
     resource = cluster.resource(name)
-    base = _INSTANCE_SUFFIX.sub("", name)
+    base_id = _INSTANCE_SUFFIX.sub("", name)
     if resource is None:
         # The history of an anonymous clone has no instance number, or one that may no longer exist.
-        first_instance = cluster.by_id.get(f"{base}:0")
+        first_instance = cluster.by_id.get(f"{base_id}:0")
         if first_instance is not None and not first_instance.unique:
             resource = first_instance
     if not isinstance(resource, Primitive):
         return None
-    clone = resource.top
-    if isinstance(clone, Clone) and not clone.unique:
-        bundle = clone.bundle
+    top = resource.top
+    if isinstance(top, Clone) and not top.unique:
+        bundle = top.bundle
         if bundle is not None:
             return next((replica.child for replica in bundle.replicas if replica.node is node), None)
-        return find_instance(builder, clone, node, base)
+        return find_instance(builder, top, node, base_id)
     return resource
 
 
@@ -251,6 +254,7 @@ def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: Resourc
         unpack_operation(state, operation)
     _record_recurring(cluster, resource, history)
     finalize_state(state)
+    # target-role is an upper limit for the next role.
     target_role = resource.target_role
     if target_role is not Role.UNKNOWN and (resource.next_role is Role.UNKNOWN or target_role < resource.next_role):
         resource.next_role = target_role

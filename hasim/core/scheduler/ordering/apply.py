@@ -143,12 +143,12 @@ def _block_inactive_instances(plan: ActionPlan, probe: Action, edge: OrderingEdg
     own_clone = isinstance(then.resource, Clone) and then.resource is probe.resource.top
     if not own_clone or then.task != "start" or probe.runnable or edge.flags & UNRUNNABLE_FIRST_BLOCKS:
         return
-    for start in reversed(then.after):
-        resource = start.action.resource
-        if resource is None or start.action.task != "start" or resource.is_active():
+    for successor in reversed(then.after):
+        resource = successor.action.resource
+        if resource is None or successor.action.task != "start" or resource.is_active():
             continue
         if then.resource is not None and then.resource.contains(resource):
-            connect(probe, start.action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
+            connect(probe, successor.action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
 
 
 _INVERSE_TASKS = {"start": "stop", "promote": "demote"}
@@ -173,13 +173,13 @@ def _order_before_restarts(plan: ActionPlan, probe: Action, action: Action, visi
         _order_before_restarts(plan, probe, edge.action, visited)
 
 
-def _leads_to_child(probe: Action, after: Action, then: Action) -> bool:
+def _leads_to_child(probe: Action, first: Action, then: Action) -> bool:
     """Return whether an edge leads from a collective resource's action to an action of one of its children.
 
     The parent of the probed resource is excluded. For an interleaved clone, only the instance on the same node as the
     probed resource is considered.
     """
-    collective, part = after.resource, then.resource
+    collective, part = first.resource, then.resource
     assert probe.resource is not None
     if collective is None or isinstance(collective, Primitive) or part is None or isinstance(part, (Clone, Bundle)):
         return False
@@ -194,7 +194,7 @@ def _order_probes_like_stop(plan: ActionPlan, relation: PendingOrdering) -> None
     """Order a resource's probes before every action that is ordered after its stop."""
     # A probe may find the resource active, in which case a stop would have had to come first.
     first, then = relation.first_resource, relation.then_resource
-    if first is None or first is then or not _is_stop(relation):
+    if first is None or first is then or not _is_first_a_stop(relation):
         return
     if then is not None and first.launcher is then and _get_then_task(relation) == "stop":
         return
@@ -217,12 +217,12 @@ def _may_wait_for(probe: Action, then: Action) -> bool:
     This is not allowed if `then` unfences the probe's node or shuts down another node.
     """
     if then.task == "stonith":
-        same = then.node is probe.node
-        return not (same and then.meta.get("stonith_action") == "on")
+        on_same_node = then.node is probe.node
+        return not (on_same_node and then.meta.get("stonith_action") == "on")
     return then.task != "do_shutdown" or then.node is probe.node
 
 
-def _is_stop(relation: PendingOrdering) -> bool:
+def _is_first_a_stop(relation: PendingOrdering) -> bool:
     if relation.first_action is not None:
         return relation.first_action.task == "stop"
     assert relation.first_resource is not None
@@ -239,6 +239,7 @@ def _get_then_task(relation: PendingOrdering) -> str:
 
 
 def _drop_invalid_edges(plan: ActionPlan) -> None:
+    """Disable the edges that could deadlock a launcher or a live migration."""
     for action in reversed(plan.actions):
         resource = action.resource
         if resource is not None and (resource.launched or action.task == "migrate_to"):

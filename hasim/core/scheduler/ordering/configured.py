@@ -154,8 +154,9 @@ def _order_simple(plan: ActionPlan, element: Element, pair: _OrderedPair, kind: 
     else:
         plan.order_tasks(pair.first, pair.first_task, pair.then, pair.then_task, flags)
     if symmetric and pair.first_task in INVERSE and pair.then_task in INVERSE:
-        first, then = INVERSE[pair.first_task], INVERSE[pair.then_task]
-        plan.order_tasks(pair.then, then, pair.first, first, _get_flags(kind, first, OrderSymmetry.INVERSE))
+        first_inverse, then_inverse = INVERSE[pair.first_task], INVERSE[pair.then_task]
+        inverse_flags = _get_flags(kind, first_inverse, OrderSymmetry.INVERSE)
+        plan.order_tasks(pair.then, then_inverse, pair.first, first_inverse, inverse_flags)
 
 
 def _get_min_instances(element: Element, first: Resource) -> int:
@@ -191,10 +192,12 @@ class _ResourceSet:
     task: str
     """The set's action, or an empty string if it is not specified."""
     sequential: bool | None = None
+    """Whether the members form a chain. If unset, they do, but adjacent sets are still ordered with every member."""
     require_all: bool = True
     expanded: bool = False
     """Whether the set was expanded from a tag or template."""
     kind: OrderKind | None = None
+    """The kind of the orderings within the set, or None for that of the constraint."""
 
 
 def _expand_side(plan: ActionPlan, name: str, task: str) -> _ResourceSet:
@@ -211,16 +214,18 @@ def _get_outermost(resource: Resource) -> Resource:
 
 
 def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
+    """Parse a ``resource_set`` element. An unset ``sequential`` or ``kind`` is None."""
     members = list_members(plan.cluster, element)
-    require_all = parse_boolean(element.get("require-all"))
     task = element.get("action") or ""
+    # require-all=false does not apply to stopping or demoting, which always waits for every member.
+    require_all = parse_boolean(element.get("require-all")) is not False or task in ("stop", "demote")
     sequential = element.get("sequential")
     return _ResourceSet(
         element.id,
         members,
         task,
         sequential=None if sequential is None else is_true(sequential),
-        require_all=require_all is not False or task in ("stop", "demote"),
+        require_all=require_all,
         kind=read_order_kind(element) if element.get("kind") is not None else None,
     )
 
@@ -240,6 +245,7 @@ def _order_sets(plan: ActionPlan, element: Element, kind: OrderKind, *, symmetri
 
 
 def _is_set_symmetric(element: Element, constraint: Element, kind: OrderKind) -> bool:
+    """Return whether a set's members are also ordered in reverse. Its own option overrides the constraint's."""
     text = element.get("symmetrical", constraint.get("symmetrical"))
     symmetrical = parse_boolean(text)
     return (symmetrical is not False) and kind is not OrderKind.SERIALIZE

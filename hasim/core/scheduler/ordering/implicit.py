@@ -232,6 +232,7 @@ _PROMOTABLE_RESTART = (
 
 
 def _order_restart(plan: ActionPlan, collective: Resource) -> None:
+    """Order the pseudo-actions of a promotable clone or bundle: demote, stop, start, and promote."""
     for first, then in _PROMOTABLE_RESTART:
         plan.order_tasks(collective, first, collective, then, ORDERED)
 

@@ -240,11 +240,11 @@ def _apply_asymmetric(first: Action, then: Action) -> None:
     if resource is None or first.flags & RUNNABLE:
         return
     if then.flags & OPTIONAL:
-        stopped = resource.current_role is Role.STOPPED and then.task == "stop"
-        started = (
+        already_stopped = resource.current_role is Role.STOPPED and then.task == "stop"
+        already_started = (
             resource.current_role >= Role.STARTED and then.task == "start" and resource.current_nodes == [then.node]
         )
-        if stopped or started:
+        if already_stopped or already_started:
             return
     clear(then, OPTIONAL, first)
     clear(then, RUNNABLE, first)
@@ -325,9 +325,9 @@ def _apply_clone(
         action = updater.plan.find_newest(instance, then.task, node)
         if action is None or not get_action_flags(updater.plan, action, node) & RUNNABLE:
             continue
-        result = apply(updater, first, action, node, first_flags, mask, rule, instance)
-        changed |= result
-        if result & THEN_CHANGED:
+        instance_changed = apply(updater, first, action, node, first_flags, mask, rule, instance)
+        changed |= instance_changed
+        if instance_changed & THEN_CHANGED:
             updater.update_after(action)
     return changed
 
@@ -353,20 +353,21 @@ def _apply_interleaved(
     assert isinstance(first.resource, (Clone, Bundle))
     assert isinstance(then.resource, (Clone, Bundle))
     # Instances stop where they are now, and start where they are assigned.
-    current = first.key.endswith(("_stopped_0", "_demoted_0"))
+    is_stopping = first.key.endswith(("_stopped_0", "_demoted_0"))
     changed = 0
     for then_instance in then.resource.instances:
-        first_instance = find_interleave_partner(then_instance, first.resource, current=current)
+        first_instance = find_interleave_partner(then_instance, first.resource, current=is_stopping)
         if first_instance is None:
             # Under a mandatory ordering, an instance cannot run without a partner.
-            if not current and rule & (UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN):
+            if not is_stopping and rule & (UNRUNNABLE_FIRST_BLOCKS | FIRST_IMPLIES_THEN):
                 changed |= THEN_CHANGED if withdraw_instance(then_instance) else 0
             continue
         # In a bundle, the task determines whether the container or the resource inside it is meant.
-        inside = first.task not in ("stop", "stopped")
-        first_action = _find_instance_action(updater, first_instance, get_instance_task(first), node, inside=inside)
-        inside = then.task in ("promote", "promoted", "demote", "demoted")
-        then_action = _find_instance_action(updater, then_instance, then.task, node, inside=inside)
+        first_inside = first.task not in ("stop", "stopped")
+        first_task = get_instance_task(first)
+        first_action = _find_instance_action(updater, first_instance, first_task, node, inside=first_inside)
+        then_inside = then.task in ("promote", "promoted", "demote", "demoted")
+        then_action = _find_instance_action(updater, then_instance, then.task, node, inside=then_inside)
         if first_action is None or then_action is None:
             continue
         if connect(first_action, then_action, rule):

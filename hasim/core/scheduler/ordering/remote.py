@@ -53,6 +53,7 @@ def order_remote_actions(plan: ActionPlan) -> None:
 
 
 def _order_after_start(plan: ActionPlan, first: Primitive, then: Action, flags: int = 0) -> None:
+    """Let an action run only after a connection or launcher has started."""
     flags |= GUEST_ALLOWED | UNRUNNABLE_FIRST_BLOCKS
     plan.order(first, make_key(first.id, "start"), then.resource, then, flags)
 

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from hasim.core.node import Node
     from hasim.core.scheduler.actions.action import OrderingEdge
 
-_COMPLETED = frozenset(COMPLETION) | frozenset(COMPLETION.values())
+_TASKS_WITH_COMPLETION = frozenset(COMPLETION) | frozenset(COMPLETION.values())
 
 
 @dataclass(slots=True, eq=False)
@@ -92,7 +92,12 @@ class ActionUpdater:
     def _get_completion_action(self, action: Action) -> Action:
         """Return the pseudo-action that completes a collective resource's task, or `action` itself otherwise."""
         resource = action.resource
-        if isinstance(resource, Primitive) or resource is None or action.task not in _COMPLETED or action.interval:
+        if (
+            isinstance(resource, Primitive)
+            or resource is None
+            or action.task not in _TASKS_WITH_COMPLETION
+            or action.interval
+        ):
             return action
         done = COMPLETION.get(action.task, action.task)
         key = make_key(resource.id, done)

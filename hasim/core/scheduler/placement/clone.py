@@ -59,11 +59,11 @@ class InstanceAssigner:
 
     def run(self) -> None:
         """Keep active instances where they are, up to an even share per node, and then place the rest."""
-        available = 0
+        available_nodes = 0
         for entry in self.collective.scores.values():
             entry.count = 0
-            available += entry.node.available
-        fair_share = max(1, self.maximum // available) if available else 1
+            available_nodes += entry.node.available
+        fair_share = max(1, self.maximum // available_nodes) if available_nodes else 1
         for instance in self.instances:
             if self.assigned >= self.maximum:
                 break
@@ -98,21 +98,22 @@ class InstanceAssigner:
             return False
         # Reservations are counted in a copy of the clone's table, so that they last only for this attempt.
         saved_scores = {part: part.scores.copy() for part in instance.walk()}
-        saved_limits = self.collective.scores
-        self.collective.scores = saved_limits.copy()
+        saved_collective_scores = self.collective.scores
+        self.collective.scores = saved_collective_scores.copy()
         kept = False
         for _ in range(self.maximum - self.assigned):
             chosen = self._try_assign(instance, current)
             if chosen is current:
                 kept = True
                 break
+            # Undo the attempt, except for the slot that it reserved.
             for part, scores in saved_scores.items():
                 part.scores = scores.copy()
             if chosen is None:
                 instance.assignment_final = False
                 break
             unassign(instance)
-        self.collective.scores = saved_limits
+        self.collective.scores = saved_collective_scores
         return kept
 
     def _try_assign(self, instance: Resource, prefer: Node | None) -> Node | None:
@@ -121,9 +122,10 @@ class InstanceAssigner:
             return None
         limits = self.collective.scores
         for node in instance.scores:
-            if not self._is_below_node_limit(instance, node, limits):
+            if not self._can_take_instance(instance, node, limits):
                 detail = explain_limit(self.per_node, limits, node) if instance.cluster.explain else None
                 cause = instance.cluster.cause(CauseKind.LIMIT, -INFINITY, detail=detail)
+                # If the clone itself is banned from the node, its causes explain the ban of the instance.
                 clone_entry = limits.get(node)
                 if cause is not None and clone_entry is not None and clone_entry.score < 0 and node.available:
                     cause = replace(cause, because=clone_entry.causes)
@@ -136,7 +138,8 @@ class InstanceAssigner:
             limits.entry(chosen).count += 1
         return chosen
 
-    def _is_below_node_limit(self, instance: Resource, node: Node, limits: ScoreTable) -> bool:
+    def _can_take_instance(self, instance: Resource, node: Node, limits: ScoreTable) -> bool:
+        """Return whether a node is available, allowed for the clone, and not full. No node takes an orphan."""
         entry = limits.get(node)
         if instance.removed or entry is None or not node.available:
             return False

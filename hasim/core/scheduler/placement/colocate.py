@@ -137,25 +137,25 @@ def _colocate_with_group(dependent: Resource, group: Group, colocation: Colocati
 def _apply_to_scores(dependent: Resource, primary: Resource, colocation: Colocation) -> None:
     """Add the colocation score on the primary's node. If the score is INFINITY, ban all other nodes instead."""
     score, attribute = colocation.score, colocation.node_attribute
-    table = dependent.scores.copy()
-    node = primary.assigned
-    if node is None:
+    new_scores = dependent.scores.copy()
+    primary_node = primary.assigned
+    if primary_node is None:
         # The primary will not run. That satisfies an anti-colocation, and counts against every node otherwise.
         if score < 0:
             return
         cause = _build_cause(dependent, primary, colocation, -score)
-        for entry in table.values():
+        for entry in new_scores.values():
             entry.add(-score, cause)
     else:
-        primary_value = get_colocation_value(node, attribute, primary)
-        for other, entry in table.items():
-            if get_colocation_value(other, attribute, dependent) == primary_value:
+        primary_value = get_colocation_value(primary_node, attribute, primary)
+        for node, entry in new_scores.items():
+            if get_colocation_value(node, attribute, dependent) == primary_value:
                 if score < INFINITY:
                     entry.add(score, _build_cause(dependent, primary, colocation, score))
             elif score >= INFINITY:
                 entry.ban(_build_cause(dependent, primary, colocation, -INFINITY))
-    if colocation.mandatory or table.has_usable_node():
-        dependent.scores = table
+    if colocation.mandatory or new_scores.has_usable_node():
+        dependent.scores = new_scores
     else:
         record_ignored(dependent, primary, colocation)
 
@@ -178,7 +178,7 @@ def _compute_promotion_delta(dependent: Resource, primary: Resource, colocation:
         Role.UNKNOWN,
         _get_role_resource(primary).next_role,
     ):
-        return 0
+        return 0  # The primary will run, but not in the role that the colocation is about.
     score, attribute = colocation.score, colocation.node_attribute
     primary_value = get_colocation_value(primary_node, attribute, primary) if primary_node is not None else None
     if get_colocation_value(dependent_node, attribute, dependent) != primary_value:
@@ -253,6 +253,7 @@ def _interleaves(dependent: Resource, clone: Clone) -> bool:
 
 
 def _ban_without_instance(dependent: Resource, clone: Clone, colocation: Colocation) -> None:
+    """Ban the dependent from every node that gets no unblocked instance of the clone."""
     hosts = {get_single_node(instance) for instance in clone.children if not instance.is_blocked}
     for node, entry in dependent.scores.items():
         if node not in hosts:
@@ -283,6 +284,7 @@ def _apply_to_scores_by_role(dependent: Resource, clone: Clone, colocation: Colo
     both_promoted = colocation.dependent_role is Role.PROMOTED and colocation.primary_role is Role.PROMOTED
     if score >= INFINITY and not both_promoted:
         for node, entry in dependent.scores.items():
+            # The dependent takes on the score of the matching instance, and is banned where there is none.
             delta = instance_scores.get(node, -INFINITY)
             entry.add(delta, _build_cause(dependent, clone, colocation, delta))
 

@@ -118,20 +118,21 @@ def _add_matching(
     table: ScoreTable, source: Resource, colocation: Colocation, factor: float, options: ScoreMergeOptions
 ) -> None:
     """Add to each entry the best score of `source` among the nodes that share its value of the colocation attribute."""
-    scores = _get_scores(source, colocation)
+    source_scores = _get_scores(source, colocation)
     attribute = colocation.node_attribute
     cluster = source.cluster
     for node, entry in table.items():
         if attribute == "#uname" and not cluster.has_remote_nodes:  # Each node matches only itself.
-            source_entry = scores.get(node) if node.available else None
+            source_entry = source_scores.get(node) if node.available else None
         else:
-            source_entry = find_best(source, scores, get_colocation_value(node, attribute, options.target), attribute)
-        best = -INFINITY if source_entry is None else source_entry.score
-        if factor < 0 and best < 0 and _should_ignore_anti_colocation(colocation, best):
+            value = get_colocation_value(node, attribute, options.target)
+            source_entry = find_best(source, source_scores, value, attribute)
+        source_score = -INFINITY if source_entry is None else source_entry.score
+        if factor < 0 and source_score < 0 and _should_ignore_anti_colocation(colocation, source_score):
             continue
         if entry.score == _FLOOR_SENTINEL:
             continue
-        delta = _apply_weight(factor, best)
+        delta = _apply_weight(factor, source_score)
         turns_negative = options.nonnegative and entry.score >= 0 and arithmetic.add(delta, entry.score) < 0
         if not turns_negative:
             cause = None

@@ -36,10 +36,10 @@ def bind_to_launcher(resource: Primitive) -> None:
     if launcher is not None:
         if resource.is_remote_connection and not resource.may_nest:
             _avoid_remote_nodes(launcher)
-        machine = find_host_connection(resource)
-        if machine is not None:
-            cause = resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY, resource=machine.id)
-            resource.scores.ban_others(lambda node: node.connection is machine, cause)
+        host_connection = find_host_connection(resource)
+        if host_connection is not None:
+            cause = resource.cluster.cause(CauseKind.LAUNCHER, -INFINITY, resource=host_connection.id)
+            resource.scores.ban_others(lambda node: node.connection is host_connection, cause)
         else:
             score = _CONNECTION_COLOCATION_SCORE if resource.may_nest else INFINITY
             colocation = Colocation(LAUNCHER_COLOCATION_ID, resource, launcher, score, explicit=False)

@@ -67,12 +67,12 @@ def _release(resource: Resource) -> None:
     resource.assigned = None
 
 
-def _use_capacity(resource: Resource, node: Node, copies: int) -> None:
-    """Subtract a resource's utilization from a node's free capacity, or give it back if `copies` is -1."""
+def _use_capacity(resource: Resource, node: Node, sign: int) -> None:
+    """Subtract a resource's utilization from a node's free capacity, or give it back if `sign` is -1."""
     if isinstance(resource, Primitive):
         for name, amount in resource.utilization.items():
             if name in node.capacity:
-                node.capacity[name] -= copies * amount
+                node.capacity[name] -= sign * amount
 
 
 def record_table(resource: Resource, function: str) -> None:

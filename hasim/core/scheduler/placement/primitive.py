@@ -79,20 +79,23 @@ def _update_remote_node(connection: Primitive) -> None:
 
 def _apply_colocations(resource: Primitive) -> None:
     """Apply the colocations of a resource, the mandatory ones first."""
-    dependencies, dependents = list_this_with(resource), list_with_this(resource)
-    if not dependencies and not dependents:
+    as_dependent, as_primary = list_this_with(resource), list_with_this(resource)
+    if not as_dependent and not as_primary:
         return
     for mandatory in (True, False):
-        for colocation in dependencies:
+        for colocation in as_dependent:
             if colocation.mandatory is mandatory:
                 _apply_this_with(resource, colocation)
-        for colocation in dependents:
+        for colocation in as_primary:
             if colocation.mandatory is mandatory:
                 add_dependent_scores(colocation, resource)
 
 
 def _apply_this_with(resource: Primitive, colocation: Colocation) -> None:
-    """Assign the primary and apply the colocation. Revert an optional colocation that leaves no allowed node."""
+    """Assign the primary and apply the colocation.
+
+    An optional anti-colocation, or a colocation of the promoted role, is reverted if it leaves no usable node.
+    """
     may_revert = colocation.dependent_role is Role.PROMOTED or -INFINITY < colocation.score < 0
     saved_scores = resource.scores.copy() if may_revert else None
     if not colocation.primary.assignment_final:
@@ -127,18 +130,18 @@ def _choose_best_entry(resource: Primitive, prefer: Node | None) -> ScoreEntry |
     if not is_unique_instance and best.score > 0 and best.node.available:
         best = _keep_current(best, ranked, current)
         if best.score >= INFINITY and current is not None and current.available:
-            count = sum(entry.score == best.score and entry.node.available for entry in ranked)
-            if count > 1:
-                resource.cluster.diagnostics.append(TieDiagnostic(resource, best.node, count))
+            tied_count = sum(entry.score == best.score and entry.node.available for entry in ranked)
+            if tied_count > 1:
+                resource.cluster.diagnostics.append(TieDiagnostic(resource, best.node, tied_count))
     if resource.cluster.explain and best.node is not current:
         resource.tied_nodes = find_tied_nodes(resource.cluster, best, ranked, current)
     return best
 
 
-def _keep_current(best: ScoreEntry, nodes: list[ScoreEntry], current: Node | None) -> ScoreEntry:
+def _keep_current(best: ScoreEntry, ranked: list[ScoreEntry], current: Node | None) -> ScoreEntry:
     """Return the current node's entry if it ties with the best score, or else the best entry."""
     if current is not None and current.available and current.default_entry.score >= 0:
-        for entry in nodes:
+        for entry in ranked:
             if entry.score != best.score:
                 break
             if entry.node is current:

@@ -29,7 +29,9 @@ def add_promotion_scores(clone: Clone) -> None:
     """Add each instance's positive promotion scores to its node scores."""
     for instance in clone.children:
         for node, entry in instance.scores.items():
-            score, _ = get_promotion_score(instance, node) if node.available else (0, True)
+            if not node.available:
+                continue
+            score, _ = get_promotion_score(instance, node)
             if score > 0:
                 entry.add(score, clone.cluster.cause(CauseKind.PROMOTION, score))
                 instance.priority = max(instance.priority, score)
@@ -65,10 +67,10 @@ def _does_score_apply(resource: Primitive, node: Node) -> bool:
     if not resource.unique:
         # Anonymous instances share one attribute per node. It belongs to the instance that is active there, if any.
         siblings = [leaf for leaf in resource.top.leaves() if leaf.configured_id == resource.configured_id]
-        active = next((leaf for leaf in siblings if node in leaf.active_on), None)
-        if active is resource:
+        active_sibling = next((leaf for leaf in siblings if node in leaf.active_on), None)
+        if active_sibling is resource:
             return True
-        if active is None and any(node in leaf.known_on for leaf in siblings):
+        if active_sibling is None and any(node in leaf.known_on for leaf in siblings):
             return True
     # Before any probe, as when the cluster starts, the stored score is all there is to go by.
     if not resource.active_on and not resource.known_on:
@@ -82,6 +84,7 @@ def choose_promoted(clone: Clone) -> None:
     promotion.rate()
     promotion.sort()
     promotion.choose()
+    # Restore the priorities, which held the promotion scores in the meantime.
     for instance in clone.children:
         instance.priority = clone.priority
 
@@ -134,6 +137,7 @@ class _PromotionChooser:
         return self.cluster.cause(CauseKind.COLOCATION, delta, id, primary.id)
 
     def _add_locations(self, instance: Resource, rating: ScoreEntry) -> None:
+        """Add the scores that location constraints for the promoted role give the instance's node."""
         for location in (*instance.locations, *self.clone.locations):
             if location.role is Role.PROMOTED:
                 for node_score in location.entries:
@@ -204,17 +208,17 @@ class _PromotionChooser:
 
     def choose(self) -> None:
         """Promote up to promoted-max instances in sorted order."""
-        promoted = 0
+        promoted_count = 0
         for instance in self.clone.children:
             self._record(instance)
-            below_limit = promoted < self.clone.promoted_max or not self.clone.managed
+            below_limit = promoted_count < self.clone.promoted_max or not self.clone.managed
             is_candidate = below_limit and self._get_score(instance) >= 0
             entry = self._find_promotion_entry(instance) if is_candidate else None
             if entry is None or (self.cluster.frozen_without_quorum and instance.current_role is not Role.PROMOTED):
                 _leave_unpromoted(instance)
                 continue
             entry.count += 1
-            promoted += 1
+            promoted_count += 1
             for part in instance.walk():
                 if part.next_role is Role.UNKNOWN:
                     part.next_role = Role.PROMOTED
@@ -239,6 +243,7 @@ class _PromotionChooser:
         if not resource.managed:
             if resource.current_role is not Role.PROMOTED:
                 return None
+        # At this stage, an instance's `priority` holds its promotion score.
         elif resource.priority < 0 or not _is_available_for_promotion(node):
             return None
         entry = self.clone.scores.get(node)

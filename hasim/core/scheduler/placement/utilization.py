@@ -85,6 +85,7 @@ def _list_counted_members(group: Group) -> list[Resource]:
 
 
 def _sum_utilization(resources: dict[Resource, None]) -> dict[str, int]:
+    """Return the total utilization of the unassigned resources. The dictionary serves as an ordered set."""
     total: dict[str, int] = {}
     for resource in resources:
         if not resource.assignment_final:

@@ -129,14 +129,16 @@ def _read_number(element: Element, default: int, *names: str) -> int:
 
 
 def _read_storage(config: BundleConfig, storage: Element) -> None:
+    """Add a mount for each complete ``storage-mapping``. Replicas get separate subdirectories of source-dir-root."""
     for mapping in storage.all("storage-mapping"):
         root = mapping.get("source-dir-root")
         source, target = root or mapping.get("source-dir"), mapping.get("target-dir")
         if source and target:
-            config.mounts.append(_Mount(source, target, mapping.get("options") or "", root is not None))
+            config.mounts.append(_Mount(source, target, mapping.get("options") or "", per_replica=root is not None))
 
 
 def _read_network(config: BundleConfig, network: Element) -> None:
+    """Read the ``network`` options and port mappings. Only a single port, not a range, can have an internal-port."""
     config.first_address = network.get("ip-range-start")
     config.netmask = network.get("host-netmask") or "32"
     config.interface = network.get("host-interface")

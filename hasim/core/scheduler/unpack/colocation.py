@@ -35,10 +35,10 @@ def unpack_colocation(cluster: WorkingSet, element: Element) -> None:
         _unpack_sets(cluster, element, score, sets)
         return
     names = element.get("rsc") or "", element.get("with-rsc") or ""
-    collective = [is_collective_name(cluster, name) for name in names]
-    if all(collective):  # A tag or template is allowed on one side only.
+    is_tag_or_template = [is_collective_name(cluster, name) for name in names]
+    if all(is_tag_or_template):  # A tag or template is allowed on one side only.
         return
-    if any(collective):
+    if any(is_tag_or_template):
         _unpack_collective(cluster, element, score, names)
         return
     dependent, primary = (find_resource(cluster, name) for name in names)
@@ -63,6 +63,7 @@ def _unpack_collective(cluster: WorkingSet, element: Element, score: int, names:
 
 
 def _unpack_sets(cluster: WorkingSet, element: Element, score: int, sets: Sequence[Element]) -> None:
+    """Colocate the members within each resource set, and each set with the next one."""
     previous: Element | None = None
     for resource_set in sets:
         _colocate_within_set(cluster, element, score, resource_set)
@@ -83,15 +84,17 @@ def _colocate_within_set(cluster: WorkingSet, element: Element, score: int, reso
         return
     members = list_members(cluster, resource_set)
     role = _parse_role(resource_set.get("role"))
-    grouped = resource_set.get("ordering") in (None, "group")
+    later_follows_earlier = resource_set.get("ordering") in (None, "group")
     for index, later in enumerate(members):
         if score < 0:
             for earlier in members[:index]:
                 _add_configured(cluster, element, score, later, earlier, (role, role), id=resource_set.id)
         elif index > 0:
             earlier = members[index - 1]
-            pair = (later, earlier) if grouped else (earlier, later)
-            _add_configured(cluster, element, score, *pair, (role, role), id=resource_set.id, influenced_by=later)
+            dependent, primary = (later, earlier) if later_follows_earlier else (earlier, later)
+            _add_configured(
+                cluster, element, score, dependent, primary, (role, role), id=resource_set.id, influenced_by=later
+            )
 
 
 def _colocate_sets(cluster: WorkingSet, element: Element, score: int, first: Element, second: Element) -> None:
@@ -119,7 +122,10 @@ def _add_configured(
     id: str = "",
     influenced_by: Resource | None = None,
 ) -> None:
-    """Add a colocation from the configuration. Its ``influence`` defaults to the dependent's ``critical`` option."""
+    """Add a colocation from the configuration. `roles` holds the roles of the dependent and the primary.
+
+    Its ``influence`` defaults to the ``critical`` option of `influenced_by`, or else to that of the dependent.
+    """
     configured = parse_boolean(element.get("influence"))
     influence = (influenced_by or dependent).critical if configured is None else configured
     colocation = Colocation(id or element.id, dependent, primary, score, *roles, attribute, influence)

@@ -23,13 +23,14 @@ def measure_health(cluster: WorkingSet) -> None:
 
 
 def _sum_health(cluster: WorkingSet, node: Node) -> int:
+    """Add up a node's ``#health`` attributes, each of which is a color or a score."""
     options = cluster.options
     colors = {"red": options.health_red, "yellow": options.health_yellow, "green": options.health_green}
     total = options.health_base if options.health_strategy == "progressive" else 0
     for name, value in node.attributes.items():
         if name.startswith(_PREFIX):
-            color = colors.get(value.lower())
-            total = add(total, parse_score(value) if color is None else color)
+            color_score = colors.get(value.lower())
+            total = add(total, parse_score(value) if color_score is None else color_score)
     return total
 
 

@@ -113,9 +113,9 @@ def _parse_role(text: str | None) -> Role:
 
 def _score_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterator[NodeScore]:
     """Yield a score for each node that matches a rule: a fixed one, or the node's value of ``score-attribute``."""
-    attribute = rule.get("score-attribute") if rule.get("score") is None else None
-    if attribute is not None:
-        attribute = expand_groups(attribute, target.groups)
+    score_attribute = rule.get("score-attribute") if rule.get("score") is None else None
+    if score_attribute is not None:
+        score_attribute = expand_groups(score_attribute, target.groups)
     score: int | None = parse_score(rule.get("score"))
     context = replace(cluster.rules, groups=target.groups, meta=target.resource.meta)
     uses_parameters = _uses_parameters(rule)
@@ -125,8 +125,8 @@ def _score_nodes(cluster: WorkingSet, rule: Element, target: _Target) -> Iterato
             node_context = _add_parameters(node_context, target.resource, node.name)
         if not evaluate_rule(rule, node_context):
             continue
-        if attribute is not None:
-            text = node.attributes.get(attribute)
+        if score_attribute is not None:
+            text = node.attributes.get(score_attribute)
             score = _read_attribute_score(text, always=cluster.policy.scores_without_value)
         if score is None:
             continue
@@ -142,6 +142,7 @@ def _uses_parameters(rule: Element) -> bool:
 
 
 def _add_parameters(context: RuleContext, resource: Resource, node_name: str) -> RuleContext:
+    """Return `context` with the parameters of the resource's first primitive, for ``value-source=param``."""
     first = next(resource.leaves(), None)
     if not isinstance(first, Primitive):
         return context

@@ -81,7 +81,8 @@ class _Membership:
         elif self.join == "banned":
             self._fence(ReasonKind.CRITERIA)
         elif _wants_termination(node):
-            if self.member_since > 0 or self.controller_since > 0 or self.join not in ("", "down"):
+            is_still_up = self.member_since > 0 or self.controller_since > 0 or self.join not in ("", "down")
+            if is_still_up:
                 self._fence(ReasonKind.REQUESTED)
         elif self.expected == "down":
             self._handle_expected_down()

@@ -23,6 +23,7 @@ def unpack_nodes(cluster: WorkingSet) -> None:
         if not name or element.get("type") == "ping":
             continue
         kind = NodeKind.REMOTE if element.get("type") == "remote" else NodeKind.CLUSTER
+        # With startup-fencing, a node is unclean until `unpack_node_state` finds it in the status section.
         unclean = kind is NodeKind.CLUSTER and cluster.options.startup_fencing
         node = Node(element.id or name, name, kind, unclean=unclean)
         score = parse_score(element.get("score"))
@@ -54,6 +55,7 @@ def read_attributes(cluster: WorkingSet, node: Node, parent: Element, tag: str, 
 
 
 def _set_site_name(options: Mapping[str, str], node: Node) -> None:
+    """Set the built-in attributes ``#cluster-name`` and ``#site-name``. The site defaults to the cluster's name."""
     name = options.get("cluster-name")
     if name:
         node.attributes["#cluster-name"] = name

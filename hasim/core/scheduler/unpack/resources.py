@@ -32,15 +32,15 @@ def expand_template(element: Element, template: Element) -> Element:
     and therefore take precedence. An operation of the resource replaces a template operation with the same name and
     role.
     """
-    kept = [child for child in template.children if child.tag != "operations"]
+    inherited = [child for child in template.children if child.tag != "operations"]
     template_operations, own_operations = template.first("operations"), element.first("operations")
     if template_operations is not None and own_operations is None:
-        kept = list(template.children)
-    children = [
+        inherited = list(template.children)
+    own = [
         _merge_operations(template_operations, child) if template_operations and child is own_operations else child
         for child in element.children
     ]
-    return Element(element.tag, {**template.attributes, "id": element.id}, (*kept, *children))
+    return Element(element.tag, {**template.attributes, "id": element.id}, (*inherited, *own))
 
 
 def _merge_operations(template_operations: Element, own_operations: Element) -> Element:
@@ -90,6 +90,7 @@ def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
 
 @cache_by_identity(16)
 def _uses_unfencing(section: Element) -> bool:
+    """Return whether any meta-attribute in a section requires or provides unfencing."""
     return any(
         pair.get("name") in ("requires", "provides") and pair.get("value") == "unfencing"
         for block in section.walk()
@@ -137,6 +138,7 @@ class ResourceBuilder:
     def _make_primitive(
         self, element: Element, parent: Resource | None, instance: int | None, removed: bool
     ) -> Primitive | None:
+        """Create a primitive. Return None if its template is unknown, or if it must be promotable but is not OCF."""
         expanded = self.expand(element)
         if expanded is None or _cannot_be_promoted(expanded, parent):
             return None
@@ -248,9 +250,9 @@ class ResourceBuilder:
         if clone.clone_max > MAX_CLONE_INSTANCES:
             raise CibError(f"clone {clone.id}: clone-max is {clone.clone_max}, more than {MAX_CLONE_INSTANCES}")
         clone.clone_node_max = _parse_nonnegative_int(meta.get("clone-node-max"), 1)
-        configured = meta.get("globally-unique")
+        unique_text = meta.get("globally-unique")
         unique_by_default = clone.clone_node_max > 1 and self.cluster.policy.several_on_a_node_are_unique
-        clone.unique = unique_by_default if configured is None else is_true(configured)
+        clone.unique = unique_by_default if unique_text is None else is_true(unique_text)
         if clone.unique and not all(agent_class in _UNIQUE_CLONE_CLASSES for agent_class in classes):
             clone.unique = False
             clone.clone_max = min(clone.clone_max, node_count)
@@ -337,7 +339,7 @@ def _read_options(resource: Resource) -> None:
 
 
 def _parse_threshold(text: str, invalid: int) -> int:
-    """Parse a migration threshold. Return `invalid` if the text is not a valid score."""
+    """Parse a migration threshold. A negative one means INFINITY, and text that is not a score gives `invalid`."""
     score = parse_score(text, invalid)
     return score if score >= 0 else INFINITY
 

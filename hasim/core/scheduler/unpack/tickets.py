@@ -34,6 +34,7 @@ def unpack_ticket(cluster: WorkingSet, element: Element) -> None:
 
 
 def _add_ticket_constraint(cluster: WorkingSet, element: Element, resource: Resource, role_text: str | None) -> None:
+    """Make a resource depend on a ticket, and apply the loss-policy if the ticket is not granted or in standby."""
     role = Role.parse(role_text)
     if role is Role.STARTED:
         role = Role.UNKNOWN
@@ -48,6 +49,7 @@ def _add_ticket_constraint(cluster: WorkingSet, element: Element, resource: Reso
 
 
 def _read_loss_policy(cluster: WorkingSet, text: str | None, role: Role) -> str:
+    """Return the effective loss-policy. It defaults to ``demote`` for the promoted role, and otherwise to ``stop``."""
     policy = text or ""
     if policy == "fence" and not cluster.options.fencing_enabled:
         return "stop"

@@ -59,9 +59,11 @@ def _apply_lifetime(element: Element, lifetime: Element) -> Element:
     if rule is None:
         at_node = {"attribute": "#uname", "operation": "eq", "value": element.get("node", "") or ""}
         rule = Element("rule", {"score": element.get("score", "0") or "0"}, (Element("expression", at_node),))
-    kept = {name: value for name, value in rule.attributes.items() if name != "boolean-op"}
-    operator = {name: value for name, value in rule.attributes.items() if name == "boolean-op"}
+    outer_attributes = {name: value for name, value in rule.attributes.items() if name != "boolean-op"}
+    inner_attributes = {name: value for name, value in rule.attributes.items() if name == "boolean-op"}
     # The score and role move to the outer rule, because those of a nested rule are ignored.
-    both = Element("rule", {**kept, "boolean-op": "and"}, (replace(rule, attributes=operator), lifetime_rule))
+    both = Element(
+        "rule", {**outer_attributes, "boolean-op": "and"}, (replace(rule, attributes=inner_attributes), lifetime_rule)
+    )
     others = tuple(child for child in element.children if child.tag != "rule")
     return element.with_attributes({"node": None, "score": None}).with_children((*others, both))
