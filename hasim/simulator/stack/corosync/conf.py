@@ -154,18 +154,19 @@ def _parse_section(name: str, lines: Iterator[tuple[int, str]], prefix: str, is_
     blanks = " \t" if is_strict else None
     keys: dict[str, str] = {}
     subsections: list[ConfSection] = []
+    is_top_level = not prefix
     line_number = 0
     for line_number, raw in lines:
         line = raw.strip(blanks)
         if not line or line.startswith("#"):
             continue
-        if line == "}" and prefix:
-            return ConfSection(name, keys, tuple(subsections))
         if line == "}":
-            raise ConfError(f"parser error: {PATH}:{line_number}: Unexpected closing brace")
+            if is_top_level:
+                raise ConfError(f"parser error: {PATH}:{line_number}: Unexpected closing brace")
+            return ConfSection(name, keys, tuple(subsections))
         if line.endswith("{"):
             child = line[:-1].strip(blanks)
-            index = f"{len(subsections)}." if child == "node" else ""
+            index = f"{len(subsections)}." if child == "node" else ""  # Nodes are numbered, as in nodelist.node.0.name.
             subsections.append(_parse_section(child, lines, f"{prefix}{child}.{index}", is_strict))
         elif ":" in line:
             key, _, value = (part.strip(blanks) for part in line.partition(":"))
@@ -176,7 +177,7 @@ def _parse_section(name: str, lines: Iterator[tuple[int, str]], prefix: str, is_
         else:
             text = "Line is not opening or closing section or key value"
             raise ConfError(f"parser error: {PATH}:{line_number}: {text}")
-    if prefix:
+    if not is_top_level:
         raise ConfError(f"parser error: {PATH}:{line_number}: Missing closing brace")
     return ConfSection(name, keys, tuple(subsections))
 
@@ -297,8 +298,8 @@ def read_conf(text: str, dialect: Dialect, *, checks_quorum: bool = True) -> Cor
 
 def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dialect) -> int:
     """Return the number of rings or links. Raise ConfError if the nodes or the transport do not support that many."""
-    dual_nodes = [node for node in nodes if node.second]
-    if dual_nodes:
+    nodes_with_two_links = [node for node in nodes if node.second]
+    if nodes_with_two_links:
         count = 2
     elif nodes:
         count = 1
@@ -313,12 +314,12 @@ def _count_links(totem: ConfSection, nodes: tuple[NodeEntry, ...], dialect: Dial
             text = f"{count} is too many configured interfaces for the rrp_mode setting {mode}."
             raise ConfError(f"parse error in config: {text}")
         return count
-    if len(dual_nodes) not in (0, len(nodes)):
+    if len(nodes_with_two_links) not in (0, len(nodes)):
         raise ConfError("parse error in config: Not all nodes have the same number of links")
     if count > 1 and totem.keys.get("transport", "knet") != "knet":
         text = f"{count} is too many configured interfaces for non-Knet transport."
         raise ConfError(f"parse error in config: {text}")
-    if dual_nodes and not all(node.name for node in nodes):
+    if nodes_with_two_links and not all(node.name for node in nodes):
         text = "for a multi-link configuration, all nodes must have a 'name' attribute"
         raise ConfError(f"parse error in config: {text}")
     return count
@@ -380,13 +381,13 @@ def get_default_token(dialect: Dialect) -> int:
     return 1000 if dialect.has_corosync_2 else 3000
 
 
-def _read_token(totem: ConfSection, nodes: int, dialect: Dialect) -> int:
+def _read_token(totem: ConfSection, node_count: int, dialect: Dialect) -> int:
     """Return the effective token timeout in ms, adding the coefficient for each node beyond the second."""
     token = totem.number("token") or get_default_token(dialect)
     if token < MIN_TIMEOUT_MS:
         text = f"The token timeout parameter ({token} ms) may not be less than ({MIN_TIMEOUT_MS} ms)."
         raise ConfError(f"parse error in config: {text}")
-    return token + max(0, nodes - 2) * totem.number("token_coefficient", DEFAULT_TOKEN_COEFFICIENT_MS)
+    return token + max(0, node_count - 2) * totem.number("token_coefficient", DEFAULT_TOKEN_COEFFICIENT_MS)
 
 
 def _read_multicast_group(totem: ConfSection, interface: ConfSection) -> str:

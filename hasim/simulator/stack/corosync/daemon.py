@@ -44,8 +44,8 @@ def start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
         corosync = read_files(sim, node, pid)
     except (ConfError, StartupError) as error:
         messages = [f"[MAIN  ] {message}" for message in list_exit_messages(error)]
-        is_unread = str(error).startswith(("parser error", "Can't read file"))  # Logging has not been set up yet.
-        if is_unread:
+        is_file_unparsed = str(error).startswith(("parser error", "Can't read file"))
+        if is_file_unparsed:  # Logging has not been set up yet, so only the bare error appears.
             messages = [str(error)]
         for message in messages:
             syslog(sim, node, "corosync", message, pid)
@@ -57,13 +57,14 @@ def start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
 
 
 def _log_start(sim: Simulation, node: str) -> None:
+    """Log Corosync's version, the address that it sends from, and its quorum provider."""
     package = sim.machines[node].packages.get("corosync", "")
     version = package.partition("-")[0] or ("2.4.5" if sim.dialect.has_corosync_2 else "3.1.7")
     log_corosync(sim, node, "MAIN", f"Corosync Cluster Engine {version} starting up")
     corosync = sim.stacks[node].corosync
     address = corosync.bind_address if corosync else ""
     if corosync and is_loopback(address) and corosync.conf.transport != "knet":
-        address = LOOPBACK
+        address = LOOPBACK  # See `_rejects_itself`.
     log_corosync(sim, node, "TOTEM", f"The network interface [{address}] is now up.")
     if corosync and corosync.conf.provider:
         log_corosync(sim, node, "QUORUM", f"Using quorum provider {corosync.conf.provider}")
@@ -151,12 +152,12 @@ def on_network_change(sim: Simulation, event: ScheduledEvent[NetworkChanged]) ->
 def _log_link_changes(sim: Simulation, node: str) -> None:
     """Log the failed and restored links of a node with redundant links. Such changes do not affect the membership."""
     corosync = sim.stacks[node].corosync
-    links = count_links(sim, node)
-    if corosync is None or links < 2:
+    link_count = count_links(sim, node)
+    if corosync is None or link_count < 2:
         return
     others = [name for name in corosync.members if name != node]
     down_links = frozenset(
-        (name, link) for name in others for link in range(links) if not is_link_up(sim, node, name, link)
+        (name, link) for name in others for link in range(link_count) if not is_link_up(sim, node, name, link)
     )
     changed_links = down_links ^ corosync.down_links
     for name, link in sorted(changed_links):

@@ -74,7 +74,7 @@ def is_registered(sim: Simulation, node: str) -> bool:
 def find_qnetd_port(machine: Machine) -> int | None:
     """Return the port that a machine's qnetd listens on, or None if qnetd is not running."""
     for process in machine.processes.find_by_name(QNETD):
-        option = re.search(r" -p ?(\d+)", process.command)
+        option = re.search(r" -p ?(\d+)", process.command)  # The port option, as in "-p 5404" or "-p5404".
         return int(option[1]) if option else DEFAULT_QNETD_PORT
     return None
 
@@ -137,11 +137,14 @@ def get_sync_wait(sim: Simulation, group: Partition, left: Collection[str]) -> i
         if device.algorithm == "lms" and (wait_ms or has_rival):
             # If lms cannot decide at once, it tries again four times per heartbeat interval.
             retry_ms = max(get_heartbeat_interval(device) // 4, 1)
-            wait_ms = max(ceil(wait_ms / retry_ms), 1) * retry_ms
-    for status in sim.list_pending(events.QnetdStatusDue):
-        is_unaware = status.node in group and not status.data.is_up and is_registered(sim, status.node)
-        if is_unaware and not can_reach_qnetd(sim, status.node):
-            wait_ms = max(wait_ms, status.time - sim.time)
+            retries = max(ceil(wait_ms / retry_ms), 1)
+            wait_ms = retries * retry_ms
+    for detection in sim.list_pending(events.QnetdStatusDue):
+        has_undetected_loss = (
+            detection.node in group and not detection.data.is_up and is_registered(sim, detection.node)
+        )
+        if has_undetected_loss and not can_reach_qnetd(sim, detection.node):
+            wait_ms = max(wait_ms, detection.time - sim.time)
     return min(wait_ms, device.sync_timeout)
 
 
@@ -151,7 +154,8 @@ def gives_vote(sim: Simulation, node: str, group: Partition, groups: Sequence[Pa
     if corosync is None or corosync.conf.device is None or not can_reach_qnetd(sim, node):
         return False
     sides = [_describe_partition(sim, partition) for partition in groups]
-    return choose_partition(corosync.conf.device, sides, len(corosync.conf.nodes)) == _describe_partition(sim, group)
+    winner = choose_partition(corosync.conf.device, sides, len(corosync.conf.nodes))
+    return winner == _describe_partition(sim, group)
 
 
 def _describe_partition(sim: Simulation, group: Partition) -> PartitionInfo:
@@ -179,7 +183,8 @@ def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: 
     if not eligible:
         return None
     node_ids = [number for side in eligible for number in side.ids]
-    return max(eligible, key=lambda side: (len(side.ids), side.clients, _get_tie_breaker(device, node_ids) in side.ids))
+    tie_breaker_id = _get_tie_breaker(device, node_ids)
+    return max(eligible, key=lambda side: (len(side.ids), side.clients, tie_breaker_id in side.ids))
 
 
 def _get_tie_breaker(device: DeviceConf, ids: Sequence[int]) -> int:

@@ -69,7 +69,10 @@ on(MachineOff)(check_heartbeats)
 
 
 def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
-    """Schedule the time at which each node detects that the arbiter has become reachable or unreachable."""
+    """Schedule the time at which each node detects that the arbiter has become reachable or unreachable.
+
+    `is_immediate` means that a socket was opened or closed, so that neither side waits for heartbeats.
+    """
     gaining_votes = []
     for node in sim.nodes:
         corosync = sim.stacks[node].corosync
@@ -84,6 +87,7 @@ def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
             sim.schedule(0 if is_immediate else delay, events.QnetdStatusDue(pid=corosync.pid, is_up=is_up), node)
         elif _inherits_vote(sim, node, corosync):
             gaining_votes.append((node, corosync.pid))
+    # The votes move only after the arbiter has dropped the silent nodes, whose timeouts were started above.
     for node, pid in gaining_votes:
         sim.schedule(get_expiry_wait(sim, sim.nodes), events.QnetdStatusDue(pid=pid, is_up=True), node)
 

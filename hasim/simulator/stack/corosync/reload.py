@@ -38,16 +38,16 @@ def reload_configuration(sim: Simulation, node: str) -> None:
         If a setting other than the node list, votes, quorum device, timeouts or logging has changed.
     """
     requester = get_corosync(sim, node)
-    loaded = {name: _read_changes(sim, name) for name in requester.members if sim.stacks[name].corosync}
-    changed = [name for name, conf in loaded.items() if conf != get_corosync(sim, name).conf]
-    for name, conf in loaded.items():
+    new_confs = {name: _read_new_conf(sim, name) for name in requester.members if sim.stacks[name].corosync}
+    changed_nodes = [name for name, conf in new_confs.items() if conf != get_corosync(sim, name).conf]
+    for name, conf in new_confs.items():
         log_corosync(sim, name, "CFG", f"Config reload requested by node {requester.node_id}")
-        if name in changed:
+        if name in changed_nodes:
             update_stack(sim, name, corosync=_with_conf(sim, name, conf))
-    if not changed:
+    if not changed_nodes:
         return
-    expected = max(conf.votes for conf in loaded.values())
-    for name in loaded:
+    expected = max(conf.votes for conf in new_confs.values())
+    for name in new_confs:
         old = get_corosync(sim, name)
         has_vote = gives_vote(sim, name, old.members, find_partitions(sim))
         new = recalculate_quorum(replace(old, expected=expected, has_device_vote=has_vote), old.members, old.member_ids)
@@ -67,8 +67,8 @@ def _with_conf(sim: Simulation, node: str, conf: CorosyncConf) -> CorosyncState:
     return replace(corosync, conf=conf, seen=seen)
 
 
-def _read_changes(sim: Simulation, node: str) -> CorosyncConf:
-    """Return the configuration that a node uses after the reload."""
+def _read_new_conf(sim: Simulation, node: str) -> CorosyncConf:
+    """Return the configuration that a node uses after the reload, or raise Unsupported if it needs a restart."""
     reject_unsupported(sim, node)
     corosync = get_corosync(sim, node)
     old, new = corosync.conf, read_files(sim, node, corosync.pid).conf

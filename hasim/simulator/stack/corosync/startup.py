@@ -76,10 +76,10 @@ def list_exit_messages(error: ConfError | StartupError) -> list[str]:
     """Return the messages that Corosync logs before it exits because of an error."""
     status = get_exit_status(error)
     if status == SERVICE_ERROR:
-        place = "service.c:356"
+        source_line = "service.c:356"
     else:
-        place = "main.c:1445" if str(error).startswith(("parse error in config", "Nodeid ")) else "main.c:1417"
-    return [str(error), f"Corosync Cluster Engine exiting with status {status} at {place}."]
+        source_line = "main.c:1445" if str(error).startswith(("parse error in config", "Nodeid ")) else "main.c:1417"
+    return [str(error), f"Corosync Cluster Engine exiting with status {status} at {source_line}."]
 
 
 def get_exit_status(error: ConfError | StartupError) -> int:
@@ -106,10 +106,12 @@ def _find_unsupported(sim: Simulation, node: str, conf: CorosyncConf) -> Iterabl
     if _is_bound_by_interface(sim, conf) and _find_bind_address(sim, node, conf) not in simulated_addresses:
         yield Unsupported(f"a bindnetaddr outside the cluster's network ({conf.network}) in corosync.conf")
     local_entry = _find_local_entry(sim, node, conf)
-    if local_entry is not None and local_entry.name and local_entry.name.partition(".")[0] != node.partition(".")[0]:
+    listed_name = local_entry.name if local_entry is not None else ""
+    names_another_host = listed_name and listed_name.partition(".")[0] != node.partition(".")[0]  # Ignore the domain.
+    if names_another_host:
         names = ", ".join(f'"{_find_listed_name(sim, node, conf, machine)}"' for machine in sim.nodes)
         yield Unsupported(
-            f"the node name {local_entry.name} in corosync.conf for the host {node}; use the same name for both, "
+            f"the node name {listed_name} in corosync.conf for the host {node}; use the same name for both, "
             f"or create the session with nodes=[{names}]"
         )
     if local_entry is None and sim.machines[node].os.is_stock:
@@ -139,7 +141,7 @@ def _find_listed_name(sim: Simulation, reader: str, conf: CorosyncConf, machine:
 
 def _is_in_first_network(sim: Simulation, address: str) -> bool:
     own = next(iter(sim.network.addresses.values()))
-    return _is_in_network(InterfaceAddress(own, sim.network.prefix), address)
+    return _subnet_contains(InterfaceAddress(own, sim.network.prefix), address)
 
 
 def _read_config_version(machine: Machine) -> str | None:
@@ -209,7 +211,8 @@ def _choose_node_id(sim: Simulation, node: str, conf: CorosyncConf, bind_address
     totem = conf.tree.first("totem")
     if sim.dialect.has_corosync_2 and totem.number("nodeid"):  # Corosync 3 ignores this key.
         return totem.number("nodeid")
-    return derive_node_id(bind_address) & (0x7FFFFFFF if totem.keys.get("clear_node_high_bit") == "yes" else 0xFFFFFFFF)
+    mask = 0x7FFFFFFF if totem.keys.get("clear_node_high_bit") == "yes" else 0xFFFFFFFF
+    return derive_node_id(bind_address) & mask
 
 
 def _is_bound_by_interface(sim: Simulation, conf: CorosyncConf) -> bool:
@@ -233,15 +236,15 @@ def _find_bind_address(sim: Simulation, node: str, conf: CorosyncConf) -> str:
     addresses = [
         address for interface in machine.interfaces if interface.name != "lo" for address in interface.addresses
     ]
-    matching = [address.ip for address in addresses if _is_in_network(address, conf.network)]
+    matching = [address.ip for address in addresses if _subnet_contains(address, conf.network)]
     if node_address in matching:
         return node_address
     return matching[0] if matching else LOOPBACK
 
 
-def _is_in_network(address: InterfaceAddress, network: str) -> bool:
+def _subnet_contains(interface_address: InterfaceAddress, ip: str) -> bool:
     try:
-        return IPv4Address(network) in ip_interface(f"{address.ip}/{address.prefix}").network
+        return IPv4Address(ip) in ip_interface(f"{interface_address.ip}/{interface_address.prefix}").network
     except AddressValueError:
         return False
 

@@ -146,15 +146,20 @@ def update_membership(sim: Simulation, orderly: str = "") -> None:
     """
     end_interrupted_syncs(sim)
     for group in find_partitions(sim):
-        rings = {name: set(_get_members(sim, name)) for name in group}
-        if all(members == set(group) for members in rings.values()) or _is_syncing(sim, group):
+        if _has_own_ring(sim, group) or _is_syncing(sim, group):
             continue
-        lost = set().union(*rings.values()) - set(group)
-        delay = _get_ring_delay(sim, group, lost - {orderly})
-        if lost and delay > LEAVE_DELAY_MS:
+        departed = _find_departed(sim, group)
+        delay = _get_ring_delay(sim, group, lost=departed - {orderly})
+        awaits_token_timeout = departed and delay > LEAVE_DELAY_MS
+        if awaits_token_timeout:
             for name in group:
                 _schedule_token_messages(sim, name)
         sim.schedule(delay, events.RingFormationDue(group=group, announced=orderly), group[0])
+
+
+def _has_own_ring(sim: Simulation, group: tuple[str, ...]) -> bool:
+    """Return whether every node of a group already has exactly that group as its ring."""
+    return all(set(_get_members(sim, name)) == set(group) for name in group)
 
 
 def _is_syncing(sim: Simulation, group: tuple[str, ...]) -> bool:
@@ -163,35 +168,39 @@ def _is_syncing(sim: Simulation, group: tuple[str, ...]) -> bool:
 
 
 def end_interrupted_syncs(sim: Simulation) -> None:
-    """End the wait of each ring whose partition has changed. A node that comes back has still left in the meantime."""
-    merging = []
+    """Stop waiting for the quorum device in each ring whose partition has changed.
+
+    If the partition has only grown, the waiting ring is installed first, so that a returning node leaves and rejoins.
+    """
+    merging_rings = []
     for sync in sim.list_pending(events.SyncCompletionDue):
         partitions = find_partitions(sim)
         if sync.data.group in partitions:
             continue
         sim.cancel(sync.number)
-        if any(set(sync.data.group) < set(partition) for partition in partitions):
-            merging.append(sync.data.group)
-    if not merging:
+        has_grown = any(set(sync.data.group) < set(partition) for partition in partitions)
+        if has_grown:
+            merging_rings.append(sync.data.group)
+    if not merging_rings:
         return
     # A ring that has already received the votes keeps them.
-    holders = []
+    rings_with_votes = []
     for name in sim.nodes:
         corosync = sim.stacks[name].corosync
-        if corosync is not None and corosync.has_device_vote and not any(name in group for group in merging):
-            holders.append(corosync.members)
-    for group in merging:
-        _install_ring(sim, group, holders or merging)
+        if corosync is not None and corosync.has_device_vote and not any(name in group for group in merging_rings):
+            rings_with_votes.append(corosync.members)
+    for group in merging_rings:
+        _install_ring(sim, group, candidates=rings_with_votes or merging_rings)
 
 
 def get_delivery_delay(sim: Simulation, node: str) -> int:
     """Return the time in ms until a node's messages are delivered again after its ring has lost the token."""
     members = set(_get_members(sim, node))
-    rings = [(event.time, event.data.group) for event in sim.list_pending(events.RingFormationDue)]
-    rings += [(event.time, event.data.group) for event in sim.list_pending(events.SyncCompletionDue)]
+    pending_rings = [(event.time, event.data.group) for event in sim.list_pending(events.RingFormationDue)]
+    pending_rings += [(event.time, event.data.group) for event in sim.list_pending(events.SyncCompletionDue)]
     # Only a ring that loses members holds messages back. They arrive just after the new ring is installed.
-    ends = [time for time, group in rings if node in group and members - set(group)]
-    return max(ends) - sim.time + 1 if ends else 0
+    install_times = [time for time, group in pending_rings if node in group and members - set(group)]
+    return max(install_times) - sim.time + 1 if install_times else 0
 
 
 def _get_members(sim: Simulation, node: str) -> tuple[str, ...]:
@@ -224,12 +233,13 @@ def _needs_relink(sim: Simulation, group: tuple[str, ...]) -> bool:
 
 
 def _schedule_token_messages(sim: Simulation, node: str) -> None:
+    """Schedule the log messages about a late token, unless token_warning is 0, and about its loss."""
     corosync = sim.stacks[node].corosync
     if corosync is None:
         return
     conf = corosync.conf
-    if waited := conf.token * conf.warning // 100:
-        sim.schedule(waited, events.TokenWarning(pid=corosync.pid, waited=waited), node)
+    if warning_ms := conf.token * conf.warning // 100:
+        sim.schedule(warning_ms, events.TokenWarning(pid=corosync.pid, waited=warning_ms), node)
     sim.schedule(conf.token, events.TokenLost(corosync.pid), node)
 
 
@@ -264,7 +274,7 @@ def on_ring_due(sim: Simulation, event: ScheduledEvent[events.RingFormationDue])
     group = event.data.group
     if group not in find_partitions(sim) or _is_syncing(sim, group):
         return
-    if all(set(_get_members(sim, name)) == set(group) for name in group):
+    if _has_own_ring(sim, group):
         return
     if wait_ms := get_sync_wait(sim, group, _find_departed(sim, group)):
         _log_new_ring(sim, group, event.data.announced)
@@ -277,11 +287,12 @@ def on_ring_due(sim: Simulation, event: ScheduledEvent[events.RingFormationDue])
 def on_sync_completion(sim: Simulation, event: ScheduledEvent[events.SyncCompletionDue]) -> None:
     """Install a ring that has waited for its quorum device. If ``sync_timeout`` ended the wait, the votes follow."""
     group = event.data.group
-    late_ms = get_expiry_wait(sim, _find_departed(sim, group))
-    _install_ring(sim, group, [] if late_ms else find_partitions(sim), event.data.announced)
-    if late_ms:
+    vote_delay_ms = get_expiry_wait(sim, _find_departed(sim, group))
+    candidates = [] if vote_delay_ms else find_partitions(sim)  # No partition gets the votes until the arbiter decides.
+    _install_ring(sim, group, candidates, event.data.announced)
+    if vote_delay_ms:
         for name in group:
-            sim.schedule(late_ms, events.QnetdStatusDue(pid=get_corosync(sim, name).pid, is_up=True), name)
+            sim.schedule(vote_delay_ms, events.QnetdStatusDue(pid=get_corosync(sim, name).pid, is_up=True), name)
 
 
 def _find_departed(sim: Simulation, group: tuple[str, ...]) -> set[str]:
@@ -358,8 +369,8 @@ def _record_membership(
 ) -> None:
     if joined == (node,):  # Corosync has just started, and is alone in its first ring.
         return
-    verb = f"{', '.join(left)} left" if left else f"{', '.join(joined)} joined"
-    text = f"new membership on {node}: {', '.join(group)} ({verb})"
+    change = f"{', '.join(left)} left" if left else f"{', '.join(joined)} joined"
+    text = f"new membership on {node}: {', '.join(group)} ({change})"
     sim.record(MembershipRecord(sim.time, node, text, members=list(group), joined=list(joined), left=list(left)))
 
 
@@ -380,9 +391,8 @@ def _log_new_ring(sim: Simulation, group: tuple[str, ...], announced: str) -> No
         if old.conf.device is not None and is_registered(sim, node):
             text = f"waiting for quorum device Qdevice poll (but maximum for {old.conf.device.sync_timeout} ms)"
             log_corosync(sim, node, "VOTEQ", text)
-        changes = (f" Members joined: {joined_ids}" if joined_ids else "") + (
-            f" Members left: {left_ids}" if left_ids else ""
-        )
+        changes = f" Members joined: {joined_ids}" if joined_ids else ""
+        changes += f" Members left: {left_ids}" if left_ids else ""
         log_corosync(sim, node, "TOTEM", f"A new membership ({ring_id}) was formed.{changes}")
         if left_ids and left != [announced]:
             log_corosync(sim, node, "TOTEM", f"Failed to receive the leave message. failed: {left_ids}")

@@ -49,7 +49,7 @@ _STATUS_TEXTS = {
 
 
 def _list_involved_nodes(sim: Simulation, event: ScheduledEvent[events.ActionDispatched]) -> list[str]:
-    """Return the DC and the node that executes the action, without duplicates."""
+    """Return the DC and, if the action is sent to a controller in its partition, that controller's node."""
     dc, action = event.node, event.data.action
     host = action.router_node or action.node
     is_sent = action.operation != "stonith" and action.mode != "cib" and host in list_peers(sim, dc)
@@ -92,7 +92,8 @@ def _submit_operation(sim: Simulation, dc: str, run: ActiveTransition, action: G
     if request.operation == "stop":  # The configuration may have changed since the resource was started.
         started_with = get_controller(sim, host).stop_parameters.get((node, request.resource), request.parameters)
         request = replace(request, parameters=started_with)
-    if host != node and find_router_node(sim, node) != host:
+    lacks_remote_connection = host != node and find_router_node(sim, node) != host
+    if lacks_remote_connection:
         text = f"Failing {request.name} because remote node {node} has no connection to cluster node {host}"
         log(sim, host, "do_lrm_invoke", text, "error")
         outcome = OperationResult(
@@ -118,7 +119,7 @@ def _submit_operation(sim: Simulation, dc: str, run: ActiveTransition, action: G
         wait_for_executor(sim, node, request, known=is_registered, canceled=bool(canceled))
     elif executor.submit(sim, node, request, known=is_registered) == NO_CALL_ID:
         confirm(sim, dc, run.number, action.id, failed=True)
-    elif executor.is_postponed(request):
+    elif executor.is_postponed(request):  # The transition does not wait for its first result.
         confirm(sim, dc, run.number, action.id)
 
 
@@ -169,7 +170,7 @@ def _record_pending(sim: Simulation, node: str, request: OperationRequest) -> No
     if history is None:
         history = operation_history.create_history(request)
     updated = put_operation(history, entry)
-    if request.interval and host == node:
+    if request.interval and host == node:  # A Pacemaker Remote node has no in-memory history.
         histories = {**get_controller(sim, node).history, request.resource: updated}
         set_controller(sim, node, history=histories)
     update_status(sim, host, lambda section: put_resource(section, node_id, request.resource, updated))
@@ -200,8 +201,10 @@ def _clear_failcount(sim: Simulation, dc: str, run: ActiveTransition, action: Gr
         clear_fail_counts(sim, dc, action.node, resource, cause="expired")
         old_cib = sim.stacks[dc].cib
         operation_history.drop_entries(sim, action.node, resource, frozenset({f"{resource}_last_failure_0"}))
-        # A failed probe leaves no fail count, whose deletion would make the scheduler run again.
-        if sim.stacks[dc].attributes == old_attributes and sim.stacks[dc].cib is not old_cib:
+        had_fail_count = sim.stacks[dc].attributes != old_attributes
+        had_failure_entry = sim.stacks[dc].cib is not old_cib
+        # Deleting a fail count makes the scheduler run again, but a failed probe leaves only a history entry.
+        if had_failure_entry and not had_fail_count:
             abort(sim, dc, "Resource operation removal")
     confirm(sim, dc, run.number, action.id)
 
@@ -291,12 +294,12 @@ def _summarize_result(outcome: OperationResult) -> str:
     return _STATUS_TEXTS.get(outcome.status) or operation_history.describe_rc(outcome.rc)
 
 
-def _log_result(sim: Simulation, host: str, node: str, outcome: OperationResult, updates: int) -> None:
+def _log_result(sim: Simulation, host: str, node: str, outcome: OperationResult, cib_update_number: int) -> None:
     request = outcome.request
     operation, summary = _describe_operation(request), _summarize_result(outcome)
     text = f"Result of {operation} operation for {request.resource} on {node}: {summary}"
-    confirmed = "unconfirmed" if request.interval else "confirmed"
-    details = f"CIB update {updates}, graph action {confirmed}; call={request.call} key={request.name}"
+    action_state = "unconfirmed" if request.interval else "confirmed"
+    details = f"CIB update {cib_update_number}, graph action {action_state}; call={request.call} key={request.name}"
     if outcome.status == ExecutionStatus.TIMEOUT:
         text += f" after {request.timeout // 1000}s"
     else:

@@ -86,12 +86,16 @@ def _read_selection(alert: Element) -> tuple[frozenset[str], frozenset[str]]:
 
 
 def send(sim: Simulation, node: str, kind: str, values: Mapping[str, object], attribute: str = "") -> None:
-    """Run every alert that selects this kind of event, using the node's executor."""
+    """Run every alert that selects this kind of event, using the node's executor.
+
+    `values` become ``CRM_alert_...`` variables. `attribute` names the changed attribute of an attribute event.
+    """
     for alert in read_alerts(sim, node):
         executor = sim.stacks[node].executor
         if executor is None or kind not in alert.kinds:
             continue
-        if attribute and alert.attributes and attribute not in alert.attributes:
+        selects_other_attributes = alert.attributes and attribute not in alert.attributes
+        if attribute and selects_other_attributes:
             continue
         sequence = executor.alerts + 1
         update_stack(sim, node, executor=replace(executor, alerts=sequence))
@@ -123,27 +127,27 @@ def _format_time(sim: Simulation, form: str) -> str:
 @on(events.AlertDue)
 def run(sim: Simulation, event: ScheduledEvent[events.AlertDue]) -> None:
     """Run an alert agent as hacluster. If it fails, the only effect is in the logs, as in Pacemaker 2.1.5."""
-    node, alert, path = event.node, event.data.alert, event.data.path
+    node, alert_id, path = event.node, event.data.alert, event.data.path
     machine, executor = sim.machines[node], sim.stacks[node].executor
     if not machine.on or executor is None:
         return
-    daemon, pid = daemon_name(sim.dialect, "execd"), machine.processes.next_pid
+    daemon, agent_pid = daemon_name(sim.dialect, "execd"), machine.processes.next_pid
     log = partial(log_pacemaker, sim, node, daemon, executor.pid)
-    entry = machine.files.find(path)
-    if entry is None:
+    agent_file = machine.files.find(path)
+    if agent_file is None:
         log("alert_complete", f"Could not send alert: Not installed ({path}: No such file or directory)")
         return
-    if machine.files.is_file(path) and entry.is_executable:
+    if machine.files.is_file(path) and agent_file.is_executable:
         result = run_command(sim, node, (path,), {**event.data.variables, "USER": "hacluster"})
         status, stderr = result.status, result.stderr
     else:
         # The child process reports this, and only to the system log.
-        syslog(sim, node, daemon, f" error: Unable to execute {alert}: Permission denied", pid)
+        syslog(sim, node, daemon, f" error: Unable to execute {alert_id}: Permission denied", agent_pid)
         status, stderr = INSUFFICIENT_PRIVILEGES, ""
     for line in stderr.splitlines():
-        log("log_op_output", f"{alert}[{pid}] error output [ {line} ]", "info")
+        log("log_op_output", f"{alert_id}[{agent_pid}] error output [ {line} ]", "info")
     if status:
-        log("alert_complete", f"Alert [{pid}] completed but exited with status {status}")
+        log("alert_complete", f"Alert [{agent_pid}] completed but exited with status {status}")
 
 
 @on(events.MembershipChanged)
@@ -188,14 +192,15 @@ def _alert_fencing(sim: Simulation, event: ScheduledEvent[events.FencingEnded]) 
     corosync = sim.stacks[event.node].corosync
     if corosync is None:
         return
-    outcome = "OK" if operation.phase is FencePhase.DONE else operation.reason
+    has_succeeded = operation.phase is FencePhase.DONE
+    outcome = "OK" if has_succeeded else operation.reason
     by = f"{operation.delegate or '<no-one>'} for {operation.client}@{operation.origin}"
     text = f"Operation {operation.action} of {operation.target} by {by}: {outcome} (ref={operation.id})"
     values = {
         "node": operation.target,
         "task": operation.action,
         "desc": text,
-        "rc": 0 if operation.phase is FencePhase.DONE else 1,
+        "rc": 0 if has_succeeded else 1,
     }
     for name in corosync.members:
         if sim.stacks[name].controller is not None:

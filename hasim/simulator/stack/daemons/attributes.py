@@ -89,22 +89,19 @@ def update(
             delivery_ms, events.AttributeUpdateDelivered(daemon.pid, host, name, text, delay, set_delay, cause), node
         )
         return
-    old = daemon.attributes.get(name)
-    current = old or TransientAttribute(delay or 0)
-    new_text = None if text is None else expand(text, current.values.get(host))
-    has_new_delay = set_delay and delay is not None and delay != current.delay
+    attribute = daemon.attributes.get(name) or TransientAttribute(delay or 0)
+    old_text = attribute.values.get(host)
+    new_text = None if text is None else expand(text, old_text)
+    has_new_delay = set_delay and delay is not None and delay != attribute.delay
     if has_new_delay and delay is not None:
-        current = replace(current, delay=delay)
+        attribute = replace(attribute, delay=delay)
     # An unchanged value does not restart the timer, so a monitor that repeats it cannot postpone the write.
-    if current.values.get(host) == new_text:
-        if has_new_delay:
-            _store(sim, node, name, current)
-            write(sim, node, name)
-        elif old is None and text is not None:
-            _store(sim, node, name, current)
-        return
-    _log_update(sim, node, host, name, current.values.get(host), new_text, current.delay)
-    _set_value(sim, node, host, name, new_text, current, cause)
+    if new_text != old_text:
+        _log_update(sim, node, host, name, old_text, new_text, attribute.delay)
+        _set_value(sim, node, host, name, new_text, attribute, cause)
+    elif has_new_delay:
+        _store(sim, node, name, attribute)
+        write(sim, node, name)
 
 
 @on(events.AttributeUpdateDelivered)
@@ -161,7 +158,7 @@ def _log_update(sim: Simulation, node: str, host: str, name: str, old: str | Non
 @on(events.DampeningExpired)
 @requires("corosync")
 def on_dampening_expired(sim: Simulation, event: ScheduledEvent[events.DampeningExpired]) -> None:
-    """Write an attribute when its dampening expires, through another node if the originating daemon has exited."""
+    """Write an attribute when its dampening expires, if the node that set the timer has an attribute daemon."""
     if sim.stacks[event.node].attributes is not None:
         write(sim, event.node, event.data.name)
 
@@ -170,6 +167,7 @@ def write(sim: Simulation, node: str, name: str, cause: str = "lost") -> None:
     """Write all values of an attribute to the CIB, and emit `AttributeWritten` if any value changed.
 
     For a node without a daemon, the value in the CIB is kept unless the other daemons hold a value for that node.
+    ``cause`` is as in :func:`update`.
     """
     daemon = sim.stacks[node].attributes
     cib = sim.stacks[node].cib
@@ -213,12 +211,14 @@ def _read_from_cib(states: list[Element], name: str) -> dict[str, str | None]:
     return values
 
 
-def _record_changes(sim: Simulation, node: str, name: str, changes: Mapping[str, str | None], cause: str) -> None:
+def _record_changes(
+    sim: Simulation, node: str, name: str, changes: Mapping[str, str | None], deletion_cause: str
+) -> None:
     """Add changed attributes to the event records, except for the times of last failures."""
     failure = parse_name(name)
     if failure and failure.is_count:
         for host, text in changes.items():
-            record_fail_count(sim, node, host, failure.resource, "failure" if text is not None else cause)
+            record_fail_count(sim, node, host, failure.resource, "failure" if text is not None else deletion_cause)
     elif failure is None:
         for host, text in changes.items():
             message = f"attribute {name} of {host} " + ("was deleted" if text is None else f"is now {text}")

@@ -30,7 +30,11 @@ TIMEOUT_TEXT = "Connection timed out"
 
 
 def wait_for_executor(sim: Simulation, node: str, request: OperationRequest, *, known: bool, canceled: bool) -> None:
-    """Send an operation to a frozen executor. ``canceled`` indicates that recurring operations were canceled first."""
+    """Send an operation to a frozen executor, and block the controller until it answers.
+
+    ``known`` is false for a resource's first operation. ``canceled`` means that recurring operations were canceled
+    first, which adds a timeout of its own.
+    """
     frozen_executor = executor.get_executor(sim, node)
     call_id = frozen_executor.next_call if frozen_executor else 0  # A failure is recorded with this ID.
     request = replace(request, call=call_id)

@@ -126,7 +126,8 @@ def update_configuration(sim: Simulation, node: str, cib: Cib, client: str, user
     }
     has_new_properties = cib.crm_config != old.crm_config
     store(sim, node, cib.with_root_attributes({**versions, **authorship}))
-    if rejoin and old.status.children and cib.status is not old.status and cib.status != old.status:
+    had_status = bool(old.status.children)
+    if rejoin and had_status and cib.status is not old.status and cib.status != old.status:
         sim.emit(events.StatusReplaced(), node)
     sim.emit(events.ConfigurationChanged(has_new_properties), node)
     return True

@@ -35,9 +35,9 @@ def delete_history(sim: Simulation, event: ScheduledEvent[events.HistoryDeletion
     The history of an offline node is deleted from the CIB only, which ends a shutdown lock.
     """
     node, resource = event.node, event.data.resource
-    host = find_router_node(sim, node)
-    is_online = host in list_peers(sim, event.data.asker) and sim.stacks[host].controller is not None
-    host = host if is_online else event.data.asker
+    router = find_router_node(sim, node)
+    is_online = router in list_peers(sim, event.data.asker) and sim.stacks[router].controller is not None
+    host = router if is_online else event.data.asker
     if sim.stacks[host].controller is not None and sim.stacks[host].cib is not None:
         if is_online:
             executor.unregister(sim, node, resource)
@@ -107,7 +107,7 @@ def request_reprobe(sim: Simulation, asker: str, node: str | None) -> None:
 @on(events.ReprobeRequested)
 @requires("controld", "corosync", "based")
 def delete_all_histories(sim: Simulation, event: ScheduledEvent[events.ReprobeRequested]) -> None:
-    """Delete the histories of all resources on a node."""
+    """Delete the histories of all resources on a node, and reply if the request names an asker."""
     node, host = event.node, find_router_node(sim, event.node)
     if host and sim.stacks[host].controller is not None:
         for resource in list(get_history(sim, node)):

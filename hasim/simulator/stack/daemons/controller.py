@@ -64,7 +64,7 @@ _STATE_CHANGES: Mapping[tuple[str, str], str] = {
 
 
 def set_state(sim: Simulation, node: str, state: str, why: str = "") -> None:
-    """Change the controller's state and log it; ``why`` replaces the usual input, cause and origin in the log line."""
+    """Change the controller's state and log it. ``why``, as "INPUT CAUSE ORIGIN", overrides `_STATE_CHANGES`."""
     controller = sim.stacks[node].controller
     if controller is None or controller.state == state:
         return
@@ -213,22 +213,22 @@ def add_nodes(sim: Simulation, node: str) -> None:
         return
     cib = get_cib(sim, node)
     configured_ids = {element.id for element in cib.nodes.children}
-    names = {peer.node_id: name for name, peer in corosync.seen.items()}
+    names_by_id = {peer.node_id: name for name, peer in corosync.seen.items()}
     for entry in corosync.conf.nodes:
         if entry.node_id:
-            machines = (name for name in sim.nodes if is_entry_for(sim, node, entry, name))
-            names.setdefault(entry.node_id, next(machines, entry.name or entry.address))
+            matching_machines = (name for name in sim.nodes if is_entry_for(sim, node, entry, name))
+            names_by_id.setdefault(entry.node_id, next(matching_machines, entry.name or entry.address))
     added = [
-        Element("node", {"id": str(node_id), "uname": names[node_id]})
-        for node_id in sorted(names)
+        Element("node", {"id": str(node_id), "uname": names_by_id[node_id]})
+        for node_id in sorted(names_by_id)
         if str(node_id) not in configured_ids
     ]
-    machine_names = {str(node_id): name for node_id, name in names.items() if name in sim.machines}
+    machines_by_id = {str(node_id): name for node_id, name in names_by_id.items() if name in sim.machines}
     kept = []
     for element in cib.nodes.children:
-        if element.id in machine_names:
-            kept.append(element.with_attributes({"uname": machine_names[element.id]}))
-        elif element.get("uname") not in machine_names.values():
+        if element.id in machines_by_id:
+            kept.append(element.with_attributes({"uname": machines_by_id[element.id]}))
+        elif element.get("uname") not in machines_by_id.values():
             kept.append(element)
     if added or tuple(kept) != cib.nodes.children:
         section = cib.nodes.with_children((*kept, *added))
@@ -269,11 +269,12 @@ def shutdown(sim: Simulation, event: ScheduledEvent[events.ControllerShutdownReq
     controller = sim.stacks[node].controller
     if controller is None or controller.stopping:
         return
-    limit = parse_duration(get_cluster_option(sim, node, "shutdown-escalation")) or SHUTDOWN_ESCALATION_MS
-    log(sim, node, "crm_shutdown", f"Initiating controller shutdown sequence | limit={limit}ms")
-    sim.schedule(limit, events.ShutdownEscalationDue(controller.pid), node)
+    escalation_ms = parse_duration(get_cluster_option(sim, node, "shutdown-escalation")) or SHUTDOWN_ESCALATION_MS
+    log(sim, node, "crm_shutdown", f"Initiating controller shutdown sequence | limit={escalation_ms}ms")
+    sim.schedule(escalation_ms, events.ShutdownEscalationDue(controller.pid), node)
     set_controller(sim, node, stopping=True)
     if sim.stacks[node].attributes is not None:
+        # A frozen Corosync hides the DC, but the request is delivered when it resumes.
         if controller.joined and (find_dc(sim, node) or is_frozen(sim, node, "corosync")):
             request_shutdown(sim, node)
             return

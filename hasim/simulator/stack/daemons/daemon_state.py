@@ -269,13 +269,15 @@ class ActiveTransition:
 
 
 def create_active_transition(number: int, graph: Transition, source: str) -> ActiveTransition:
-    """Return the initial execution state of a transition."""
+    """Return the initial execution state of a transition. `source` is the path of its scheduler input file."""
     followers: dict[int, list[int]] = {}
     for index, synapse in enumerate(graph.synapses):
         for input_id in synapse.inputs:
             followers.setdefault(input_id, []).append(index)
-    frozen = {action_id: tuple(indexes) for action_id, indexes in followers.items()}
-    return ActiveTransition(number, graph, source, followers=frozen, open=frozenset(range(len(graph.synapses))))
+    follower_tuples = {action_id: tuple(indexes) for action_id, indexes in followers.items()}
+    return ActiveTransition(
+        number, graph, source, followers=follower_tuples, open=frozenset(range(len(graph.synapses)))
+    )
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,7 +26,7 @@ from hasim.simulator.stack.daemons.controller import (
 from hasim.simulator.stack.daemons.daemon_state import get_controller, get_corosync, set_controller
 from hasim.simulator.stack.daemons.membership_log import log_peers
 from hasim.simulator.stack.daemons.operation_history import get_node_id
-from hasim.simulator.stack.daemons.transition_engine import abort, fail_actions_on
+from hasim.simulator.stack.daemons.transition_engine import abort, fail_actions_on, skip_remaining_actions
 from hasim.simulator.stack.remote.router_node import is_remote
 from hasim.simulator.stack.status.records import (
     DcElectionRecord,
@@ -78,7 +78,7 @@ def on_deadtime_expired(sim: Simulation, event: ScheduledEvent[events.DcDeadtime
 
 
 def hold_election(sim: Simulation, node: str, why: str = "") -> None:
-    """Start an election among all controllers in the partition, logging ``why`` as the cause."""
+    """Start an election among all controllers in the partition, passing ``why`` to `set_state` for the log."""
     for name in list_controllers(sim, node):
         sim.cancel(get_controller(sim, name).timer)
         if not is_dc(sim, name):
@@ -120,9 +120,9 @@ def _take_over(sim: Simulation, dc: str) -> None:
     """Make the winner of an election the DC. Any other DC steps down, and all controllers must join again."""
     members = list_controllers(sim, dc)
     for name in members:
-        if is_dc(sim, name) and name != dc:
-            set_state(sim, name, "S_RELEASE_DC")
         if name != dc:
+            if is_dc(sim, name):
+                set_state(sim, name, "S_RELEASE_DC")
             set_state(sim, name, "S_PENDING")
             _drop_dc_work(sim, name)
         set_controller(sim, name, joined=False, dc="")
@@ -143,7 +143,7 @@ def _drop_dc_work(sim: Simulation, node: str) -> None:
 def _integrate(sim: Simulation, dc: str) -> None:
     """Start a join round to integrate nodes under an existing DC."""
     set_state(sim, dc, "S_INTEGRATION")
-    abort(sim, dc, "Node join", delay=None)
+    skip_remaining_actions(sim, dc, "Node join", logs_if_idle=False)  # `join` runs the scheduler again.
     sim.schedule(_get_join_delay(sim, dc), events.JoinRoundEndDue(takeover=False), dc)
 
 
@@ -178,7 +178,8 @@ def join(sim: Simulation, event: ScheduledEvent[events.JoinRoundEndDue]) -> None
     reporting = members if source != dc else newcomers
     _write_states(sim, dc, members, reporting)
     _write_attributes(sim, dc, newcomers, have_copies_diverged or was_status_empty)
-    abort(sim, dc, "Peer Cancelled", delay=POST_TAKEOVER_DELAY_MS if event.data.takeover else POST_JOIN_DELAY_MS)
+    delay_ms = POST_TAKEOVER_DELAY_MS if event.data.takeover else POST_JOIN_DELAY_MS
+    abort(sim, dc, "Peer Cancelled", delay=delay_ms, adds_transition_delay=False)
 
 
 def _announce_dc(sim: Simulation, dc: str, takeover: bool) -> None:
@@ -215,23 +216,28 @@ def _format_dc_version(sim: Simulation, dc: str) -> str:
 def put_property(config: Element, name: str, value: str) -> Element:
     """Return a crm_config section with a property updated in place, or added to the first set."""
     sets = config.all("cluster_property_set")
-    first = sets[0] if sets else Element("cluster_property_set", {"id": "cib-bootstrap-options"})
-    holder = next((element for element in sets if any(p.get("name") == name for p in element.all("nvpair"))), first)
-    old = next((pair for pair in holder.all("nvpair") if pair.get("name") == name), None)
-    if old is None:
-        changed = holder.with_child(Element("nvpair", {"id": f"{holder.id}-{name}", "name": name, "value": value}))
-    elif old.get("value") == value:
+    default_set = sets[0] if sets else Element("cluster_property_set", {"id": "cib-bootstrap-options"})
+    defining_sets = (element for element in sets if any(pair.get("name") == name for pair in element.all("nvpair")))
+    target_set = next(defining_sets, default_set)
+    old_pair = next((pair for pair in target_set.all("nvpair") if pair.get("name") == name), None)
+    if old_pair is None:
+        new_set = target_set.with_child(
+            Element("nvpair", {"id": f"{target_set.id}-{name}", "name": name, "value": value})
+        )
+    elif old_pair.get("value") == value:
         return config
     else:
-        new = old.with_attributes({"value": value})
-        changed = holder.with_children(new if element is old else element for element in holder.children)
-    if holder in sets:
-        return config.with_children(changed if element is holder else element for element in config.children)
-    return config.with_child(changed)
+        new_pair = old_pair.with_attributes({"value": value})
+        new_set = target_set.with_children(
+            new_pair if element is old_pair else element for element in target_set.children
+        )
+    if target_set in sets:
+        return config.with_children(new_set if element is target_set else element for element in config.children)
+    return config.with_child(new_set)
 
 
-def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) -> None:
-    """Mark members as online and all other nodes as down, and store the histories that new members report.
+def _write_states(sim: Simulation, dc: str, members: list[str], reporting: list[str]) -> None:
+    """Mark members as online and all other nodes as down, and store the histories of the `reporting` members.
 
     Each entry keeps its position once it is created. If several nodes are new, the DC's entry usually comes last,
     because the other nodes publish their feature sets before the DC confirms its own join. This was observed in 15 of
@@ -257,7 +263,7 @@ def _write_states(sim: Simulation, dc: str, members: list[str], new: list[str]) 
             presence = _build_presence_attributes(sim, present=True)
             values = {"uname": name} | presence | {"join": "member", "expected": "member"}
             section = status_edits.put_state(section, node_id, values)
-            if name in new:
+            if name in reporting:
                 history = get_controller(sim, name).history
                 if is_shutdown_lock_enabled(sim, dc):
                     history = {**status_edits.find_locked_histories(section, node_id), **history}
@@ -295,15 +301,15 @@ def _mark_down(sim: Simulation, dc: str, section: Element, state: Element, is_ex
     return status_edits.put_section(section, state.id, "transient_attributes", None)
 
 
-def _write_attributes(sim: Simulation, dc: str, new: list[str], replaced: bool) -> None:
+def _write_attributes(sim: Simulation, dc: str, newcomers: list[str], was_cib_replaced: bool) -> None:
     """Publish the attributes of new members. Other attributes are rewritten only if the CIB was replaced.
 
     If only a node's controller restarted, the node's attributes are missing from the CIB until one of them changes.
     """
     merge(sim, dc)
-    if replaced:
+    if was_cib_replaced:
         write_all(sim, dc)
-    for name in new:
+    for name in newcomers:
         announce_features(sim, name)
         if get_controller(sim, name).stopping and sim.stacks[name].attributes is not None:
             request_shutdown(sim, name)
@@ -354,12 +360,13 @@ def record_node_loss(sim: Simulation, dc: str, name: str, *, process_only: bool 
     """Record the loss of a node or its controller in the CIB, and trigger a scheduler run.
 
     The run is delayed even if only the controller was lost, so the controller usually respawns before the DC acts.
+    ``process_only`` means that only the controller was lost, and ``orderly`` that it shut down as requested.
     """
     node_id = _find_node_id(sim, dc, name)
     state = status_edits.find_node_state(cibstore.get_cib(sim, dc).status, node_id) if sim.stacks[dc].cib else None
     if state is None:
         return
-    was_up = state.get("join") == "member"
+    had_joined = state.get("join") == "member"
     _record_lost_counts(sim, state)
     values = _build_down_attributes(sim, is_expected_down=orderly)
     if process_only:  # Corosync still runs there, so the node stays a member.
@@ -371,13 +378,13 @@ def record_node_loss(sim: Simulation, dc: str, name: str, *, process_only: bool 
 
     cibstore.update_status(sim, dc, edit)
     fail_actions_on(sim, dc, name)
-    if (was_up or state.get("expected") == "member") and not orderly:
+    if (had_joined or state.get("expected") == "member") and not orderly:
         text = f"Stonith/shutdown of node {name} was not expected"
         log(sim, dc, "peer_update_callback", text, "warning")
-    if was_up:
+    if had_joined:
         text = f"{dc} confirmed that {name} left the cluster" if orderly else f"{dc} detected the loss of {name}"
         sim.record(NodeLossRecord(sim.time, name, text, orderly=orderly, dc=dc))
-    abort(sim, dc, "Node failure", delay=POST_LOSS_DELAY_MS if was_up else POST_NONMEMBER_LOSS_DELAY_MS)
+    abort(sim, dc, "Node failure", delay=POST_LOSS_DELAY_MS if had_joined else POST_NONMEMBER_LOSS_DELAY_MS)
 
 
 def _find_node_id(sim: Simulation, dc: str, name: str) -> str:
@@ -407,9 +414,11 @@ def on_controller_exit(sim: Simulation, event: ScheduledEvent[events.ControllerE
     dc = find_dc(sim, node)
     if dc:
         if exited.joined:
-            record_node_loss(sim, dc, node, process_only=True, orderly=exited.stopping and not exited.escalated)
+            is_orderly = exited.stopping and not exited.escalated
+            record_node_loss(sim, dc, node, process_only=True, orderly=is_orderly)
         return
-    if any(get_controller(sim, name).dc == node for name in survivors):
+    was_dc = any(get_controller(sim, name).dc == node for name in survivors)
+    if was_dc:
         for name in survivors:
             log(sim, name, "peer_update_callback", f"Our peer on the DC ({node}) is dead")
         hold_election(sim, survivors[0], "I_ELECTION C_CRMD_STATUS_CALLBACK peer_update_callback")

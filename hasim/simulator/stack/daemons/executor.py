@@ -90,7 +90,8 @@ def submit(sim: Simulation, node: str, request: OperationRequest, *, known: bool
     executor = replace(executor, next_call=call_id + 1)
     if is_postponed(request):
         # The operation waits as a recurring one, so that it does not hold up others of its resource.
-        sim.cancel(executor.recurring.get(request.name, RecurringMonitor(request)).event)
+        previous = executor.recurring.get(request.name, RecurringMonitor(request))
+        sim.cancel(previous.event)
         delay = _get_start_delay(request)
         timer = sim.schedule(delay, events.MonitorDue(request.name), node)
         waiting = RecurringMonitor(request, timer, last_run_at=sim.time + delay)
@@ -158,11 +159,11 @@ def cancel_all_recurring(sim: Simulation, event: ScheduledEvent[events.Controlle
         cancel(sim, event.node, resource)
 
 
-def _abandon_operation(sim: Simulation, node: str, resource: str, names: set[str]) -> None:
+def _abandon_operation(sim: Simulation, node: str, resource: str, canceled_names: set[str]) -> None:
     """Abandon the current run of a canceled recurring operation."""
     executor = get_executor(sim, node)
     flight = executor.in_flight.get(resource) if executor else None
-    if executor and flight and flight.request.name in names:
+    if executor and flight and flight.request.name in canceled_names:
         sim.cancel(flight.event)
         rest = {key: operation for key, operation in executor.in_flight.items() if key != resource}
         update_stack(sim, node, executor=replace(executor, in_flight=rest))
@@ -192,6 +193,7 @@ def _begin_operation(sim: Simulation, node: str, request: OperationRequest, *, r
 def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> None:
     """Call the agent once, and schedule its next step or the timeout, whichever is earlier."""
     request = flight.request
+    # The agent runs only if neither its file nor the imported status dictates a failure.
     outcome = (
         _check_agent_file(sim, node, flight)
         or _repeat_imported_failure(sim, node, request)
@@ -200,7 +202,8 @@ def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> No
     if outcome.observation:
         flight = replace(flight, observation=outcome.observation)
     remaining_ms = flight.started_at + request.timeout - sim.time
-    if request.timeout and outcome.after > remaining_ms:
+    will_time_out = request.timeout and outcome.after > remaining_ms
+    if will_time_out:
         timer = sim.schedule(remaining_ms + KILL_DELAY_MS, events.OperationTimeout(request.resource), node)
         note = outcome.note if isinstance(outcome, ActionPending) else ""
         _set_in_flight(sim, node, replace(flight, event=timer, note=note))
@@ -217,11 +220,11 @@ def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> No
 def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> ActionOutcome:
     """Run the next phase of an action. An error in the agent fails the operation instead of the simulation."""
     request = flight.request
-    names = request.agent_class, request.provider, request.type
+    agent_spec = request.agent_class, request.provider, request.type
     if not flight.phase:
-        agent = find_installed_agent(sim.machines[node], *names, sim.stub_agents)
-    else:  # An action that has begun is not affected by changes to its agent's file.
-        agent = ScriptAgent() if flight.phase in ScriptAgent.phases else find_agent(*names, sim.stub_agents)
+        agent = find_installed_agent(sim.machines[node], *agent_spec, sim.stub_agents)
+    else:  # An action with a phase has begun, and is not affected by changes to its agent's file.
+        agent = ScriptAgent() if flight.phase in ScriptAgent.phases else find_agent(*agent_spec, sim.stub_agents)
     if agent is None:
         return _fail_missing_agent(sim, request.type)
     try:
@@ -256,8 +259,10 @@ def _check_agent_file(sim: Simulation, node: str, flight: InFlightOperation) -> 
     """
     request = flight.request
     agent = find_agent(request.agent_class, request.provider, request.type, sim.stub_agents)
-    needs_file = request.type in AGENTS.get(request.provider, ()) or (agent is not None and not agent.has_metadata)
-    if request.agent_class != "ocf" or not needs_file or flight.phase in ScriptAgent.phases:
+    is_packaged = request.type in AGENTS.get(request.provider, ())
+    needs_file = is_packaged or (agent is not None and not agent.has_metadata)
+    is_script_running = flight.phase in ScriptAgent.phases
+    if request.agent_class != "ocf" or not needs_file or is_script_running:
         return None
     path = get_agent_path(request.agent_class, request.provider, request.type) or ""
     file = sim.machines[node].find_file(path)
@@ -376,15 +381,15 @@ def _schedule_recurring(sim: Simulation, node: str, request: OperationRequest, e
 def on_recurring_due(sim: Simulation, event: ScheduledEvent[events.MonitorDue]) -> None:
     """Run a recurring operation again, or later if another operation of its resource is in progress."""
     executor = get_executor(sim, event.node)
-    recurring = executor.recurring.get(event.data.name) if executor else None
-    if executor is None or recurring is None or recurring.event != event.number:
+    monitor = executor.recurring.get(event.data.name) if executor else None
+    if executor is None or monitor is None or monitor.event != event.number:
         return
-    if recurring.request.resource in executor.in_flight:
-        timer = sim.schedule(recurring.request.interval, events.MonitorDue(name=event.data.name), event.node)
-        changed = {**executor.recurring, event.data.name: replace(recurring, event=timer)}
-        update_stack(sim, event.node, executor=replace(executor, recurring=changed))
+    if monitor.request.resource in executor.in_flight:
+        timer = sim.schedule(monitor.request.interval, events.MonitorDue(name=event.data.name), event.node)
+        monitors = {**executor.recurring, event.data.name: replace(monitor, event=timer)}
+        update_stack(sim, event.node, executor=replace(executor, recurring=monitors))
         return
-    _begin_operation(sim, event.node, recurring.request, repeat=True)
+    _begin_operation(sim, event.node, monitor.request, repeat=True)
 
 
 def _start_next(sim: Simulation, node: str, resource: str) -> None:

@@ -35,11 +35,11 @@ def _get_role(sim: Simulation, name: str) -> str:
 def reject_unsupported_freeze(sim: Simulation, event: ScheduledEvent[FreezeRequested]) -> None:
     """Raise Unsupported before any signal is sent if freezing the given processes is not simulated."""
     roles = {name: _get_role(sim, name) for name in event.data.names if name not in FREEZABLE_SERVICES}
-    frozen = sim.stacks[event.node].frozen.union(roles.values())
+    frozen_afterward = sim.stacks[event.node].frozen.union(roles.values())
     for name, role in roles.items():
         if not role:
             raise Unsupported(f"freezing {name}; corosync, Pacemaker's daemons, sbd and httpd can be frozen")
-        if limitation := _find_limitation(sim, event.node, role, frozen):
+        if limitation := _find_limitation(sim, event.node, role, frozen_afterward):
             raise Unsupported(f"freezing {name} {limitation}")
 
 
@@ -60,7 +60,9 @@ def _find_limitation(sim: Simulation, node: str, role: str, frozen: frozenset[st
         return "on a node that runs sbd"
     if role in ROLES and not sim.dialect.checks_daemon_liveness:
         return f"in Pacemaker {sim.dialect.value}"
-    if not frozen.isdisjoint(ROLES) and (stack.launcher is None or "pacemakerd" in frozen):
+    has_frozen_child = not frozen.isdisjoint(ROLES)
+    is_pacemakerd_checking = stack.launcher is not None and "pacemakerd" not in frozen
+    if has_frozen_child and not is_pacemakerd_checking:
         return "unless pacemakerd keeps checking the daemons; freeze either pacemakerd or its children"
     return ""
 
@@ -134,7 +136,8 @@ def _resume_corosync(sim: Simulation, node: str, paused: int) -> None:
         log_corosync(sim, node, "MAIN", f"{text} {advice}", "warning")
     end_interrupted_syncs(sim)
     others = (sim.stacks[name].corosync for name in list_peers(sim, node))
-    if any(other is not None and node not in other.members for other in others):
+    was_dropped = any(other is not None and node not in other.members for other in others)
+    if was_dropped:
         _store_missed_failures(sim, node)
         form_ring(sim, (node,))
     update_membership(sim)

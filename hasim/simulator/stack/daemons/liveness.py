@@ -46,17 +46,19 @@ def check_daemon(sim: Simulation, event: ScheduledEvent[events.LivenessCheckDue]
     if stack.launcher is None or stack.launcher.pid != check.pid:
         return
     role = ROLES[check.turn % len(ROLES)]
-    if role in stack.frozen and not check.is_overdue:
+    is_unresponsive = role in stack.frozen
+    if is_unresponsive and not check.is_overdue:
         sim.schedule(CHECK_TIMEOUT_MS, check._replace(is_overdue=True), node)
         return
     # Only consecutive failures count, so a daemon that has resumed starts over.
     failures = {name: count for name, count in stack.launcher.failed_checks.items() if name in stack.frozen}
-    if role in stack.frozen:
+    if is_unresponsive:
         failures[role] = failures.get(role, 0) + 1
     update_stack(sim, node, launcher=replace(stack.launcher, failed_checks=failures))
-    if role in stack.frozen:
+    if is_unresponsive:
         _handle_failed_check(sim, node, role, failures[role])
     if failures or not sim.stacks[node].frozen.isdisjoint(ROLES):
+        # A check that timed out has already used up the interval.
         following = events.LivenessCheckDue(check.pid, check.turn + 1, is_overdue=False)
         sim.schedule(0 if check.is_overdue else CHECK_INTERVAL_MS, following, node)
 

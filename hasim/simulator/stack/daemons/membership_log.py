@@ -34,11 +34,11 @@ def log_initial_membership(sim: Simulation, node: str) -> None:
         return
     message = "Quorum acquired" if corosync.quorate else "No quorum"
     severity = "notice" if corosync.quorate else "warning"
-    _log_peer_state(sim, node, "controld", "pcmk__corosync_quorum_connect", message, severity)
+    _log_from_daemon(sim, node, "controld", "pcmk__corosync_quorum_connect", message, severity)
     for name in corosync.members:
         node_id = corosync.seen[name].node_id
         text = f"Node {name} state is now member | nodeid={node_id} previous=unknown source=quorum_notification_cb"
-        _log_peer_state(sim, node, "controld", "update_peer_state_iter", text)
+        _log_from_daemon(sim, node, "controld", "update_peer_state_iter", text)
 
 
 def _log_quorum(sim: Simulation, node: str) -> None:
@@ -47,7 +47,7 @@ def _log_quorum(sim: Simulation, node: str) -> None:
         return
     details = f"membership={corosync.ring[1]} members={len(corosync.members)}"
     severity, message = ("notice", "Quorum acquired") if corosync.quorate else ("warning", "Quorum lost")
-    _log_peer_state(sim, node, "controld", "quorum_notification_cb", f"{message} | {details}", severity)
+    _log_from_daemon(sim, node, "controld", "quorum_notification_cb", f"{message} | {details}", severity)
 
 
 def _log_all_daemons(sim: Simulation, node: str, name: str, state: str) -> None:
@@ -56,20 +56,23 @@ def _log_all_daemons(sim: Simulation, node: str, name: str, state: str) -> None:
     if corosync is None or name not in corosync.seen:
         return
     node_id, lost = corosync.seen[name].node_id, state == "lost"
-    text = f"Node {name} state is now {state} | nodeid={node_id} previous="
-    source = "member source=pcmk__reap_unseen_nodes" if lost else "lost source=quorum_notification_cb"
-    _log_peer_state(sim, node, "controld", "update_peer_state_iter", text + source)
+    text = f"Node {name} state is now {state} | nodeid={node_id}"
+    previous, source = ("member", "pcmk__reap_unseen_nodes") if lost else ("lost", "quorum_notification_cb")
+    _log_from_daemon(sim, node, "controld", "update_peer_state_iter", f"{text} previous={previous} source={source}")
+    # The other daemons purge a lost peer, so it is unknown to them when it returns.
     previous = "member" if lost else "unknown"
     for role in PEER_LOGGING_ROLES:
-        _log_peer_state(sim, node, role, "update_peer_state_iter", f"{text}{previous} source=crm_update_peer_proc")
+        _log_from_daemon(
+            sim, node, role, "update_peer_state_iter", f"{text} previous={previous} source=crm_update_peer_proc"
+        )
         if lost and role == "attrd":
-            _log_peer_state(sim, node, role, "attrd_peer_remove", f"Removing all {name} attributes for peer loss")
+            _log_from_daemon(sim, node, role, "attrd_peer_remove", f"Removing all {name} attributes for peer loss")
         if lost:
             purged = f"Purged 1 peer with id={node_id} and/or uname={name} from the membership cache"
-            _log_peer_state(sim, node, role, "reap_crm_member", purged)
+            _log_from_daemon(sim, node, role, "reap_crm_member", purged)
 
 
-def _log_peer_state(sim: Simulation, node: str, role: str, function: str, text: str, severity: str = "notice") -> None:
+def _log_from_daemon(sim: Simulation, node: str, role: str, function: str, text: str, severity: str = "notice") -> None:
     pid = get_child_pid(sim, node, role)
     if pid:
         log_pacemaker(sim, node, daemon_name(sim.dialect, role), pid, function, text, severity)

@@ -34,12 +34,13 @@ def is_failure(result: OperationResult) -> bool:
     return result.status != ExecutionStatus.DONE or result.rc != result.request.target
 
 
-def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, call: int, host: str = "") -> Element:
+def build_entry(
+    sim: Simulation, node: str, entry_id: str, result: OperationResult, call_id: int, host: str = ""
+) -> Element:
     """Build the lrm_rsc_op element for a result, with the given id. A last-failure entry omits some digests."""
     request = _normalize_request(result)
-    repeat = result.repeat
     attributes = {
-        "id": name,
+        "id": entry_id,
         "operation_key": request.name,
         "operation": request.operation,
         "crm-debug-origin": "do_update_resource",
@@ -48,19 +49,19 @@ def build_entry(sim: Simulation, node: str, name: str, result: OperationResult, 
         "transition-magic": f"{result.status}:{result.rc};{request.key}",
         "exit-reason": result.reason,
         "on_node": host or find_router_node(sim, node) or node,
-        "call-id": str(call),
+        "call-id": str(call_id),
         "rc-code": str(result.rc),
         "op-status": str(result.status),
         "interval": str(request.interval),
         "last-rc-change": str(sim.start + result.started_at // 1000),
-        "exec-time": "0" if repeat else str(result.exec_ms),
+        "exec-time": "0" if result.repeat else str(result.exec_ms),
         "queue-time": "0",
         **_get_migration_nodes(request),
         "op-digest": compute_parameter_digest({**request.parameters, **request.meta}, recurring=request.interval > 0),
     }
     if sim.dialect.records_last_run and not request.interval:
         attributes["last-run"] = attributes["last-rc-change"]
-    if name != f"{request.resource}{LAST_FAILURE}":
+    if entry_id != f"{request.resource}{LAST_FAILURE}":
         attributes |= _compute_partial_digests(sim, node, request)
     return Element("lrm_rsc_op", attributes)
 
@@ -94,34 +95,36 @@ def _compute_partial_digests(sim: Simulation, node: str, request: OperationReque
     agent = find_installed_agent(machine, request.agent_class, request.provider, request.type, sim.stub_agents)
     if agent is None:
         return {}
-    names = agent.parameters
+    declared_names = agent.parameters
     reloadable = agent.reloadable if sim.dialect.has_reload_agent else agent.legacy_reloadable
     if isinstance(agent, ScriptAgent):
         metadata = read_metadata(machine, request.provider, request.type)
-        names = tuple(entry.get("name") or "" for entry in list_entries(metadata, "parameter"))
+        declared_names = tuple(entry.get("name") or "" for entry in list_entries(metadata, "parameter"))
         reloadable = find_reloadable(metadata)
-    return _compute_restart_digest(request, names, reloadable) | _compute_secure_digest(request, names)
+    return _compute_restart_digest(request, declared_names, reloadable) | _compute_secure_digest(
+        request, declared_names
+    )
 
 
 def _compute_restart_digest(
-    request: OperationRequest, parameters: tuple[str, ...], reloadable: frozenset[str] | None
+    request: OperationRequest, declared_names: tuple[str, ...], reloadable: frozenset[str] | None
 ) -> dict[str, str]:
     """Return the parameters that need a restart and their digest, for agents that can reload."""
     if reloadable is None or request.interval:
         return {}
-    names = [name for name in reversed(parameters) if name not in reloadable]
-    digest = compute_parameter_digest(request.parameters, only=names)
-    return {"op-force-restart": f"  {' '.join(names)}  ", "op-restart-digest": digest}
+    restart_names = [name for name in reversed(declared_names) if name not in reloadable]
+    digest = compute_parameter_digest(request.parameters, only=restart_names)
+    return {"op-force-restart": f"  {' '.join(restart_names)}  ", "op-restart-digest": digest}
 
 
-def _compute_secure_digest(request: OperationRequest, parameters: tuple[str, ...]) -> dict[str, str]:
+def _compute_secure_digest(request: OperationRequest, declared_names: tuple[str, ...]) -> dict[str, str]:
     """Return the names of an agent's secret parameters, and the digest of the remaining parameters."""
-    names = [name for name in reversed(parameters) if name in SECRET_PARAMETERS]
-    if not names:
+    secret_names = [name for name in reversed(declared_names) if name in SECRET_PARAMETERS]
+    if not secret_names:
         return {}
     values = {**request.parameters, **request.meta}
-    digest = compute_parameter_digest(values, recurring=request.interval > 0, without=names)
-    return {"op-secure-params": f"  {' '.join(names)}  ", "op-secure-digest": digest}
+    digest = compute_parameter_digest(values, recurring=request.interval > 0, without=secret_names)
+    return {"op-secure-params": f"  {' '.join(secret_names)}  ", "op-secure-digest": digest}
 
 
 def get_entry_id(dialect: Dialect, request: OperationRequest) -> str:
@@ -155,10 +158,10 @@ def store_result(sim: Simulation, node: str, result: OperationResult, host: str 
     history = get_history(sim, node, host).get(request.resource) or create_history(request)
     if request.operation == "stop":
         # A status imported from Pacemaker 1.0 has one entry per action, which later results would not replace.
-        legacy = frozenset(f"{request.resource}_{action}_0" for action in ("start", "promote", "monitor"))
-        history = status_edits.drop_operations(history, legacy)
-    for name in list_entry_ids(sim.dialect, result):
-        history = status_edits.put_operation(history, build_entry(sim, node, name, result, request.call, host))
+        legacy_entry_ids = frozenset(f"{request.resource}_{action}_0" for action in ("start", "promote", "monitor"))
+        history = status_edits.drop_operations(history, legacy_entry_ids)
+    for entry_id in list_entry_ids(sim.dialect, result):
+        history = status_edits.put_operation(history, build_entry(sim, node, entry_id, result, request.call, host))
     _store_history(sim, node, request.resource, history, host, {"crm-debug-origin": "do_update_resource"})
     if request.lock_time:
         _update_lock(sim, node, host, result)
@@ -207,7 +210,7 @@ def _store_history(
     host: str = "",
     state: Mapping[str, str | None] = MappingProxyType({}),
 ) -> None:
-    """Store a resource's history, and set the attributes in ``state`` on the node's node_state element."""
+    """Store a resource's history, or delete it if None, and set the attributes in ``state`` on the node_state."""
     host = host or find_router_node(sim, node)
     controller = sim.stacks[host].controller if host else None
     if controller is None:
@@ -226,7 +229,7 @@ def _store_history(
 
 
 def drop_history(sim: Simulation, node: str, resource: str) -> None:
-    """Delete a resource's whole history."""
+    """Delete a resource's whole history, and the parameters that were kept for its next stop."""
     _store_history(sim, node, resource, None)
     host = find_router_node(sim, node)
     if host and (controller := sim.stacks[host].controller) is not None:

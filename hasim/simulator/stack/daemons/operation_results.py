@@ -53,47 +53,48 @@ def process_result(sim: Simulation, event: ScheduledEvent[events.OperationResult
 def _match_to_transition(sim: Simulation, dc: str, node: str, outcome: OperationResult) -> None:
     """Confirm the action that waits for a result. A failure or an unplanned result calls for a new transition."""
     request = outcome.request
-    action, transition, _, uuid = request.key.split(":", 3)
+    action_id, transition, _, dc_uuid = request.key.split(":", 3)
     controller = get_controller(sim, dc)
     run = controller.run
-    is_current = run is not None and uuid == controller.uuid and int(transition) == run.number
-    if is_current and outcome.repeat:
+    is_from_current_transition = run is not None and dc_uuid == controller.uuid and int(transition) == run.number
+    if is_from_current_transition and outcome.repeat:
         # The DC ignores further results of a confirmed action until its transition ends (`process_graph_event`), so
         # there is no fail count, and only the next run of the scheduler sees the change.
         if not controller.recheck:
             schedule_recheck(sim, dc)
         return
-    is_awaited = is_current and run is not None and int(action) not in run.confirmed
+    is_awaited = is_from_current_transition and run is not None and int(action_id) not in run.confirmed
     # A notification always counts as successful (`pcmk__create_history_xml`). Otherwise, it would be repeated forever.
     has_failed = is_failure(outcome) and request.operation != "notify"
     is_ignored = is_awaited and request.meta.get("CRM_meta_on_fail") == "ignore"
     if has_failed:
-        _log_unexpected(sim, dc, node, outcome, "" if is_awaited else "arrived after initial scheduling")
-        count_failure(sim, dc, node, request, noted_only=is_ignored)
+        _log_unexpected(sim, dc, node, outcome, is_awaited=is_awaited)
+        count_failure(sim, dc, node, request, time_only=is_ignored)
     if is_awaited and has_failed and not is_ignored:
         abort(sim, dc, "Event failed")
-        confirm(sim, dc, int(transition), int(action), failed=True)
+        confirm(sim, dc, int(transition), int(action_id), failed=True)
     elif is_awaited:
-        confirm(sim, dc, int(transition), int(action))
+        confirm(sim, dc, int(transition), int(action_id))
     else:
         abort(sim, dc, "Change in recurring result" if request.interval else "Inactive graph")
 
 
-def _log_unexpected(sim: Simulation, dc: str, node: str, outcome: OperationResult, event: str) -> None:
+def _log_unexpected(sim: Simulation, dc: str, node: str, outcome: OperationResult, *, is_awaited: bool) -> None:
+    """Log a failed operation. `is_awaited` means that the current transition was waiting for its result."""
     request = outcome.request
     action, transition, _ = request.key.split(":", 2)
     what = f"Transition {transition} action {action} ({request.name} on {node})"
     text = f"{what}: expected '{describe_rc(request.target)}' but got '{describe_rc(outcome.rc)}'"
     details = f"target-rc={request.target} rc={outcome.rc} call-id={request.call}"
-    if event:
-        details += f" event='{event}'"
+    if not is_awaited:
+        details += " event='arrived after initial scheduling'"
     log(sim, dc, "process_graph_event", f"{text} | {details}")
 
 
-def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest, *, noted_only: bool = False) -> None:
+def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest, *, time_only: bool = False) -> None:
     """Increase the fail count for a failed operation; an unexpected probe result does not count.
 
-    With `noted_only`, only the time of the failure is stored. This is used for a failure with on-fail=ignore during its
+    With `time_only`, only the time of the failure is stored. This is used for a failure with on-fail=ignore during its
     transition. (Failures that a recurring monitor finds later are counted, regardless of on-fail.)
     """
     change = _get_fail_count_update(sim, dc, request)
@@ -101,7 +102,7 @@ def count_failure(sim: Simulation, dc: str, node: str, request: OperationRequest
         return
     key = request.resource, request.operation, request.interval
     attributes.update(sim, dc, node, format_name(*key, prefix=LAST_FAILURE_PREFIX), str(int(sim.now)))
-    if not noted_only:
+    if not time_only:
         attributes.update(sim, dc, node, format_name(*key), change, cause="failure")
 
 
@@ -150,7 +151,7 @@ def on_recheck(sim: Simulation, event: ScheduledEvent[events.RecheckDue]) -> Non
     controller = sim.stacks[event.node].controller
     is_current = controller and controller.recheck == event.number and is_dc(sim, event.node)
     if is_current and not skip_idle_rechecks(sim, event.node):
-        abort(sim, event.node, "Cluster recheck", delay=0)
+        abort(sim, event.node, "Cluster recheck", delay=0, adds_transition_delay=False)
 
 
 @on(ProcessEnded)

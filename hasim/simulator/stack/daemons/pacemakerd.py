@@ -144,6 +144,7 @@ def on_ready(sim: Simulation, event: ScheduledEvent[events.PacemakerdReady]) -> 
     for role in ROLES:
         if role not in launcher.children:
             launch(sim, event.node, role)
+    # Both exit with Corosync, so they are left from an earlier pacemakerd rather than from before a reconnection.
     if "attrd" in launcher.children or "controld" in launcher.children:
         _log_adoption(sim, event.node, launcher.children)
 
@@ -243,7 +244,7 @@ def on_based_exit(sim: Simulation, event: ScheduledEvent[events.BasedExited]) ->
         _exit_child(sim, node, role)
     if sim.stacks[node].corosync is not None:
         fail_controller(sim, node, "based", "crmd_cib_connection_destroy")
-    else:
+    else:  # Corosync is gone, too, so the controller has lost both connections.
         _log_lost_connection(sim, node, "controld", "based")
         _log_lost_connection(sim, node, "controld", "corosync")
         _exit_child(sim, node, "controld")
@@ -333,9 +334,9 @@ def _handle_child_exit(sim: Simulation, node: str, role: str, event: ScheduledEv
 def _log_death(sim: Simulation, node: str, name: str, event: ScheduledEvent[ProcessEnded]) -> None:
     pid = event.data.pid
     if event.data.signal:
-        names = {9: "Killed", 15: "Terminated", 11: "Segmentation fault", 6: "Aborted"}
+        signal_descriptions = {9: "Killed", 15: "Terminated", 11: "Segmentation fault", 6: "Aborted"}
         signal = event.data.signal
-        text = f"{name}[{pid}] terminated with signal {signal} ({names.get(signal, 'Unknown')})"
+        text = f"{name}[{pid}] terminated with signal {signal} ({signal_descriptions.get(signal, 'Unknown')})"
         log(sim, node, text, "warning" if signal == KILL else "error", "pcmk_child_exit")
     else:
         status = event.data.status or 0
@@ -345,7 +346,8 @@ def _log_death(sim: Simulation, node: str, name: str, event: ScheduledEvent[Proc
 
 def _panic(sim: Simulation, node: str, name: str) -> None:
     """Reset the node because a daemon has died and PCMK_fail_fast is set."""
-    if any(event.node == node for event in sim.list_pending(events.FailFastResetDue)):
+    is_reset_pending = any(event.node == node for event in sim.list_pending(events.FailFastResetDue))
+    if is_reset_pending:
         return
     log(sim, node, f"Rebooting system because of {name}", "error")
     log(sim, node, "Panicking the system directly: pcmk_process_exit", "emerg", "pcmk__panic")
@@ -409,7 +411,10 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignaled]) -> None:
 @on(events.PacemakerdStopDue)
 @requires("pacemakerd", *ROLES)
 def stop(sim: Simulation, event: ScheduledEvent[events.PacemakerdStopDue]) -> None:
-    """Stop the remaining daemons in reverse order after the controller has exited, then exit pacemakerd."""
+    """Stop the remaining daemons in reverse order after the controller has exited, then exit pacemakerd.
+
+    If a daemon's fatal error caused the shutdown, Corosync is stopped as well.
+    """
     launcher = _get_active_pacemakerd(sim, event)
     if launcher is None:
         return

@@ -21,14 +21,15 @@ def save_input(sim: Simulation, dc: str, series: str, cib: Cib) -> str:
 
     As in Pacemaker, the file ``SERIES.last`` holds the next number. The CIB is serialized only if the file is read.
     """
-    machine, counter = sim.machines[dc], f"{DIRECTORY}/{series}.last"
-    number = _read_counter(machine, counter)
+    machine, counter_path = sim.machines[dc], f"{DIRECTORY}/{series}.last"
+    number = _read_counter(machine, counter_path)
     path = f"{DIRECTORY}/{series}-{number}.bz2"
     if sim.logs:
         content = CompressedContent(render=partial(_serialize, cib, int(sim.now)))
-        entry = FileEntry(content=content, mode=0o640, owner="hacluster", group="haclient", mtime=sim.now)
+        input_file = FileEntry(content=content, mode=0o640, owner="hacluster", group="haclient", mtime=sim.now)
+        counter_file = replace(input_file, content=FileContent((str(number + 1),)))
         with suppress(OSError):
-            files = machine.files.put(path, entry).put(counter, replace(entry, content=FileContent((str(number + 1),))))
+            files = machine.files.put(path, input_file).put(counter_path, counter_file)
             sim.machines[dc] = replace(machine, files=files)
     return path
 

@@ -95,12 +95,12 @@ def _format_diagnostics(sim: Simulation, cluster: WorkingSet) -> Iterator[LogMes
 
 
 def _update_column_widths(sim: Simulation, dc: str, decision: Decision) -> tuple[int, int]:
-    """Return the log column widths, which never shrink while the scheduler is running."""
+    """Store and return the log column widths, which never shrink while the scheduler is running."""
     launcher, pid = sim.stacks[dc].launcher, get_child_pid(sim, dc, "schedulerd")
-    known = _MIN_COLUMN_WIDTHS
+    minimum_widths = _MIN_COLUMN_WIDTHS
     if launcher and launcher.columns[0] == pid:  # The stored widths are those of this scheduler process.
-        known = launcher.columns[1:]
-    widths = compute_column_widths(decision.summary, known)
+        minimum_widths = launcher.columns[1:]
+    widths = compute_column_widths(decision.summary, minimum_widths)
     if launcher and (pid, *widths) != launcher.columns:
         update_stack(sim, dc, launcher=replace(launcher, columns=(pid, *widths)))
     return widths
@@ -189,11 +189,11 @@ def log_terminated(sim: Simulation, dc: str, run: ActiveTransition) -> None:
     limits += f"network-delay={parse_duration(attributes.get('network-delay', '60s'))}ms"
     log(sim, dc, "pcmk__log_graph", f"Graph {run.number} with {len(run.graph.actions)} actions: {limits}")
     for synapse in run.graph.synapses:
-        for line in _format_synapses(synapse, run):
+        for line in _format_synapse(synapse, run):
             log(sim, dc, "log_synapse_action", line)
 
 
-def _format_synapses(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
+def _format_synapse(synapse: Synapse, run: ActiveTransition) -> Iterator[str]:
     """Yield a log line for each action of a synapse, with the inputs that it still waits for."""
     waiting = " ".join(str(input_id) for input_id in synapse.inputs if input_id not in run.confirmed) or "none"
     for action in synapse.actions:

@@ -81,18 +81,23 @@ def put_resource(
     state = find_node_state(status, node_id)
     if state is None:
         return status
-    section = state.first("lrm") or build_lrm(node_id, {})
-    resources = section.first("lrm_resources") or Element("lrm_resources")
-    old = next((element for element in resources.children if element.id == resource), None)
-    if old is not None and history is not None and LOCK in old.attributes and LOCK not in history.attributes:
-        history = history.with_attributes({LOCK: old.get(LOCK)})
-    changed = _replace_child(resources, old, history)
-    if changed is resources:
+    lrm = state.first("lrm") or build_lrm(node_id, {})
+    resources = lrm.first("lrm_resources") or Element("lrm_resources")
+    old_history = next((element for element in resources.children if element.id == resource), None)
+    if (
+        old_history is not None
+        and history is not None
+        and LOCK in old_history.attributes
+        and LOCK not in history.attributes
+    ):
+        history = history.with_attributes({LOCK: old_history.get(LOCK)})
+    new_resources = _replace_child(resources, old_history, history)
+    if new_resources is resources:
         return status
-    new_section = _replace_child(section, section.first("lrm_resources"), changed)
-    new_state = _replace_child(state, state.first("lrm"), new_section)
-    has_values = values.items() <= new_state.attributes.items()
-    return _replace_child(status, state, new_state if has_values else new_state.with_attributes(values))
+    new_lrm = _replace_child(lrm, lrm.first("lrm_resources"), new_resources)
+    new_state = _replace_child(state, state.first("lrm"), new_lrm)
+    are_values_set = values.items() <= new_state.attributes.items()
+    return _replace_child(status, state, new_state if are_values_set else new_state.with_attributes(values))
 
 
 def put_operation(history: Element, operation: Element) -> Element:
@@ -124,10 +129,12 @@ def put_attribute(status: Element, node_id: str, name: str, value: str | None) -
         section = Element("transient_attributes", {"id": node_id})
     pairs = section.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{node_id}"})
     old = next((pair for pair in pairs.children if pair.get("name") == name), None)
-    if (old.get("value") if old is not None else None) == value:
+    old_value = old.get("value") if old is not None else None
+    if old_value == value:
         return status
     new = None
     if value is not None:
         new = Element("nvpair", {"id": make_attribute_id(node_id, name), "name": name, "value": value})
-    changed = _replace_child(section, section.first("instance_attributes"), _replace_child(pairs, old, new))
+    new_pairs = _replace_child(pairs, old, new)
+    changed = _replace_child(section, section.first("instance_attributes"), new_pairs)
     return put_section(status, node_id, "transient_attributes", changed)

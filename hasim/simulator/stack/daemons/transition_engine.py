@@ -68,10 +68,15 @@ def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     if cluster.recheck_by is not None and sim.dialect.uses_dynamic_recheck:
         remaining_ms = max(0, int((cluster.recheck_by - sim.now) * 1000))
         schedule_recheck(sim, dc, within=remaining_ms + RECHECK_MARGIN_MS)
-    elif cluster.recheck_by is not None or any(
-        leaf.multiple_active is MultipleActive.STOP_ONLY and len(leaf.active_on) > 1 for leaf in cluster.leaves()
-    ):
+    elif cluster.recheck_by is not None or _has_stop_only_recovery(cluster):
         schedule_recheck(sim, dc)
+
+
+def _has_stop_only_recovery(cluster: WorkingSet) -> bool:
+    """Return whether a resource with multiple-active=stop_only is active on several nodes."""
+    return any(
+        leaf.multiple_active is MultipleActive.STOP_ONLY and len(leaf.active_on) > 1 for leaf in cluster.leaves()
+    )
 
 
 def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> None:
@@ -98,22 +103,22 @@ def skip_idle_rechecks(sim: Simulation, dc: str) -> bool:
     cib, zone = _read_scheduler_input(sim, dc), get_timezone(sim.timezone)
     if any(element.tag == "date_spec" for element in cib.configuration.walk()):
         return False  # The scheduler does not calculate when such a rule changes.
-    first = schedule_cached(cib, int(sim.now), zone)
-    if first.recheck_by is None or not _is_idle(first):
+    decision_now = schedule_cached(cib, int(sim.now), zone)
+    if decision_now.recheck_by is None or not _is_idle(decision_now):
         return False
     interval_ms = _get_recheck_interval(sim, dc)
-    until_change_ms = int((first.recheck_by - sim.now) * 1000)
-    count = min(quiet_ms, until_change_ms) // interval_ms - 1
-    skipped_ms = count * interval_ms
+    until_change_ms = int((decision_now.recheck_by - sim.now) * 1000)
+    skipped_rechecks = min(quiet_ms, until_change_ms) // interval_ms - 1
+    skipped_ms = skipped_rechecks * interval_ms
     if skipped_ms < MIN_SKIPPED_MS:
         return False
     # A failed operation without a fail count expires unannounced, so the other end must be idle, too.
-    last = schedule_cached(cib, int(sim.now + skipped_ms / 1000), zone)
-    if last.recheck_by != first.recheck_by or not _is_idle(last):
+    decision_after = schedule_cached(cib, int(sim.now + skipped_ms / 1000), zone)
+    if decision_after.recheck_by != decision_now.recheck_by or not _is_idle(decision_after):
         return False
-    _record_bans(sim, dc, first.cluster)
-    skip_inputs(sim, dc, choose_input_series(first), count)
-    transitions = get_controller(sim, dc).transitions + count
+    _record_bans(sim, dc, decision_now.cluster)
+    skip_inputs(sim, dc, choose_input_series(decision_now), skipped_rechecks)
+    transitions = get_controller(sim, dc).transitions + skipped_rechecks
     set_controller(sim, dc, transitions=transitions, recheck=sim.schedule(skipped_ms, events.RecheckDue(), dc))
     return True
 
@@ -163,29 +168,33 @@ CONFIRM_DELAY_MS = 6
 """Time in ms from a result until the actions that waited for it start."""
 DEFAULT_ACTION_LIMIT = 4
 """The default node-action-limit, which is twice the number of cores of a simulated machine."""
-_UNDELAYED_REASONS = ("Cluster recheck", "Peer Cancelled")
-"""The abort reasons for a recheck and a join, to which transition-delay does not apply."""
 
 
-def abort(sim: Simulation, dc: str, reason: str, delay: int | None = SCHEDULER_DELAY_MS) -> None:
-    """Abort the current transition, skipping its remaining actions, and run the scheduler again.
+def abort(
+    sim: Simulation, dc: str, reason: str, delay: int = SCHEDULER_DELAY_MS, *, adds_transition_delay: bool = True
+) -> None:
+    """Abort the current transition, if any, and run the scheduler again.
 
-    The scheduler runs after ``delay`` ms, unless a later run is already scheduled. If ``delay`` is None, the caller or
-    a later event must trigger the run. transition-delay is added unless the controller itself requests the run.
+    The scheduler runs after ``delay`` ms plus transition-delay, unless a later run is already scheduled. Runs that the
+    controller itself requests, for a recheck or after a join, turn ``adds_transition_delay`` off.
     """
     if not is_dc(sim, dc):
         return
-    controller = get_controller(sim, dc)
-    if controller.run is not None and not controller.run.aborted:
-        if delay is not None or controller.run.in_flight():
-            number = controller.run.number
-            log(sim, dc, "abort_transition_graph", f"Transition {number} aborted: {reason}", "info")
-        set_controller(sim, dc, run=replace(controller.run, aborted=reason))
-        sim.schedule(0, events.GraphExecutionDue(), dc)
-    if delay is not None:
-        if reason not in _UNDELAYED_REASONS:
-            delay += _get_transition_delay(sim, dc)
-        _schedule_calculation(sim, dc, delay)
+    skip_remaining_actions(sim, dc, reason)
+    if adds_transition_delay:
+        delay += _get_transition_delay(sim, dc)
+    _schedule_calculation(sim, dc, delay)
+
+
+def skip_remaining_actions(sim: Simulation, dc: str, reason: str, *, logs_if_idle: bool = True) -> None:
+    """Mark the DC's transition as aborted, so that it ends once the actions in progress have completed."""
+    run = get_controller(sim, dc).run
+    if run is None or run.aborted:
+        return
+    if logs_if_idle or run.in_flight():
+        log(sim, dc, "abort_transition_graph", f"Transition {run.number} aborted: {reason}", "info")
+    set_controller(sim, dc, run=replace(run, aborted=reason))
+    sim.schedule(0, events.GraphExecutionDue(), dc)
 
 
 def _get_transition_delay(sim: Simulation, dc: str) -> int:
@@ -262,21 +271,21 @@ def _start_transition(sim: Simulation, dc: str) -> None:
 
 def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     """Record each node on which a resource's failures have newly reached its migration threshold."""
-    bans = {}
+    fail_counts_by_ban = {}
     for leaf in cluster.leaves():
         if leaf.migration_threshold <= 0:
             continue
         for node in cluster.nodes:
             count = get_fail_count(leaf, node).count
             if count >= leaf.migration_threshold:
-                bans[leaf.name, node.name] = count
+                fail_counts_by_ban[leaf.name, node.name] = count
     controller = get_controller(sim, dc)
-    for (resource, name), count in bans.items():
-        if (resource, name) not in controller.banned:
-            text = f"{resource} reached its migration threshold on {name} and can no longer run there"
-            sim.record(BanRecord(sim.time, name, text, resource=resource, fail_count=count))
-    if controller.banned != bans.keys():
-        set_controller(sim, dc, banned=frozenset(bans))
+    for (resource, node_name), count in fail_counts_by_ban.items():
+        if (resource, node_name) not in controller.banned:
+            text = f"{resource} reached its migration threshold on {node_name} and can no longer run there"
+            sim.record(BanRecord(sim.time, node_name, text, resource=resource, fail_count=count))
+    if controller.banned != fail_counts_by_ban.keys():
+        set_controller(sim, dc, banned=frozenset(fail_counts_by_ban))
 
 
 @on(events.GraphExecutionDue)
@@ -300,6 +309,10 @@ def _is_post_notification(synapse: Synapse) -> bool:
     return synapse.priority >= INFINITY and all(action.operation == "notify" for action in synapse.actions)
 
 
+def _survives_abort(synapse: Synapse) -> bool:
+    return synapse.actions[0].kind == "pseudo_event" or _is_post_notification(synapse)
+
+
 def _has_post_notifications(run: ActiveTransition) -> bool:
     """Return whether an aborted transition may still have to notify clones of actions that have run.
 
@@ -312,27 +325,27 @@ def _has_post_notifications(run: ActiveTransition) -> bool:
 def _fire_ready(sim: Simulation, dc: str, run: ActiveTransition) -> ActiveTransition:
     """Start all actions that are ready; pseudo-actions are confirmed at once, which may make further actions ready."""
     counts, limits = _ActionCounts.from_transition(run), _ActionLimits.from_cluster(sim, dc)
-    waiting, fired, pending, confirmed = set(run.open), set(run.fired), set(run.pending), set(run.confirmed)
+    open_synapses, fired, pending, confirmed = set(run.open), set(run.fired), set(run.pending), set(run.confirmed)
     has_progressed, throttled = True, set[int]()
     while has_progressed:
         has_progressed, throttled = False, set()
-        for index in sorted(waiting):
+        for index in sorted(open_synapses):
             synapse = run.graph.synapses[index]
             if not confirmed.issuperset(synapse.inputs) or synapse.actions[0].id in fired:
                 continue
-            if run.aborted and synapse.actions[0].kind != "pseudo_event" and not _is_post_notification(synapse):
+            if run.aborted and not _survives_abort(synapse):
                 continue
             if any(_is_throttled(run, counts, limits, action) for action in synapse.actions):
                 throttled.add(index)
                 continue
             _dispatch_synapse(sim, dc, run, synapse)
-            waiting.discard(index)
+            open_synapses.discard(index)
             for action in synapse.actions:
                 counts.add(action)
                 fired.add(action.id)
                 if action.kind == "pseudo_event":
                     confirmed.add(action.id)
-                    waiting.update(run.followers.get(action.id, ()))
+                    open_synapses.update(run.followers.get(action.id, ()))
                 else:
                     pending.add(action.id)
             has_progressed = True
@@ -401,8 +414,8 @@ def _is_throttled(run: ActiveTransition, counts: _ActionCounts, limits: _ActionL
     migrations = counts.migrations.get(host, 0)
     if action.operation in _MIGRATIONS and 0 < limits.migrations <= migrations:
         return True
-    is_full = counts.operations.get(host, 0) >= limits.operations.get(host, DEFAULT_ACTION_LIMIT)
-    return is_full or 0 < batch_limit <= sum(counts.operations.values())
+    is_node_at_limit = counts.operations.get(host, 0) >= limits.operations.get(host, DEFAULT_ACTION_LIMIT)
+    return is_node_at_limit or 0 < batch_limit <= sum(counts.operations.values())
 
 
 def _dispatch_synapse(sim: Simulation, dc: str, run: ActiveTransition, synapse: Synapse) -> None:
@@ -428,7 +441,7 @@ def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: b
     run = controller.run if controller else None
     if run is None or run.number != transition or action not in run.graph.actions:
         return
-    waiting, check_at = run.open.union(run.followers.get(action, ())), run.next_check_at
+    open_synapses, check_at = run.open.union(run.followers.get(action, ())), run.next_check_at
     # Results that arrive close together share one pass over the graph.
     if check_at is None or check_at < sim.time:
         sim.schedule(CONFIRM_DELAY_MS, events.GraphExecutionDue(), dc)
@@ -436,7 +449,7 @@ def confirm(sim: Simulation, dc: str, transition: int, action: int, *, failed: b
     failed_actions = run.failed | {action} if failed else run.failed
     pending, confirmed = run.pending - {action}, run.confirmed | {action}
     run = replace(
-        run, open=waiting, pending=pending, confirmed=confirmed, failed=failed_actions, next_check_at=check_at
+        run, open=open_synapses, pending=pending, confirmed=confirmed, failed=failed_actions, next_check_at=check_at
     )
     set_controller(sim, dc, run=run)
 
@@ -477,10 +490,11 @@ def _finish_transition(sim: Simulation, dc: str, run: ActiveTransition) -> None:
     """End a transition. The DC then exits if it is shutting down, calculates again after an abort, or goes idle."""
     _report_transition_end(sim, dc, run)
     set_controller(sim, dc, run=None)
-    if run.last and not run.aborted:
+    if run.aborted:
+        if not _is_joining(sim, dc):  # The end of a join round runs the scheduler anyway.
+            set_state(sim, dc, "S_POLICY_ENGINE")
+            _schedule_calculation(sim, dc, CONFIRM_DELAY_MS + _get_transition_delay(sim, dc))
+    elif run.last:
         schedule_exit(sim, dc)
-    elif run.aborted and not _is_joining(sim, dc):
-        set_state(sim, dc, "S_POLICY_ENGINE")
-        _schedule_calculation(sim, dc, CONFIRM_DELAY_MS + _get_transition_delay(sim, dc))
-    elif not run.aborted:
+    else:
         set_state(sim, dc, "S_IDLE")

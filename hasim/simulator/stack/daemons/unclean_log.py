@@ -95,11 +95,8 @@ def _format_unrunnable_actions(decision: Decision, dialect: Dialect) -> Iterator
     """Yield a warning for each required stop or demotion of a primitive on an offline node."""
     for action in decision.actions:
         node = action.node
-        if (
-            action.task not in ("stop", "demote")
-            or action.flags & OPTIONAL
-            or not isinstance(action.resource, Primitive)
-        ):
+        is_required_stop_or_demote = action.task in ("stop", "demote") and not action.flags & OPTIONAL
+        if not is_required_stop_or_demote or not isinstance(action.resource, Primitive):
             continue
         if node is None or node.online or is_unstarted_guest(node):
             continue

@@ -118,7 +118,7 @@ class FenceAgent:
         return []
 
     def list_targets(self, call: FenceCall) -> list[str]:
-        """Return the names of the nodes that the device lists."""
+        """Return the plugs that the device lists, which by default are each node's outlet number and name."""
         numbered = enumerate(call.sim.nodes, 1)
         return [text for number, name in numbered for text in (str(number), name)]
 
@@ -195,7 +195,8 @@ class LoginPowerSwitchAgent(PowerSwitchAgent):
     def find_problem(self, call: FenceCall) -> str:
         """Also reject wrong credentials. A value that is omitted, masked, or stored by cibsecret is not checked."""
         given = call.get_parameter("username", "login"), call.get_parameter("password", "passwd")
-        for value, expected in zip(given, call.sim.network.power_switch_login or given, strict=True):
+        accepted = call.sim.network.power_switch_login or given  # A switch without a login accepts any.
+        for value, expected in zip(given, accepted, strict=True):
             is_hidden = value in ("", "lrm://") or value.startswith("***")
             if not is_hidden and value != expected:
                 return UNREACHABLE
@@ -219,18 +220,20 @@ class HypervisorAgent(FenceAgent):
     no_plug = "Failed: You have to enter existing name/UUID of virtual machine!"
 
     def find_problem(self, call: FenceCall) -> str:
-        """Also require root and an installed key, if the session defines the hypervisor's domains."""
+        """Return why the hypervisor cannot be used, or "". If it has domains, only root's authorized keys work."""
         problem, network = super().find_problem(call), call.sim.network
         if problem or not network.domains:
             return problem
         files, path = call.sim.machines[call.node].files, call.get_parameter("identity_file")
         words = files.read(path).split() if path and files.is_file(path) else []
-        is_private_key = bool(words) and words[-1] in network.hypervisor_keys
-        return "" if is_private_key and call.get_parameter("username", "login") == "root" else UNREACHABLE
+        # A simulated private key file ends with its public key, which is what ssh-copy-id installs.
+        is_key_authorized = bool(words) and words[-1] in network.hypervisor_keys
+        return "" if is_key_authorized and call.get_parameter("username", "login") == "root" else UNREACHABLE
 
     def get_login_wait(self, call: FenceCall) -> int:
         """Fail at once if the hypervisor rejects the login, because ssh then exits."""
-        return super().get_login_wait(call) if super().find_problem(call) else LOGIN_MS
+        problem_before_login = super().find_problem(call)
+        return super().get_login_wait(call) if problem_before_login else LOGIN_MS
 
     def find_victim(self, call: FenceCall) -> str:
         """Return the machine behind a domain name."""
@@ -413,9 +416,11 @@ class SbdFenceAgent(FenceAgent):
             return FenceResult(call.get_milliseconds("delay") + LOGIN_MS, reason or "sbd cannot switch a node on")
         message = OFF if action == "off" else RESET
         message = CRASHDUMP if is_true(call.get_parameter("crashdump")) else message
-        sent = sum(send(call.sim, call.node, path, call.plug, message) for path in disks)
-        wait_ms = 1000 * max(disk.times.msgwait for disk in self._list_readable_disks(call)) if sent else LOGIN_MS
-        if is_majority(sent, len(disks)):
+        disks_written = sum(send(call.sim, call.node, path, call.plug, message) for path in disks)
+        wait_ms = LOGIN_MS
+        if disks_written:
+            wait_ms = 1000 * max(disk.times.msgwait for disk in self._list_readable_disks(call))
+        if is_majority(disks_written, len(disks)):
             return FenceResult(wait_ms)
         return FenceResult(wait_ms, "Message is not delivered via more then a half of devices")
 
@@ -428,6 +433,7 @@ class ExternalSbdAgent(SbdFenceAgent):
     """The cluster-glue SBD agent, which increases stonith-timeout if it is too short to deliver a message."""
 
     def _check_timeout(self, call: FenceCall) -> str:
+        """Return an error message and increase stonith-timeout if it is too short; otherwise, return ""."""
         if is_true(call.get_parameter("timeout_bypass")):
             return ""
         msgwait = max(disk.times.msgwait for disk in self._list_readable_disks(call))

@@ -43,7 +43,7 @@ def _mark_devices_stopped(sim: Simulation, node: str) -> None:
     recurring = dict(executor.recurring)
     for name, monitor in executor.recurring.items():
         if monitor.request.resource in executor.devices:
-            sim.cancel(monitor.event)
+            sim.cancel(monitor.event)  # The monitor runs now instead.
             recurring[name] = replace(monitor, event=sim.schedule(0, events.MonitorDue(name), node))
     update_stack(sim, node, executor=replace(executor, devices=frozenset(), recurring=recurring))
 

@@ -140,7 +140,7 @@ def _parse_delay_base(text: str, target: str) -> int:
 
 
 def list_configured_devices(sim: Simulation, node: str) -> list[FenceDevice]:
-    """Return the enabled devices in the node's copy of the CIB, by id."""
+    """Return the enabled devices in the node's copy of the CIB, sorted by ID."""
     cib = sim.stacks[node].cib
     if cib is None:
         return []
@@ -211,11 +211,13 @@ def list_registered_devices(sim: Simulation, node: str) -> list[FenceDevice]:
     if sim.stacks[node].fencer is None:
         return []
     return [
-        _check_agent(sim, node, device) for device in list_configured_devices(sim, node) if node not in device.banned
+        _with_local_agent(sim, node, device)
+        for device in list_configured_devices(sim, node)
+        if node not in device.banned
     ]
 
 
-def _check_agent(sim: Simulation, node: str, device: FenceDevice) -> FenceDevice:
+def _with_local_agent(sim: Simulation, node: str, device: FenceDevice) -> FenceDevice:
     """Return the device as a node can use it. The fencer also registers a device whose agent is not installed."""
     is_missing = is_fence_agent_missing(sim, node, device.type)
     return replace(device, agent=MissingFenceAgent(device.type)) if is_missing else device
@@ -251,11 +253,12 @@ def can_fence(sim: Simulation, node: str, device: FenceDevice, target: str) -> b
         return target in (device.hosts or device.aliases)
     if device.check == "dynamic-list":
         return plug in (list_device_targets(sim, node, device) or ())
+    # With the "status" check, a device qualifies if it responds.
     return not device.agent.find_problem(build_call(sim, node, device, target))
 
 
 def list_capable_devices(sim: Simulation, node: str, target: str) -> list[FenceDevice]:
-    """Return the devices with which the fencer of a node can fence a target, by priority."""
+    """Return the devices with which the fencer of a node can fence a target, highest priority first."""
     devices = [device for device in list_registered_devices(sim, node) if can_fence(sim, node, device, target)]
     return sorted(devices, key=lambda device: -device.priority)
 
@@ -292,32 +295,36 @@ def list_executioners(sim: Simulation, operation: FenceOperation) -> list[str]:
     The node that received the request comes first; the target itself is used only if it is alone.
     """
     members = list_fencers(sim, operation.owner)
-    others = [name for name in members if name != operation.target and not is_frozen(sim, name, "fenced")]
-    names = others or members
-    return sorted(names, key=lambda name: (name != operation.owner, members.index(name)))
+    responsive_peers = [name for name in members if name != operation.target and not is_frozen(sim, name, "fenced")]
+    candidates = responsive_peers or members
+    return sorted(candidates, key=lambda name: (name != operation.owner, members.index(name)))
 
 
 def _plan_without_topology(sim: Simulation, operation: FenceOperation) -> Steps:
     """Return a single step in which any device may succeed. Nodes with more capable devices try first."""
-    capable = {name: list_capable_devices(sim, name, operation.target) for name in list_executioners(sim, operation)}
-    ranked = sorted(capable, key=lambda name: -len(capable[name]))
-    tries = tuple(FenceAttempt(name, device.id, operation.action) for name in ranked for device in capable[name])
-    return (tries,) if tries else ()
+    devices_by_node = {
+        node: list_capable_devices(sim, node, operation.target) for node in list_executioners(sim, operation)
+    }
+    ranked_nodes = sorted(devices_by_node, key=lambda node: -len(devices_by_node[node]))
+    alternatives = tuple(
+        FenceAttempt(node, device.id, operation.action) for node in ranked_nodes for device in devices_by_node[node]
+    )
+    return (alternatives,) if alternatives else ()
 
 
-def _plan_level(sim: Simulation, operation: FenceOperation, names: Sequence[str]) -> Steps:
+def _plan_level(sim: Simulation, operation: FenceOperation, device_ids: Sequence[str]) -> Steps:
     """Return the steps of one topology level, all of which must succeed.
 
     With several devices, a reboot switches all of them off before any is switched on again.
     """
-    steps = [_list_attempts(sim, operation, name, operation.action) for name in names]
-    if not all(steps):
+    steps = [_list_attempts(sim, operation, name, operation.action) for name in device_ids]
+    if not all(steps):  # No node can use one of the devices.
         return ()
-    if operation.action != "reboot" or len(names) == 1:
+    if operation.action != "reboot" or len(device_ids) == 1:
         return tuple(steps)
     devices = list_configured_devices(sim, operation.owner)
     stay_off = {device.id for device in devices if device.agent is not None and device.agent.needs_unfencing}
-    phases = [(name, "off") for name in names] + [(name, "on") for name in names if name not in stay_off]
+    phases = [(name, "off") for name in device_ids] + [(name, "on") for name in device_ids if name not in stay_off]
     return tuple(_list_attempts(sim, operation, name, action) for name, action in phases)
 
 
@@ -335,11 +342,11 @@ def compute_total_timeout(sim: Simulation, operation: FenceOperation) -> int:
     return max(total, operation.timeout)
 
 
-def _list_attempts(sim: Simulation, operation: FenceOperation, name: str, action: str) -> tuple[FenceAttempt, ...]:
-    """Return the nodes that can use a device, starting with the nodes on which it is started."""
-    peers = [peer for peer in list_executioners(sim, operation) if _is_usable(sim, peer, name, operation.target)]
-    ranked = sorted(peers, key=lambda peer: not _is_monitored(sim, peer, name))
-    return tuple(FenceAttempt(peer, name, action) for peer in ranked)
+def _list_attempts(sim: Simulation, operation: FenceOperation, device_id: str, action: str) -> tuple[FenceAttempt, ...]:
+    """Return an attempt for each node that can use a device, starting with the nodes on which it is started."""
+    peers = [peer for peer in list_executioners(sim, operation) if _is_usable(sim, peer, device_id, operation.target)]
+    ranked = sorted(peers, key=lambda peer: not _is_monitored(sim, peer, device_id))
+    return tuple(FenceAttempt(peer, device_id, action) for peer in ranked)
 
 
 def _is_usable(sim: Simulation, peer: str, name: str, target: str) -> bool:

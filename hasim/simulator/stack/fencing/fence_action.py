@@ -87,14 +87,14 @@ def on_fencing_result(sim: Simulation, event: ScheduledEvent[events.FencingEnded
 
 
 def _log_notification(sim: Simulation, node: str, operation: FenceOperation) -> None:
-    verb = "was" if operation.phase is FencePhase.DONE else "was not"
+    """Log the result of a fencing operation in a node's controller."""
     by = operation.delegate or "the cluster"
     if operation.phase is FencePhase.DONE:
-        outcome = "OK"
+        verb, outcome = "was", "OK"
     elif operation.reason == NO_DEVICE:
-        outcome = operation.reason
+        verb, outcome = "was not", NO_DEVICE
     else:
-        outcome = "Error"
+        verb, outcome = "was not", "Error"
     text = f"Peer {operation.target} {verb} terminated ({operation.action}) by {by} on behalf of"
     log(sim, node, "handle_fence_notification", f"{text} {operation.client}@{operation.origin}: {outcome}")
 
@@ -119,15 +119,17 @@ def _handle_as_dc(sim: Simulation, dc: str, operation: FenceOperation) -> None:
         if operation_id != operation.id
     }
     set_controller(sim, dc, fencing=still_waiting)
-    if has_succeeded:
-        if operation.action == "on":
-            _record_unfencing(sim, dc, target, *graph_action)
-        confirm(sim, dc, *graph_action)
-        run = get_controller(sim, dc).run
-        if run is not None and len(run.confirmed) == len(run.graph.actions):
-            abort(sim, dc, "Resource state removal")  # The target's unmanaged resources can now start elsewhere.
-    else:
-        _handle_failure(sim, dc, operation, *graph_action)
+    transition, action_id = graph_action
+    if not has_succeeded:
+        _handle_failure(sim, dc, operation, transition, action_id)
+        return
+    if operation.action == "on":
+        _record_unfencing(sim, dc, target, transition, action_id)
+    confirm(sim, dc, transition, action_id)
+    run = get_controller(sim, dc).run
+    was_last_action = run is not None and len(run.confirmed) == len(run.graph.actions)
+    if was_last_action:
+        abort(sim, dc, "Resource state removal")  # The target's unmanaged resources can now start elsewhere.
 
 
 def _record_unfencing(sim: Simulation, dc: str, target: str, transition: int, action_id: int) -> None:
@@ -152,15 +154,17 @@ def _handle_failure(sim: Simulation, dc: str, operation: FenceOperation, transit
     _set_failure_count(sim, dc, target, failures)
     limit = get_cluster_option(sim, dc, "stonith-max-attempts")
     max_attempts = int(limit) if is_number(limit) else DEFAULT_ATTEMPTS
-    gives_up = operation.reason == NO_DEVICE or failures >= max_attempts
-    remark = " and giving up for now" if operation.reason == NO_DEVICE else ""
+    has_no_device = operation.reason == NO_DEVICE
+    has_failed_too_often = failures >= max_attempts
+    gives_up = has_no_device or has_failed_too_often
+    remark = " and giving up for now" if has_no_device else ""
     text = f"Fence operation for {target} failed: {operation.reason or GAVE_UP} (aborting transition{remark})"
     log(sim, dc, "tengine_stonith_callback", text, "warning" if gives_up else "notice")
-    if failures >= max_attempts:
+    if has_failed_too_often:
         log(sim, dc, "too_many_st_failures", f"Too many failures ({failures}) to fence {target}, giving up", "warning")
     confirm(sim, dc, transition, action, failed=True)
     _stop_transition(sim, dc, restart=not gives_up)
-    if failures >= max_attempts and not get_controller(sim, dc).recheck:
+    if has_failed_too_often and not get_controller(sim, dc).recheck:
         schedule_recheck(sim, dc)  # Each recheck makes one more attempt.
 
 
@@ -254,7 +258,7 @@ def panic(sim: Simulation, event: ScheduledEvent[events.SelfFenceDue]) -> None:
 
 
 def _defer_cleanup(sim: Simulation, node: str, target: str) -> None:
-    """Remember in each controller that the DC was fenced, so that the next DC records it in the CIB."""
+    """Remember in each controller a node that was fenced without a DC to record it, so that the next DC does."""
     for name in list_controllers(sim, node):
         known = get_controller(sim, name).nodes_to_clean
         set_controller(sim, name, nodes_to_clean=known | {target})

@@ -48,26 +48,27 @@ SELF_RESET_MS = 1000
 
 
 def can_self_fence(sim: Simulation, node: str, target: str) -> bool:
-    """Return whether a fencer may rely on the target's watchdog.
+    """Return whether the fencer on `node` may rely on the target's watchdog, which needs stonith-watchdog-timeout.
 
-    If a device named ``watchdog`` is configured, only the nodes in its pcmk_host_list qualify.
+    If a fence_watchdog device has a pcmk_host_list, only the nodes in that list qualify.
     """
     if not get_watchdog_timeout(sim, node):
         return False
-    limits = [device.hosts for device in list_configured_devices(sim, node) if device.type == WATCHDOG_AGENT]
-    return all(target in hosts for hosts in limits if hosts)
+    host_lists = [device.hosts for device in list_configured_devices(sim, node) if device.type == WATCHDOG_AGENT]
+    return all(target in hosts for hosts in host_lists if hosts)
 
 
-def wait_for_reset(sim: Simulation, operation: FenceOperation) -> str:
-    """Ask a reachable target to reset itself, and wait for the reset. Return a message for the fencer's log."""
+def wait_for_reset(sim: Simulation, operation: FenceOperation) -> None:
+    """Wait stonith-watchdog-timeout for the target to reset itself, and ask it to do so if it is reachable."""
     owner, target = operation.owner, operation.target
     if target in list_fencers(sim, owner):
         sim.schedule(SELF_RESET_MS, events.SelfFenceDue(sim.machines[target].booted), target)
-    wait = get_watchdog_timeout(sim, owner)
+    wait_ms = get_watchdog_timeout(sim, owner)
     waiting = replace(operation, phase=FencePhase.EXECUTING, delegate="", steps=())
     store_operation(sim, owner, waiting)
-    sim.schedule(wait, events.WatchdogFencingAssumed(operation.id), owner)
-    return f"Waiting {wait // 1000}s for {target} to self-fence ({operation.action}) for client {operation.client}"
+    sim.schedule(wait_ms, events.WatchdogFencingAssumed(operation.id), owner)
+    text = f"Waiting {wait_ms // 1000}s for {target} to self-fence ({operation.action}) for client {operation.client}"
+    log(sim, owner, "check_watchdog_fencing_and_wait", text)
 
 
 QUERY_MS, LIST_MS, REPLY_MS, BUSY_RETRY_MS = 5, 100, 5, 100
@@ -122,7 +123,8 @@ def request(
     details = f"id={operation_id[:8]} state=querying base_timeout={timeout // 1000}"
     log(sim, owner, "initiate_remote_stonith_op", f"{text} | {details}")
     store_operation(sim, owner, operation)
-    text, delays = f"{node} requested fencing ({action}) of {target}", _list_delays(sim, operation)
+    text = f"{node} requested fencing ({action}) of {target}"
+    delays = _list_delays(sim, operation)
     sim.record(FenceRequestRecord(sim.time, target, text, target, action, client, asker=node, delays=delays))
     must_query_devices = any(
         device.check in ("dynamic-list", "status") for device in list_configured_devices(sim, owner)
@@ -141,8 +143,8 @@ def _list_delays(sim: Simulation, operation: FenceOperation) -> tuple[tuple[str,
         return ()
     delays = {}
     if operation.allows_delays:
-        is_scheduled = operation.client.startswith(daemon_name(sim.dialect, "controld"))
-        delays["priority-fencing-delay" if is_scheduled else "--delay"] = operation.delay
+        is_from_controller = operation.client.startswith(daemon_name(sim.dialect, "controld"))
+        delays["priority-fencing-delay" if is_from_controller else "--delay"] = operation.delay
         base, _ = device.get_delay_range(operation.target)
         delays["pcmk_delay_base"] = base
         delays["pcmk_delay_max"] = device.delay(operation.target, operation.id) - base
@@ -191,31 +193,36 @@ def on_query_complete(sim: Simulation, event: ScheduledEvent[events.FenceQueryCo
     level, steps = plan_next_level(sim, operation)
     if not steps:
         if can_self_fence(sim, operation.owner, operation.target) and operation.action != "on":
-            log(sim, operation.owner, "check_watchdog_fencing_and_wait", wait_for_reset(sim, operation))
+            wait_for_reset(sim, operation)
             return
         text = f"Couldn't find anyone to fence ({operation.action}) {operation.target} using any device"
         log(sim, operation.owner, "stonith_choose_peer", text)
         finish(sim, operation, NO_DEVICE, NO_DEVICE_STATUS)
         return
-    _start_attempt(sim, replace(operation, phase=FencePhase.EXECUTING, level=level, steps=steps))
+    _schedule_agent_run(sim, replace(operation, phase=FencePhase.EXECUTING, level=level, steps=steps))
 
 
-def _start_attempt(sim: Simulation, operation: FenceOperation) -> None:
-    """Start the first attempt of the first step, after its delay."""
-    attempt = operation.current_attempt
-    device = find_device(sim, attempt.peer, attempt.device)
+def _schedule_agent_run(sim: Simulation, operation: FenceOperation) -> None:
+    """Schedule the next run of the agent for the operation's current choice of node and device."""
+    choice, earlier_runs = operation.current_attempt, operation.attempt
+    device = find_device(sim, choice.peer, choice.device)
     if device is None:
         _handle_failure(sim, operation, "No such device")
         return
-    delay_ms = RETRY_DELAY_MS if operation.attempt else 0
     # The fencer's own delays apply once per operation, and never to unfencing.
-    if not operation.attempt and not operation.delayed and attempt.action != "on" and operation.allows_delays:
+    is_delay_due = operation.allows_delays and not operation.delayed and choice.action != "on"
+    if earlier_runs:
+        delay_ms = RETRY_DELAY_MS
+    elif is_delay_due:
         delay_ms = operation.delay + device.delay(operation.target, operation.id)
-    operation = replace(operation, attempt=operation.attempt + 1, delegate=attempt.peer, delayed=True)
+    else:
+        delay_ms = 0
+    run_number = earlier_runs + 1
+    operation = replace(operation, attempt=run_number, delegate=choice.peer, delayed=True)
     store_operation(sim, operation.owner, operation)
-    if operation.attempt == 1:
+    if not earlier_runs:
         _log_request(sim, operation, delay_ms)
-    sim.schedule(delay_ms, events.FenceAgentDue(id=operation.id, attempt=operation.attempt), operation.owner)
+    sim.schedule(delay_ms, events.FenceAgentDue(id=operation.id, attempt=run_number), operation.owner)
 
 
 def _log_request(sim: Simulation, operation: FenceOperation, delay_ms: int) -> None:
@@ -240,32 +247,34 @@ def run_agent(sim: Simulation, event: ScheduledEvent[events.FenceAgentDue]) -> N
     operation = get_active_operation(sim, event)
     if operation is None or operation.attempt != event.data.attempt:
         return
-    attempt = operation.current_attempt
-    device = find_device(sim, attempt.peer, attempt.device)
+    choice = operation.current_attempt
+    device = find_device(sim, choice.peer, choice.device)
     if device is None or device.agent is None:
         _handle_failure(sim, operation, "No such device")
         return
-    if _is_device_busy(sim, attempt, device.limit):
+    if _is_device_busy(sim, choice, device.limit):
         sim.schedule(BUSY_RETRY_MS, event.data, event.node)
         return
-    action = device.action(attempt.action)
-    planned = device.agent.plan_action(build_call(sim, attempt.peer, device, operation.target), action)
+    action = device.action(choice.action)
+    planned = device.agent.plan_action(build_call(sim, choice.peer, device, operation.target), action)
     # The device failed to start on the real node.
-    if (attempt.peer, device.id, "start") in sim.imported_status.failures:
+    if (choice.peer, device.id, "start") in sim.imported_status.failures:
         planned = replace(planned, reason=UNREACHABLE)
-    timeout_ms = device.timeout(attempt.action, operation.timeout)
-    call = operation.id, attempt.device, attempt.peer
+    timeout_ms = device.timeout(choice.action, operation.timeout)
+    run_key = operation.id, choice.device, choice.peer
+    is_two_step_reboot = action == "reboot" and device.agent.in_two_steps
     if planned.after > timeout_ms:
         reason = f"Timer expired: agent did not complete within {timeout_ms // 1000}s"
         reason += f"; {planned.reason}" if planned.after >= HANG_MS else ""
-        sim.schedule(timeout_ms, events.FenceAgentExited(*call, reason, action="", may_retry=False), event.node)
-    elif planned.reason or action != "reboot" or not device.agent.in_two_steps:
-        may_retry = planned.after * operation.attempt < timeout_ms * RETRY_WINDOW
-        exited = events.FenceAgentExited(*call, planned.reason, action, may_retry=may_retry)
+        sim.schedule(timeout_ms, events.FenceAgentExited(*run_key, reason, action="", may_retry=False), event.node)
+    elif planned.reason or not is_two_step_reboot:
+        spent_ms = planned.after * operation.attempt  # Each earlier run is assumed to have taken as long.
+        may_retry = spent_ms < timeout_ms * RETRY_WINDOW
+        exited = events.FenceAgentExited(*run_key, planned.reason, action, may_retry=may_retry)
         sim.schedule(planned.after, exited, event.node)
     else:
         off_ms = planned.after // 2
-        sim.schedule(off_ms, events.FencePowerCut(*call, rest=planned.after - off_ms), event.node)
+        sim.schedule(off_ms, events.FencePowerCut(*run_key, rest=planned.after - off_ms), event.node)
 
 
 def _is_device_busy(sim: Simulation, attempt: FenceAttempt, limit: int) -> bool:
@@ -281,10 +290,10 @@ def on_power_cut(sim: Simulation, event: ScheduledEvent[events.FencePowerCut]) -
     operation = get_active_operation(sim, event)
     if operation is None:
         return
-    reason = _switch(sim, operation, "off")
-    call = operation.id, event.data.device, event.data.peer
-    delay_ms, next_action = (0, "") if reason else (event.data.rest, "on")
-    sim.schedule(delay_ms, events.FenceAgentExited(*call, reason, next_action, cut=True), event.node)
+    error = _switch(sim, operation, "off")
+    run_key = operation.id, event.data.device, event.data.peer
+    delay_ms, next_action = (0, "") if error else (event.data.rest, "on")  # After an error, the agent exits at once.
+    sim.schedule(delay_ms, events.FenceAgentExited(*run_key, error, next_action, cut=True), event.node)
 
 
 def _switch(sim: Simulation, operation: FenceOperation, action: str) -> str:
@@ -302,35 +311,36 @@ def on_agent_exit(sim: Simulation, event: ScheduledEvent[events.FenceAgentExited
     operation = get_active_operation(sim, event)
     if operation is None:
         return
-    attempt = operation.current_attempt
+    choice = operation.current_attempt
     reason = event.data.reason
     if not reason and event.data.action:
         error = _switch(sim, operation, event.data.action)
         # Once the power was cut, the target is fenced even if it cannot be switched on again.
         reason = "" if event.data.cut else error
-    _log_attempt(sim, operation, attempt, reason)
-    device = find_device(sim, attempt.peer, attempt.device)
-    has_retries = device is not None and operation.attempt < device.tries(attempt.action)
+    _log_attempt(sim, operation, choice, reason)
+    device = find_device(sim, choice.peer, choice.device)
+    has_retries = device is not None and operation.attempt < device.tries(choice.action)
     if not reason:
         _handle_success(sim, operation)
     elif has_retries and event.data.may_retry and not _is_out_of_time(sim, operation):
-        _start_attempt(sim, operation)
+        _schedule_agent_run(sim, operation)
     else:
         _handle_failure(sim, operation, reason)
 
 
-def _log_attempt(sim: Simulation, operation: FenceOperation, attempt: FenceAttempt, reason: str) -> None:
+def _log_attempt(sim: Simulation, operation: FenceOperation, choice: FenceAttempt, reason: str) -> None:
+    """Log a run of the agent, and also record it if it failed. `reason` is "" on success."""
     status = f"returned 1 ({reason})" if reason else "returned 0"
-    text = f"Operation '{attempt.action}' [{operation.attempt}] targeting {operation.target}"
-    text += f" using {attempt.device} {status}"
+    text = f"Operation '{choice.action}' [{operation.attempt}] targeting {operation.target}"
+    text += f" using {choice.device} {status}"
     severity = "error" if reason else "notice"
-    log(sim, attempt.peer, "log_async_result", f"{text} | call 2 from {operation.client}", severity)
+    log(sim, choice.peer, "log_async_result", f"{text} | call 2 from {operation.client}", severity)
     if reason:
-        message = f"{attempt.device} on {attempt.peer} failed to fence {operation.target} ({attempt.action}): {reason}"
+        message = f"{choice.device} on {choice.peer} failed to fence {operation.target} ({choice.action}): {reason}"
         target = operation.target
         sim.record(
             FenceAttemptFailureRecord(
-                sim.time, target, message, target, attempt.device, attempt.peer, attempt.action, reason
+                sim.time, target, message, target, choice.device, choice.peer, choice.action, reason
             )
         )
 
@@ -344,25 +354,25 @@ def _handle_success(sim: Simulation, operation: FenceOperation) -> None:
     used = (*operation.used, operation.current_attempt.device)
     operation = replace(operation, steps=operation.steps[1:], attempt=0, used=used)
     if operation.steps:
-        _start_attempt(sim, operation)
+        _schedule_agent_run(sim, operation)
     else:
         finish(sim, operation)
 
 
 def _handle_failure(sim: Simulation, operation: FenceOperation, reason: str) -> None:
-    """Continue with the next attempt of this step or the next topology level, or fail the operation."""
-    first, *rest = operation.steps
-    alternatives = first[1:]
+    """Fall back to this step's next alternative, the next topology level, or the watchdog; otherwise, fail."""
+    current_step, *later_steps = operation.steps
+    alternatives = current_step[1:]
     if not _is_out_of_time(sim, operation):
         if alternatives:
-            _start_attempt(sim, replace(operation, steps=(alternatives, *rest), attempt=0))
+            _schedule_agent_run(sim, replace(operation, steps=(alternatives, *later_steps), attempt=0))
             return
         level, steps = plan_next_level(sim, operation, operation.level) if operation.level else (0, ())
         if steps:
-            _start_attempt(sim, replace(operation, level=level, steps=steps, attempt=0))
+            _schedule_agent_run(sim, replace(operation, level=level, steps=steps, attempt=0))
             return
         if can_self_fence(sim, operation.owner, operation.target) and operation.action != "on":
-            log(sim, operation.owner, "check_watchdog_fencing_and_wait", wait_for_reset(sim, operation))
+            wait_for_reset(sim, operation)
             return
     finish(sim, operation, reason, FAILED_STATUS)
 
@@ -380,7 +390,10 @@ def on_watchdog_timeout(sim: Simulation, event: ScheduledEvent[events.WatchdogFe
 def finish(
     sim: Simulation, operation: FenceOperation, reason: str = "", errno: int = 0, *, at: str = ""
 ) -> FenceOperation:
-    """End an operation on every fencer reachable from its owner (or from ``at``), and emit `FencingEnded`."""
+    """End an operation on every fencer reachable from its owner (or from ``at``), and emit `FencingEnded`.
+
+    The operation has failed if ``reason`` is given. ``errno`` is then the exit status for a tool that waits for it.
+    """
     at = at or operation.owner
     phase = FencePhase.FAILED if reason else FencePhase.DONE
     ended = replace(operation, phase=phase, completed=sim.time, reason=reason, errno=errno, steps=())
@@ -409,7 +422,7 @@ def _report_result(sim: Simulation, node: str, ended: FenceOperation) -> None:
 
 
 def confirm_manually(sim: Simulation, node: str, target: str, client: str) -> FenceOperation:
-    """Record a manual confirmation that the target is down; operations in progress against it count as successful.
+    """Record a manual confirmation that the target is down, as a successful off operation of its own.
 
     Nothing checks the confirmation: if it is wrong, resources may run on two nodes at once.
     """

@@ -41,7 +41,8 @@ class FenceOperation:
     ms of simulated time. ``delegate`` is the node that used the device, or "". ``reason`` is Pacemaker's failure
     message, and ``errno`` is the exit status of a tool that waited for the operation. ``steps`` holds the remaining
     steps, each a list of alternatives of which one must succeed. ``level`` is their topology level (0 without a
-    topology), and ``attempt`` counts the attempts of the current alternative.
+    topology), and ``attempt`` counts the agent's runs for the current alternative. ``delayed`` is true once the first
+    run was scheduled, and ``used`` lists the devices that have succeeded.
     """
 
     id: str
@@ -91,12 +92,10 @@ class FencerState:
         """Return the operations, optionally filtered by ``target``, with pending ones first and then newest first."""
         known = [operation for operation in self.operations.values() if target in ("", operation.target)]
         pending = [operation for operation in known if not operation.ended]
-        ended = sorted(
-            (operation for operation in known if operation.ended),
-            key=lambda operation: operation.completed,
-            reverse=True,
-        )
-        return sorted(pending, key=lambda operation: operation.started_at, reverse=True) + ended
+        ended = [operation for operation in known if operation.ended]
+        pending.sort(key=lambda operation: operation.started_at, reverse=True)
+        ended.sort(key=lambda operation: operation.completed, reverse=True)
+        return pending + ended
 
 
 def list_fencers(sim: Simulation, node: str) -> list[str]:
