@@ -101,9 +101,8 @@ def _compute_partial_digests(sim: Simulation, node: str, request: OperationReque
         metadata = read_metadata(machine, request.provider, request.type)
         declared_names = tuple(entry.get("name") or "" for entry in list_entries(metadata, "parameter"))
         reloadable = find_reloadable(metadata)
-    return _compute_restart_digest(request, declared_names, reloadable) | _compute_secure_digest(
-        request, declared_names
-    )
+    restart_attributes = _compute_restart_digest(request, declared_names, reloadable)
+    return restart_attributes | _compute_secure_digest(request, declared_names)
 
 
 def _compute_restart_digest(

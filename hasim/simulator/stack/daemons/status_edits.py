@@ -83,15 +83,10 @@ def put_resource(
         return status
     lrm = state.first("lrm") or build_lrm(node_id, {})
     resources = lrm.first("lrm_resources") or Element("lrm_resources")
-    old_history = next((element for element in resources.children if element.id == resource), None)
-    if (
-        old_history is not None
-        and history is not None
-        and LOCK in old_history.attributes
-        and LOCK not in history.attributes
-    ):
-        history = history.with_attributes({LOCK: old_history.get(LOCK)})
-    new_resources = _replace_child(resources, old_history, history)
+    old = next((element for element in resources.children if element.id == resource), None)
+    if old is not None and history is not None and LOCK in old.attributes and LOCK not in history.attributes:
+        history = history.with_attributes({LOCK: old.get(LOCK)})
+    new_resources = _replace_child(resources, old, history)
     if new_resources is resources:
         return status
     new_lrm = _replace_child(lrm, lrm.first("lrm_resources"), new_resources)
