@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.score import parse_score
 from hasim.core.scheduler.transition import PrimitiveReference
 
 
@@ -54,11 +55,16 @@ def list_instance_parameters(primitive: Element, instances: Iterable[str]) -> tu
 
 
 def read_parameters(primitive: Element) -> Mapping[str, str]:
-    """Return a primitive's parameters, plus its id as ``#id`` and its agent's ``#type`` and OCF ``#provider``."""
+    """Return a primitive's parameters, plus its id as ``#id`` and its agent's ``#type`` and OCF ``#provider``.
+
+    As in the scheduler, the set with the highest score wins, and then the later one, so a primitive overrides its
+    template. Rules and ``id-ref`` are not evaluated.
+    """
     values = {"#id": primitive.id, "#type": primitive.get("type") or ""}
     if primitive.get("class") == "ocf":
         values["#provider"] = primitive.get("provider") or ""
-    for group in primitive.all("instance_attributes"):
-        for pair in group.all("nvpair"):
+    nvsets = sorted(primitive.all("instance_attributes"), key=lambda nvset: parse_score(nvset.get("score")))
+    for nvset in reversed(nvsets):
+        for pair in nvset.all("nvpair"):
             values.setdefault(pair.get("name") or "", pair.get("value") or "")
     return values
