@@ -41,6 +41,7 @@ class DaemonUnreachableError(Exception):
 
 def _rebase_change(before: Cib, after: Cib, present: Cib) -> Cib:
     """Apply a change that was made to an older CIB to the current CIB, section by section."""
+    # A changed section replaces the current one as a whole.
     for old, new in ((before.configuration, after.configuration), (before.status, after.status)):
         if new is not old:
             present = present.with_section(new)
@@ -69,6 +70,7 @@ class LiveCluster(FencerClient):
         return find_router_node(self.sim, self.local) or self.local
 
     def _require_cib(self) -> None:
+        """Raise an error unless the CIB manager responds. The error names pacemakerd if that is down too."""
         reject_hanging_command(self.sim, self.node, "based")
         stack = self.sim.stacks[self.node]
         if stack.launcher is None and stack.cib is None:
@@ -91,9 +93,9 @@ class LiveCluster(FencerClient):
         if cib.configuration is not get_cib(self.sim, self.node).configuration:
             reject_unsupported(cib, self.sim.machines[self.node], self.sim.stub_agents)
             self._warn_about_additions(get_cib(self.sim, self.node), cib)
-        while wait := get_delivery_delay(self.sim, self.node):
+        while delay_ms := get_delivery_delay(self.sim, self.node):
             before = get_cib(self.sim, self.node)
-            self.sim.wait(wait)
+            self.sim.wait(delay_ms)
             self._require_cib()
             cib = _rebase_change(before, cib, get_cib(self.sim, self.node))
         update_configuration(self.sim, self.node, cib, client, user)

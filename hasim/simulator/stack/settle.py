@@ -34,10 +34,11 @@ def settle(sim: Simulation, *, quick: bool = False) -> bool:
 
     With `quick`, do not wait for monitors that will find nothing new.
     """
-    started_at, was_idle = sim.time, False
+    started_at, was_idle_in_second_half = sim.time, False
     halfway = started_at + SETTLE_TIMEOUT_MS // 2
     next_record_at = started_at
     while (busy_now := is_busy(sim)) or _has_pending_monitor(sim, started_at):
+        # A prediction holds until its time has come, so it is not repeated before then.
         if quick and not busy_now and sim.time >= next_record_at:
             if (predicted := _predict_next_record(sim, started_at)) is None:
                 return True
@@ -48,13 +49,13 @@ def settle(sim: Simulation, *, quick: bool = False) -> bool:
         due = sim.peek_time()
         if due is None:
             return True
-        was_idle = was_idle or (due > halfway and is_only_monitoring(sim))
+        was_idle_in_second_half = was_idle_in_second_half or (due > halfway and is_only_monitoring(sim))
         if due > started_at + SETTLE_TIMEOUT_MS:
             sim.run_until(started_at + SETTLE_TIMEOUT_MS)
             # An idle cluster also reaches the time limit if a monitor interval exceeds it or slow monitors always
             # overlap.
             has_recent_record = sim.records and sim.records[-1].time > halfway
-            return was_idle and not has_recent_record
+            return was_idle_in_second_half and not has_recent_record
         sim.step()
     return True
 

@@ -42,8 +42,8 @@ def find_pid_file(machine: Machine, config: str) -> str:
     Every monitor calls this function, so the result is cached while only logs and pid files change.
     """
     key = machine.name, config
-    files, ignored, path = _cache.get(key, (None, (), ""))
-    if files is None or not files.has_same_entries(machine.files, *ignored):
+    cached_files, ignored, path = _cache.get(key, (None, (), ""))
+    if cached_files is None or not cached_files.has_same_entries(machine.files, *ignored):
         directives = {"serverroot": machine.os.apache.root, "pidfile": ""}
         sources: list[str] = []
         _read_directives(machine, config, directives, sources, _MAX_INCLUDE_DEPTH)
@@ -196,7 +196,7 @@ class Apache(ResourceAgent):
 
         It retries up to five times, except in dialect 1.1.
         """
-        retries = len(call.phase) - len("retry")
+        retries = len(call.phase) - len("retry")  # The number of "x" suffixes; negative in the first call.
         if call.probe or call.machine.dialect.has_legacy_agents or retries >= MAX_MONITOR_RETRIES:
             return False
         return call.machine.find_file(self._find_pid_file(call.machine, call.identified_parameters)) is None
@@ -258,8 +258,9 @@ class Apache(ResourceAgent):
         orphans = self._find_orphans(call)
         if not orphans:
             log = (*call.progress, "INFO: apache stopped.") if call.progress else ("INFO: apache is not running.",)
-            return ActionResult(OK, after=ORPHAN_CHECK_MS if call.phase in _SIGNALS else NO_OP_STOP_MS, log=log)
-        phase, signal = _SIGNALS.get(call.phase, ("terminated", TERM))
+            had_orphans = call.phase in _NEXT_ORPHAN_STEP
+            return ActionResult(OK, after=ORPHAN_CHECK_MS if had_orphans else NO_OP_STOP_MS, log=log)
+        phase, signal = _NEXT_ORPHAN_STEP.get(call.phase, ("terminated", TERM))
         for orphan in orphans:
             if orphan in call.machine.processes.by_pid:  # Killing a parent may already have terminated this process.
                 kill(call.sim, call.node, orphan, signal)
@@ -272,7 +273,7 @@ class Apache(ResourceAgent):
         return [process.pid for process in named if path in process.command]
 
 
-_SIGNALS: Mapping[str, tuple[str, int]] = {
+_NEXT_ORPHAN_STEP: Mapping[str, tuple[str, int]] = {
     "terminated": ("hung up", HUP),
     "hung up": ("killed", KILL),
     "killed": ("killed", KILL),

@@ -278,9 +278,11 @@ def _build_failure(rule: CheckRule, values: Mapping[str, str], machine: Machine)
 
 def _apply_handler(rule: CheckRule, action: str, result: ActionResult) -> ActionResult:
     """Adapt a failed check to the action. For example, a resource that cannot run is usually reported as stopped."""
+    # A handler maps actions to the exit statuses that replace the rule's, and may have a "reason" of its own.
     handler = load_table("agent_checks", "handlers")[rule.handler]
     result = replace(result, rc=handler.get(action, result.rc))
-    if action in handler and result.rc != ERROR:
+    is_reported_stopped = action in handler and result.rc != ERROR
+    if is_reported_stopped:
         return replace(result, reason="") if rule.quiet else result
     if "reason" not in handler:
         return result
@@ -357,6 +359,7 @@ def resolve_agent(machine: Machine, agent: ResourceAgent, parameters: Mapping[st
     if not provider:
         return agent
     script = read_agent_script(machine.files, provider, type_)
+    # An edited file that still calls the model only adds commands to it.
     is_replaced = script and format_model_call(provider, type_) not in script
     return _agents[SCRIPT] if is_replaced else agent
 

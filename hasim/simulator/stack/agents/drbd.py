@@ -58,11 +58,12 @@ class Drbd(ResourceAgent):
 
     def check_resource(self, call: AgentCall) -> ActionResult | None:
         """Check that the DRBD resource is configured and allows as many Primaries as the clone."""
-        config = drbd_state.list_resources(call.machine).get(self._get_drbd_resource(call))
+        name = self._get_drbd_resource(call)
+        config = drbd_state.list_resources(call.machine).get(name)
         if config is None:
             if call.probe:
                 return ActionResult(NOT_RUNNING, after=30)
-            reason = f"DRBD resource {self._get_drbd_resource(call)} not found in configuration file /etc/drbd.conf."
+            reason = f"DRBD resource {name} not found in configuration file /etc/drbd.conf."
             return ActionResult(NOT_INSTALLED, reason, after=30)
         meta = call.request.meta
         wants_two_primaries = int(meta.get("CRM_meta_promoted_max") or meta.get("CRM_meta_master_max") or 1) > 1
@@ -106,11 +107,12 @@ class Drbd(ResourceAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Bring the local replica up as Secondary and connect to the peer."""
-        state_path = drbd_state.get_state_path(self._get_drbd_resource(call))
+        name = self._get_drbd_resource(call)
+        state_path = drbd_state.get_state_path(name)
         # Without an OS profile, a replica that was never created is treated as initialized.
         if call.machine.os.name and not call.machine.files.is_file(state_path):
             return ActionResult(ERROR, "No valid meta-data signature found", START_MS)
-        drbd_state.bring_up(call.sim, call.node, self._get_drbd_resource(call))
+        drbd_state.bring_up(call.sim, call.node, name)
         self._update_score(call)
         return ActionResult(OK, after=START_MS)
 
@@ -120,7 +122,8 @@ class Drbd(ResourceAgent):
         if replica.role == DOWN:
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
         has_conflict = drbd_state.has_conflicting_primary(call.sim, call.node, name)
-        if replica.role != PRIMARY and (has_conflict or not replica.up_to_date):
+        can_promote = replica.up_to_date and not has_conflict
+        if replica.role != PRIMARY and not can_promote:
             return ActionResult(ERROR, after=PROMOTE_MS)
         drbd_state.set_role(call.sim, call.node, name, PRIMARY)
         self._update_score(call)

@@ -70,7 +70,8 @@ class Filesystem(ResourceAgent):
         level = call.parameters.get("OCF_CHECK_LEVEL", "0")
         if is_number(level) and level.lstrip("0") not in ("", "10", "20"):
             return ActionResult(NOT_CONFIGURED, f"unsupported monitor level {level}", MONITOR_MS)
-        if level in ("10", "20") and is_local(mount.device, mount.fstype) and not self._is_readable(call, mount.device):
+        reads_device = level in ("10", "20") and is_local(mount.device, mount.fstype)
+        if reads_device and not self._is_readable(call, mount.device):
             return ActionResult(ERROR, f"Failed to read device {mount.device}", MONITOR_MS)
         return ActionResult(OK, after=MONITOR_MS)
 
@@ -115,7 +116,8 @@ class Filesystem(ResourceAgent):
         others = [name for name, machine in call.sim.machines.items() if name != call.node and machine.on]
         volume = get_volume_key(call.sim, call.node, mount.device)
         # The same path may refer to different data on another machine.
-        if "drbd" in mount.device or call.machine.os.name:
+        os_profile = call.machine.os.name
+        if "drbd" in mount.device or os_profile:
             others = [name for name in others if get_volume_key(call.sim, name, mount.device) == volume]
         for name in others:
             if any(other.device == mount.device for other in list_mounts(call.sim.machines[name])):

@@ -96,7 +96,8 @@ class IPaddr2(ResourceAgent):
 
     def execute(self, call: AgentCall) -> ActionOutcome:
         """Run an action. A shared address stays on a machine until its last instance stops there."""
-        if ":" not in call.request.resource or not _parse_network(call.parameters.get("ip", ""), HOST_PREFIX):
+        is_unique_instance = ":" in call.request.resource
+        if not is_unique_instance or not _parse_network(call.parameters.get("ip", ""), HOST_PREFIX):
             return super().execute(call)
         parameters, share = _select_instance(call.parameters, call.request.resource)
         call = replace(call, request=replace(call.request, parameters=parameters))
@@ -109,7 +110,7 @@ class IPaddr2(ResourceAgent):
             if action == "start":
                 shares.append(share)
             call.set_machine(call.machine.with_file(_get_share_file(ip), " ".join(shares), now=call.sim.now))
-            if shares and action == "stop":
+            if shares and action == "stop":  # Other instances still use the address.
                 return ActionResult(OK, after=STOP_MS)
         return super().execute(call)
 
@@ -168,6 +169,7 @@ class IPaddr2(ResourceAgent):
         network, interface = _parse_network(ip, netmask), call.machine.find_interface(nic)
         if network is None or interface is None:
             return ActionResult(ERROR, "not simulated by hasim: IPv6 addresses", START_MS)
+        # The values "+" and "-" are not addresses, so they are treated as unset.
         broadcast = call.parameters.get("broadcast", "").strip("+-") or str(network.broadcast_address)
         address = InterfaceAddress(ip, network.prefixlen, broadcast, label and f"{nic}:{label}")
         call.set_machine(call.machine.with_interface(replace(interface, up=True)).with_address(nic, address))

@@ -43,8 +43,8 @@ class PublishedAttribute:
 
 def find_published_attribute(type_: str, resource: str, parameters: Mapping[str, str]) -> PublishedAttribute | None:
     """Return the attribute that an agent publishes; None if there is none or its value depends on the hardware."""
-    name, text = parameters.get("name"), parameters.get("multiplier", "")
-    multiplier = int(text) if is_number(text) else 1
+    name, multiplier_text = parameters.get("name"), parameters.get("multiplier", "")
+    multiplier = int(multiplier_text) if is_number(multiplier_text) else 1
     if type_ in PING_AGENTS:
         hosts = parameters.get("host_list", "").split()
         return PublishedAttribute(name or "pingd", str(multiplier * len(hosts)), disconnected="0")
@@ -94,10 +94,9 @@ def find_external_attributes(cib: Cib) -> frozenset[str]:
         *(attribute.name for attribute in iter_published_attributes(cib)),
     }
     known |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
+    status_prefixes = "master-", FAIL_COUNT_PREFIX  # Promotion scores and fail counts.
     tested = iter_tested_attributes(cib.configuration)
-    return frozenset(
-        name for name in tested if name not in known and not name.startswith(("master-", FAIL_COUNT_PREFIX))
-    )
+    return frozenset(name for name in tested if name not in known and not name.startswith(status_prefixes))
 
 
 def list_resource_stubs(stub_agents: Iterable[str]) -> list[str]:

@@ -61,7 +61,7 @@ class Pgsql(ResourceAgent):
         return f"{call.parameters.get('tmpdir') or DEFAULT_TMPDIR}/PGSQL.lock"
 
     def _get_role(self, call: AgentCall, node: str = "") -> str:
-        """Return the server's role on a node (``primary`` or ``standby``), or "" if it is not running."""
+        """Return the server's role on a node ("primary", "standby", or "single" without replication), or "" if down."""
         machine = call.sim.machines[node or call.node]
         pid = self._find_server_pid(machine, call.parameters) if machine.on else None
         process = machine.find_process(pid) if pid else None
@@ -123,7 +123,7 @@ class Pgsql(ResourceAgent):
             can_promote = state == "sync" if is_sync else len(call.parameters.get("node_list", "").split()) <= 2
             score = STREAMING_SCORE if can_promote else DISCONNECTED_SCORE
             self._publish(call, f"HS:{state}", f"STREAMING|{state.upper()}", score)
-        elif not self._is_outdated(call, call.node) and self._is_best(call):
+        elif not self._is_outdated(call, call.node) and self._has_newest_data(call):
             # Without a primary, the standby with the newest data asks to be promoted.
             self._publish(call, "HS:alone", None, BEST_SCORE)
         else:
@@ -139,12 +139,14 @@ class Pgsql(ResourceAgent):
             return "async"
         rows = postgres.list_standbys(call.sim, primary, self._get_pgdata(call.parameters))
         # A priority of 0 means asynchronous, which sorts last.
-        names = [row.application_name for row in sorted(rows, key=lambda row: row.sync_priority or len(call.sim.nodes))]
-        listed = names if call.sim.dialect.has_centos_7_programs else names[:1]
+        standbys = [
+            row.application_name for row in sorted(rows, key=lambda row: row.sync_priority or len(call.sim.nodes))
+        ]
+        listed = standbys if call.sim.dialect.has_centos_7_programs else standbys[:1]
         machine, text = call.sim.machines[primary], f"synchronous_standby_names = '{','.join(listed)}'\n"
         if postgres.read_data_file(machine, self._get_mode_file(call)) != text:
             call.sim.machines[primary] = machine.with_file(self._get_mode_file(call), text, now=call.sim.now)
-        if call.node in names[:1]:
+        if call.node in standbys[:1]:
             return "sync"
         return "potential" if call.node in listed else "async"
 
@@ -157,7 +159,7 @@ class Pgsql(ResourceAgent):
         is_lagging = call.parameters.get("rep_mode") == "sync" and status in ("STREAMING|ASYNC", "STREAMING|POTENTIAL")
         return is_lagging or status == "DISCONNECT"
 
-    def _is_best(self, call: AgentCall) -> bool:
+    def _has_newest_data(self, call: AgentCall) -> bool:
         """Return whether this standby has the newest data among all reachable standbys, with ties broken by name."""
         reachable = [
             node
@@ -191,6 +193,7 @@ class Pgsql(ResourceAgent):
         return ActionResult(OK, after=START_MS)
 
     def _launch(self, call: AgentCall, role: str) -> None:
+        """Start the server process, storing its role and replication settings in the process data."""
         pgdata = self._get_pgdata(call.parameters)
         command = f"/usr/bin/postgres -D {pgdata}"
         host, user = call.parameters.get("master_ip", ""), call.parameters.get("repuser") or "postgres"
@@ -227,20 +230,20 @@ class Pgsql(ResourceAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server; a primary removes its lock file only if no other node has a standby."""
-        role = self._get_role(call)
+        former_role = self._get_role(call)
         self._terminate(call)
-        if self._get_role(call):
+        if self._get_role(call):  # The server did not exit.
             return ActionResult(ERROR, "Can't stop PostgreSQL.", STOP_MS)
         if self._replicates(call):
-            if role == "primary" and not self._has_standby(call):
+            if former_role == "primary" and not self._has_standby(call):
                 call.set_machine(call.machine.without_file(self._get_lock_file(call)))
             data_status = None
-            if role == "primary":
+            if former_role == "primary":
                 data_status = "LATEST"
             elif self._find_primary(call):  # Only a running primary marks a standby as disconnected.
                 data_status = "DISCONNECT"
             self._publish(call, "STOP", data_status, DISCONNECTED_SCORE)
-        return ActionResult(OK, after=STOP_MS if role else CHECK_MS)
+        return ActionResult(OK, after=STOP_MS if former_role else CHECK_MS)
 
     def _has_standby(self, call: AgentCall) -> bool:
         return any(node != call.node and self._get_role(call, node) == "standby" for node in call.sim.nodes)

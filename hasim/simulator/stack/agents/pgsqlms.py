@@ -84,8 +84,8 @@ class Pgsqlms(ResourceAgent):
                 return ActionResult(
                     INVALID_ARGUMENTS, 'Recovery template file must contain "standby_mode = on"', CHECK_MS
                 )
-        words = postgres.get_primary_conninfo(call.machine, pgdata, template).split()
-        if f"application_name={call.node}" not in words:
+        conninfo = postgres.get_primary_conninfo(call.machine, pgdata, template).split()
+        if f"application_name={call.node}" not in conninfo:
             text = f'parameter "primary_conninfo" MUST contain "application_name={call.node}"'
             return ActionResult(INVALID_ARGUMENTS, text, CHECK_MS)
         return None
@@ -149,13 +149,13 @@ class Pgsqlms(ResourceAgent):
         """Return whether a node of the partition has a score that is not negative."""
         name, entries = f"master-{call.request.resource}", _list_members(call).values()
         pairs = (pair for entry in entries for pair in find_pairs(entry, "instance_attributes", name))
-        return any((parse_score(pair.value) or 0) >= 0 for pair in pairs)
+        return any(parse_score(pair.value) >= 0 for pair in pairs)
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the server as a standby. On the first start, a former primary becomes eligible for promotion."""
         error = self._validate(call)
         state = self._read_status(call)
-        if error or state == OK:
+        if error or state == OK:  # OK means that it already runs as a standby.
             return error or ActionResult(OK, after=CHECK_MS)
         if state != NOT_RUNNING:
             return _reject_state(call, state)
@@ -169,7 +169,8 @@ class Pgsqlms(ResourceAgent):
         self._launch(call)
         if not postgres.get_role(call.machine, pgdata):
             return ActionResult(ERROR, f'Instance "{call.request.resource}" failed to start', START_MS)
-        if last_state == SHUT_DOWN and not self._has_scores(call):
+        was_primary = last_state == SHUT_DOWN
+        if was_primary and not self._has_scores(call):
             self._set_score(call, INITIAL_SCORE)
         return ActionResult(OK, after=START_MS)
 
@@ -199,6 +200,7 @@ class Pgsqlms(ResourceAgent):
     def demote(self, call: AgentCall) -> ActionOutcome:
         """Stop the primary and start it again as a standby. Fails if it has crashed."""
         if self._validate(call) or self._read_status(call) not in (PROMOTED, NOT_RUNNING):
+            # The server is misconfigured, has crashed, or is already a standby. The monitor reports which.
             result = self.monitor(call)
             return replace(result, rc=ERROR) if result.rc == FAILED_PROMOTED else result
         self._terminate(call)
@@ -221,8 +223,10 @@ class Pgsqlms(ResourceAgent):
             postgres.follow(call.sim, call.node, self._get_pgdata(call.parameters))
         elif state in RECOVERIES and meta.get("CRM_meta_notify_type") == "pre":
             tasks = RECOVERIES[state]
-            is_recovered = all(call.node in meta.get(f"CRM_meta_notify_{task}_uname", "").split() for task in tasks)
-            if is_recovered and meta.get("CRM_meta_notify_operation") == tasks[0]:
+            is_recovering_here = all(
+                call.node in meta.get(f"CRM_meta_notify_{task}_uname", "").split() for task in tasks
+            )
+            if is_recovering_here and meta.get("CRM_meta_notify_operation") == tasks[0]:
                 self._launch(call)
                 return ActionResult(OK, after=START_MS)
         return ActionResult(OK, after=CHECK_MS)

@@ -47,7 +47,7 @@ _STARTUP_MS = 20
 _FOREVER_MS = 10**13
 _MAX_REASON_LENGTH = 128
 _MAX_LOGGED_LINES = 20
-_CHARGED_SHARE = 10
+_STEPS_PER_CHARGE = 10
 """The divisor for script steps charged to an input's budget, which lets one input span many monitor runs."""
 _DEGRADED = {DEGRADED: OK, DEGRADED_PROMOTED: PROMOTED}
 _STATUS_AFTER = {
@@ -137,7 +137,7 @@ class ScriptAgent(ResourceAgent):
         if continuation is None and not call.machine.files.is_file(command.path):
             return ActionResult(NOT_INSTALLED, after=0)
         run: ScriptRun = call.sim.request(ScriptRequest(command, continuation), call.node)
-        charge(run.steps // _CHARGED_SHARE)
+        charge(run.steps // _STEPS_PER_CHARGE)
         charge_work(run.steps)
         if run.continuation is not None:
             return ActionPending(_RUNNING, run.delay, _Progress(command, before, run.continuation))
@@ -170,6 +170,7 @@ def _log(call: AgentCall, text: str, severity: str) -> None:
 
 
 def _build_command(call: AgentCall) -> ScriptCommand:
+    """Return the command for an action. An agent that predates ``reload-agent`` gets ``reload`` instead."""
     request, action = call.request, call.request.operation
     if action == "reload-agent" and has_legacy_reload(read_metadata(call.machine, request.provider, request.type)):
         action = "reload"
@@ -264,7 +265,9 @@ def _query_status(machine: Machine, parameters: Mapping[str, str]) -> int:
         meta=meta,
     )
     run = _run_on_copy(machine, ScriptCommand(path, ("monitor",), build_environment(machine, request)))
-    return report.status if run.refusal or not run.is_local else _DEGRADED.get(run.status, run.status)
+    if run.refusal or not run.is_local:
+        return report.status
+    return _DEGRADED.get(run.status, run.status)
 
 
 def run_metadata_action(machine: Machine, provider: str, type_: str) -> ScriptRun:

@@ -30,8 +30,8 @@ def has_legacy_reload(metadata: Element | None) -> bool:
     """Return whether an agent reloads its parameters with ``reload``, as before OCF 1.1."""
     version = metadata.first("version") if metadata is not None else None
     actions = {action.get("name") for action in list_entries(metadata, "action")}
-    is_current = version is not None and re.match(r"1\.[1-9]", version.text.strip()) is not None
-    return "reload" in actions and not is_current and "reload-agent" not in actions
+    declares_ocf_1_1 = version is not None and re.match(r"1\.[1-9]", version.text.strip()) is not None
+    return "reload" in actions and not declares_ocf_1_1 and "reload-agent" not in actions
 
 
 def find_reloadable(metadata: Element | None) -> frozenset[str] | None:

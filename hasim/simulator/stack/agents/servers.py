@@ -36,7 +36,8 @@ def _stop_process(call: AgentCall, process: Process | None) -> ActionOutcome:
     """Send SIGTERM and wait for the process to exit, sending SIGKILL shortly before the timeout."""
     if process is None:
         return ActionResult(OK, after=MONITOR_MS)
-    if not call.phase or call.elapsed >= call.request.timeout - KILL_MARGIN_MS:
+    is_out_of_time = call.elapsed >= call.request.timeout - KILL_MARGIN_MS
+    if not call.phase or is_out_of_time:
         kill(call.sim, call.node, process.pid, KILL if call.phase else TERM)
     return ActionPending("stopping", STOP_MS)
 
@@ -119,7 +120,7 @@ class NginxAgent(PidFileAgent):
         try:
             nginx.read_config(call.machine, command)
         except ServerError as error:
-            if call.request.operation != "validate-all":
+            if call.request.operation != "validate-all":  # A start also runs this check.
                 return ActionResult(NOT_INSTALLED, str(error))
             reason = f"{self.program}  -t -c {command[-1]} reported a configuration error."
             return ActionResult(NOT_CONFIGURED, reason, log=(f"ERROR: {error}",))
@@ -227,5 +228,5 @@ class MysqlAgent(StubAgent):
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the server. Succeeds if it is already stopped."""
-        self._update_score(call, promoted=None)
+        self._update_score(call, promoted=None)  # Delete the score.
         return _stop_process(call, self._find_process(call))

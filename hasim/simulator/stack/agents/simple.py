@@ -25,6 +25,7 @@ class AnythingAgent(ResourceAgent):
     fits_any_server = False
 
     def _read_live_pid(self, machine: Machine, parameters: Mapping[str, str], resource: str) -> int | None:
+        """Return the process ID in the pid file, or None if that process is not alive."""
         path = parameters.get("pidfile") or f"/run/anything_{resource}.pid"
         text = machine.files.read(path).strip() if machine.files.is_file(path) else ""
         pid = int(text) if is_number(text) else 0

@@ -58,8 +58,8 @@ class StonithResource(ResourceAgent):
     def _set_started(self, call: AgentCall, started: bool) -> None:
         executor = self._get_executor(call)
         if executor is not None:
-            name = {call.request.resource}
-            devices = executor.devices | name if started else executor.devices - name
+            name = call.request.resource
+            devices = executor.devices | {name} if started else executor.devices - {name}
             update_stack(call.sim, call.node, executor=replace(executor, devices=devices))
 
     def _query_device(self, call: AgentCall) -> FenceResult:
@@ -69,14 +69,14 @@ class StonithResource(ResourceAgent):
         if is_fence_agent_missing(call.sim, call.node, call.request.type):
             agent = MissingFenceAgent(call.request.type)
         result = agent.monitor(FenceCall(call.sim, call.node, call.parameters))
-        if not result.reason:
+        if not result.reason:  # Only a failure has a reason.
             return result
         if agent.checks and result.after < HANG_MS:  # An agent that hangs never prints its error.
             error = format_errors([result.reason], to_local_time(call.sim.now, call.sim.timezone)).rstrip()
             process = f"{call.request.type}[{call.sim.machines[call.node].processes.next_pid}]"
             log(call.sim, call.node, "log_action", f"{process} stderr: [ {error} ]", "warning")
-        text = call.parameters.get("pcmk_monitor_retries", "")
-        tries = max(1, int(text)) if is_number(text) else DEFAULT_RETRIES
+        retries_text = call.parameters.get("pcmk_monitor_retries", "")
+        tries = max(1, int(retries_text)) if is_number(retries_text) else DEFAULT_RETRIES
         return FenceResult(tries * result.after + (tries - 1) * RETRY_DELAY_MS, result.reason)
 
     def _is_started(self, call: AgentCall) -> bool:

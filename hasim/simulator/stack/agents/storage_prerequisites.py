@@ -68,13 +68,14 @@ def find_dependent_processes(call: AgentCall) -> list[Process]:
     name, prerequisites = call.request.primitive_id, _read_local_prerequisites(call)
     dependents = []
     for process in call.machine.processes.by_pid.values():
-        needed = prerequisites.get(str(process.data.get("resource", "")).partition(":")[0], ())
+        owner_id = str(process.data.get("resource", "")).partition(":")[0]
+        needed = prerequisites.get(owner_id, ())
         if any([provider.id for provider in prerequisite.on] == [name] for prerequisite in needed):
             dependents.append(process)
     return dependents
 
 
-def _is_ready(call: AgentCall, primitive: Element, promoted: bool) -> bool:
+def _is_ready(call: AgentCall, primitive: Element, must_be_promoted: bool) -> bool:
     """Return whether a resource runs on the machine and has finished starting or being promoted."""
     names = read_agent_names(primitive)
     agent, parameters = find_agent(*names, call.sim.stub_agents), read_parameters(primitive)
@@ -85,7 +86,8 @@ def _is_ready(call: AgentCall, primitive: Element, promoted: bool) -> bool:
     in_progress = {
         operation.request.operation for operation in in_flight if operation.request.primitive_id == primitive.id
     }
-    return not in_progress & {"start", "promote"} and (not promoted or agent.is_promoted(call.machine, parameters))
+    is_settled = not in_progress & {"start", "promote"}
+    return is_settled and (not must_be_promoted or agent.is_promoted(call.machine, parameters))
 
 
 def _read_local_prerequisites(call: AgentCall) -> Mapping[str, tuple[Prerequisite, ...]]:
@@ -145,6 +147,7 @@ def _find_device_providers(primitive: Element, primitives: list[Element]) -> Ite
         yield Prerequisite(volumes, fail_missing_device(device))
     drbd_resources = [candidate for candidate in primitives if candidate.get("type") == "drbd"]
     if replicas := _find_drbd_providers(device, drbd_resources):
+        # The device exists once DRBD is started, but can be mounted only once it is promoted.
         yield Prerequisite(replicas, fail_missing_device(device))
         yield Prerequisite(replicas, fail_mount(device, parameters.get("directory", "")), promoted=True)
 
@@ -167,9 +170,9 @@ def _has_volume(primitive: Element, device: str) -> bool:
         return False
     if volume:
         return device in (f"/dev/{group}/{volume}", get_mapper_path(group, volume))
-    mapped = get_mapper_path(group, "")
+    mapper_prefix = get_mapper_path(group, "")
     # Device mapper doubles the hyphens within a name, so a second hyphen means another group.
-    return device.startswith((f"/dev/{group}/", mapped)) and not device.startswith(f"{mapped}-")
+    return device.startswith((f"/dev/{group}/", mapper_prefix)) and not device.startswith(f"{mapper_prefix}-")
 
 
 def _find_mount_providers(primitive: Element, primitives: list[Element]) -> Iterator[Prerequisite]:
@@ -197,7 +200,8 @@ def _find_mount_providers(primitive: Element, primitives: list[Element]) -> Iter
         else:
             rc = NOT_CONFIGURED if type_ in AGENTS_REQUIRING_PATHS else NOT_INSTALLED
             failure = ActionResult(rc, f"{path} does not exist")
-        yield Prerequisite(tuple(candidate for candidate in primitives if mounts.get(candidate.id) == nearest), failure)
+        providers = tuple(candidate for candidate in primitives if mounts.get(candidate.id) == nearest)
+        yield Prerequisite(providers, failure)
 
 
 def _iter_paths(primitive: Element, type_: str) -> Iterator[tuple[str, str]]:

@@ -67,6 +67,7 @@ def _check_drbd_settings(call: AgentCall) -> ActionResult | None:
     if call.request.type != "drbd" or call.sim.imported_status.is_recorded:
         return None
     values = merge_values("drbd", call.parameters, call.request.meta)
+    # Rules with a method need the full DRBD model.
     rule = next((rule for rule in iter_failed_rules("drbd", "start", values) if not rule.method), None)
     return ActionResult(rule.rc, rule.reason, CHECK_MS) if rule else None
 
@@ -111,12 +112,12 @@ class StubAgent(ResourceAgent):
             value = attribute.stopped
         elif attribute.disconnected is not None and call.node in call.sim.network.unplugged:
             value = attribute.disconnected
-        elif attribute.stopped is None:
+        elif attribute.stopped is None:  # Otherwise, the imported value could be that of the stopped resource.
             value = call.sim.imported_status.attributes.get((call.node, attribute.name), value)
         attributes.update(call.sim, call.node, call.node, attribute.name, value)
 
-    def _get_guest(self, call: AgentCall) -> Mapping[str, object]:
-        """Return the guest that the process runs, which is a guest node's virtual machine or a bundle's container."""
+    def _build_guest_data(self, call: AgentCall) -> Mapping[str, object]:
+        """Return the process data for a guest node's virtual machine or a bundle's container; otherwise empty."""
         guest = read_guest_spec(call.request.meta) or read_container_spec(call.parameters)
         return {GUEST_SPEC_KEY: guest, MOVED: call.request.operation == "migrate_from"} if guest is not None else {}
 
@@ -134,11 +135,11 @@ class StubAgent(ResourceAgent):
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the process unpromoted unless it is running. Fails if required storage is unavailable."""
         if self._find_process(call) is None:
-            if missing := _check_drbd_settings(call) or check_prerequisites(call):
-                return missing
+            if failure := _check_drbd_settings(call) or check_prerequisites(call):
+                return failure
             request = call.request
             command = f"{request.type} {request.resource}"
-            data = {"resource": request.resource, **self._get_guest(call)}
+            data = {"resource": request.resource, **self._build_guest_data(call)}
             pid = spawn(call.sim, call.node, request.type, command, data=data)
             call.set_machine(call.machine.with_file(get_pid_file(request.resource), f"{pid}\n", now=call.sim.now))
         self._update_score(call, promoted=False)
@@ -153,7 +154,7 @@ class StubAgent(ResourceAgent):
         if process is not None:
             kill(call.sim, call.node, process.pid)
         call.set_machine(call.machine.without_file(get_pid_file(call.request.resource)))
-        self._update_score(call, promoted=None)
+        self._update_score(call, promoted=None)  # Delete the score.
         if process is not None:
             self._publish_attribute(call, running=False)
         return ActionResult(ERROR if self._find_process(call) else OK, after=STOP_MS)
@@ -163,11 +164,11 @@ class StubAgent(ResourceAgent):
 
         Filesystem kills the processes that use it and retries, DRBD only retries, and LVM eventually gives up.
         """
-        needed_by = find_dependent_processes(call)
-        if not needed_by:
+        dependents = find_dependent_processes(call)
+        if not dependents:
             return None
         if call.request.type == "Filesystem":
-            for process in needed_by:
+            for process in dependents:
                 kill(call.sim, call.node, process.pid)
         limit_ms = BUSY_TIMEOUTS_MS.get(call.request.type)
         if limit_ms is not None and call.elapsed >= limit_ms:
@@ -207,7 +208,7 @@ class StubAgent(ResourceAgent):
 
     def migrate_to(self, call: AgentCall) -> ActionOutcome:
         """Stop the resource on the source node. Its guest keeps running until the target node has taken over."""
-        return ActionResult(OK, after=STOP_MS) if self._get_guest(call) else self.stop(call)
+        return ActionResult(OK, after=STOP_MS) if self._build_guest_data(call) else self.stop(call)
 
     def migrate_from(self, call: AgentCall) -> ActionOutcome:
         """Start the resource on the target node."""

@@ -80,7 +80,7 @@ class SystemdUnit(ResourceAgent):
             return ActionResult(NOT_INSTALLED, f"Unit {self._get_unit(call)} not found.", QUERY_MS)
         if self._get_active_state(call) == "active":
             return ActionResult(OK, after=QUERY_MS)
-        if call.phase:
+        if call.phase:  # An earlier call has submitted the job.
             return self._wait_for_job(call, failed=("failed", "inactive"))
         try:
             systemd.start(call.sim, call.node, self._get_unit(call))

@@ -74,8 +74,10 @@ def iter_failed_rules(
     Without a machine, tests of files, programs, and users are assumed to pass.
     """
     for rule in load_rules(name):
-        if action in rule.skip or (rule.only and action not in rule.only) or not _passes(rule.when, values, machine):
+        is_action_exempt = action in rule.skip or (rule.only and action not in rule.only)
+        if is_action_exempt or not _passes(rule.when, values, machine):
             continue
+        # Without requirements, a rule fails whenever it applies.
         if not rule.require or not _passes(rule.require, values, machine):
             yield rule
 

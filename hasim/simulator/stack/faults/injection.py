@@ -70,7 +70,7 @@ def _power_on(sim: Simulation, where: Mapping[str, Any]) -> None:
 def _make_network_fault(
     change: Callable[[Network, Simulation, Mapping[str, Any]], Network], fault: str
 ) -> Callable[..., None]:
-    """Wrap a function that changes the network as a fault."""
+    """Wrap a network change as a fault. It applies to the second network if ``where`` has a nonzero ``link``."""
 
     def apply(sim: Simulation, where: Mapping[str, Any]) -> None:
         second = sim.network.second

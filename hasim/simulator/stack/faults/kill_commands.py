@@ -124,20 +124,20 @@ def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
     match agent:
         case Drbd():
             name = parameters.get("drbd_resource", "")
-            device = "|".join(map(re.escape, drbd.list_devices(machine, name)))
-            return _prepend_unmount(machine, device, quote_command("drbdadm", "down", name))
+            device_pattern = "|".join(map(re.escape, drbd.list_devices(machine, name)))
+            return _prepend_unmount(machine, device_pattern, quote_command("drbdadm", "down", name))
         case LvmActivate() | Lvm():
             group, volume = parameters.get("vgname") or parameters.get("volgrpname", ""), parameters.get("lvname", "")
-            devices = re.escape(get_mapper_path(group, volume))
+            device_pattern = re.escape(get_mapper_path(group, volume))
             if volume:
                 command = quote_command("lvchange", "-an", f"{group}/{volume}")
             else:
                 command = quote_command("vgchange", "-an", group)
-                devices += "[^-].*"  # Any volume. A second hyphen would belong to the name of another group.
-            return _prepend_unmount(machine, devices, command)
+                device_pattern += "[^-].*"  # Any volume. A second hyphen would belong to the name of another group.
+            return _prepend_unmount(machine, device_pattern, command)
         case Exportfs() | IscsiAgent() | NfsServer():
             return None  # This is kernel state, not a process.
-        case StubAgent() if not isinstance(agent, MysqlAgent):
+        case StubAgent() if not isinstance(agent, MysqlAgent):  # MysqlAgent extends the stub, but runs a server.
             owned = (
                 process
                 for process in machine.processes.by_pid.values()

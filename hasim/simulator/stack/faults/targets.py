@@ -102,21 +102,21 @@ def _list_candidates(machine: Machine, parameters: Mapping[str, str]) -> Iterato
                 )
     for mount in list_mounts(machine):
         yield MountFaultTarget(mount.directory), remove_mount(machine, mount)
-    named = set(parameters.values())
+    parameter_values = set(parameters.values())
     for path, entry in machine.files.entries.items():
         is_volatile = path.startswith(_VOLATILE) and not path.startswith(_PACEMAKER_DIRECTORY)
-        if (is_volatile or path in named) and entry.kind is FileType.FILE:
+        if (is_volatile or path in parameter_values) and entry.kind is FileType.FILE:
             yield StateFileFaultTarget(path), machine.without_file(path)
 
 
 def find_pid_file(machine: Machine, process: Process) -> str:
     """Return the file that contains a process's ID, preferably one named in its command line, or ""."""
-    text = str(process.pid)
+    pid_text = str(process.pid)
     words = (word.strip("\"'") for word in process.command.split())
     named_paths = [word for word in words if word.startswith("/")]
     for path in named_paths + sorted(machine.files.entries):
         entry = machine.find_file(path) if "pid" in path.rpartition("/")[2] else None
-        if entry is not None and entry.kind is FileType.FILE and str(entry.content).strip() == text:
+        if entry is not None and entry.kind is FileType.FILE and str(entry.content).strip() == pid_text:
             return path
     return ""
 
@@ -156,6 +156,7 @@ def build_signal_command(process: Process, machine: Machine, signal: str) -> str
     if same_name == [process]:
         return f"kill -{signal} $(pidof {quote_command(process.name)})"
     if sum(other.command == process.command for other in same_name) == 1:
+        # pkill takes a regular expression, so escape the special characters.
         pattern = re.sub(r"([\\^$*+?()\[\]{}|])", r"\\\1", process.command)
         return f"pkill -{signal} -f -x {quote_command(pattern)}"
     return f"kill -{signal} {process.pid}"

@@ -57,12 +57,13 @@ class RemoteConnectionAgent(ResourceAgent):
         address = resolve(call.sim, call.node, call.parameters.get("server") or call.parameters.get("addr") or name)
         if address is None:
             return UNKNOWN_HOST
-        text = call.parameters.get("port", "")
-        port = int(text) if is_number(text) else PORT
+        port_text = call.parameters.get("port", "")
+        port = int(port_text) if is_number(port_text) else PORT
         peer = connect(call.sim, call.node, address, port)
         if isinstance(peer, ConnectFailure):
             return peer.value
         remoted = get_remoted(call.sim, peer)
+        # Only a daemon on the machine that is named after the resource accepts the connection.
         if peer != name or remoted is None or remoted.port != port or remoted.leaving:
             return ConnectFailure.REFUSED.value
         remote_key = read_authkey(call.sim, peer)
@@ -74,7 +75,8 @@ class RemoteConnectionAgent(ResourceAgent):
         name = call.request.resource
         reason = self._find_connection_error(call)
         if reason:
-            if call.elapsed + RETRY_CUTOFF_MS < (call.request.timeout or DEFAULT_START_TIMEOUT_MS):
+            remaining_ms = (call.request.timeout or DEFAULT_START_TIMEOUT_MS) - call.elapsed
+            if remaining_ms > RETRY_CUTOFF_MS:
                 return ActionPending("", RETRY_INTERVAL_MS)
             return ActionResult(
                 ERROR, f"{reason} without enough time to retry", after=0, status=ExecutionStatus.TIMEOUT
@@ -82,7 +84,7 @@ class RemoteConnectionAgent(ResourceAgent):
         if call.phase != "trusted":
             return ActionPending("trusted", HANDSHAKE_MS)
         connection.connect(call.sim, call.node, name)
-        if call.request.operation == "start":
+        if call.request.operation == "start":  # In a migration, the node is already up.
             connection.mark_node_up(call.sim, call.node, name)
         return ActionResult(OK, after=0)
 

@@ -81,9 +81,9 @@ def drop_unresponsive(sim: Simulation, host: str, node: str) -> None:
 
     This is skipped if the remote end closed the connection, because the node usually returns soon in that case.
     """
-    pending = list(_list_healthy_monitors(sim, host, node))
+    monitors = list(_list_healthy_monitors(sim, host, node))
     close(sim, host, node)
-    for request, started_at in pending:
+    for request, started_at in monitors:
         outcome = OperationResult(
             request, ERROR, ExecutionStatus.NOT_CONNECTED, DROPPED, started_at, exec_ms=0, repeat=True
         )
@@ -143,6 +143,7 @@ def mark_node_up(sim: Simulation, host: str, node: str) -> None:
 
     def edit(section: Element) -> Element:
         status = section if status_edits.find_node_state(section, node) is not None else section.with_child(new_state)
+        # The history of resources with a shutdown lock is kept.
         locked = status_edits.find_locked_histories(status, node) if is_shutdown_lock_enabled(sim, host) else {}
         cleared = _clear_node_state(status, node)
         if locked:
@@ -150,15 +151,15 @@ def mark_node_up(sim: Simulation, host: str, node: str) -> None:
         return status_edits.put_state(cleared, node, present)
 
     update_status(sim, host, edit)
-    sim.record(JoinRecord(sim.time, node, f"{host} is connected to {node}", dc=find_dc(sim, host)))
     dc = find_dc(sim, host)
+    sim.record(JoinRecord(sim.time, node, f"{host} is connected to {node}", dc=dc))
     if dc:
         abort(sim, dc, "Pacemaker Remote node integrated")
 
 
 def mark_node_down(sim: Simulation, host: str, node: str, *, erase: bool = False) -> None:
     """Record that a remote node is down. Its history is kept unless it was fenced (``erase``)."""
-    shutdown = attributes.get_value(sim, host, node, "shutdown") is not None
+    is_shutting_down = attributes.get_value(sim, host, node, "shutdown") is not None
     attributes.forget_host(sim, host, node)
 
     def edit(section: Element) -> Element:
@@ -176,7 +177,7 @@ def mark_node_down(sim: Simulation, host: str, node: str, *, erase: bool = False
     if dc:
         fail_actions_on(sim, dc, node)
         # The next run of the scheduler reconnects after a shutdown, or recovers the resources of an unfenced node.
-        if shutdown or not daemon_state.get_controller(sim, dc).recheck:
+        if is_shutting_down or not daemon_state.get_controller(sim, dc).recheck:
             schedule_recheck(sim, dc)
 
 

@@ -84,7 +84,8 @@ def on_signal(sim: Simulation, event: ScheduledEvent[ProcessSignaled]) -> None:
     if remoted is None or remoted.pid != event.data.pid or event.data.signal not in (INT, TERM) or remoted.leaving:
         return
     host = find_router_node(sim, event.node)
-    if not remoted.client or remoted.client != host or not is_linked(sim, host, event.node):
+    is_connected = remoted.client and remoted.client == host and is_linked(sim, host, event.node)
+    if not is_connected:
         sim.schedule(EXIT_DELAY_MS, events.RemotedExitDue(remoted.pid), event.node)
         return
     log(sim, event.node, "handle_shutdown_ack", "Sending shutdown request to cluster", "info")

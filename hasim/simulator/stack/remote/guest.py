@@ -65,7 +65,9 @@ def read_container_spec(parameters: Mapping[str, str]) -> GuestMachineSpec | Non
     if name is None or port is None:
         return None
     ports = frozenset((address, int(host_port)) for address, host_port, _ in _PUBLISHED.findall(options))
-    return GuestMachineSpec(name[1], "", port[1], container=True, published=ports or frozenset({("", int(port[1]))}))
+    # If no port is published, forward the daemon's port from the host's main address.
+    published = ports or frozenset({("", int(port[1]))})
+    return GuestMachineSpec(name[1], port=port[1], container=True, published=published)
 
 
 def find_guest_process(sim: Simulation, name: str) -> tuple[str, Process] | None:
@@ -92,15 +94,16 @@ def on_start(sim: Simulation, event: ScheduledEvent[ProcessStarted]) -> None:
     if process is None or guest is None:
         return
     machine = sim.machines.get(guest.name)
-    if machine is not None and machine.power is not PowerState.OFF and not process.data.get(MOVED):
+    is_already_running = machine is not None and machine.power is not PowerState.OFF
+    if is_already_running and not process.data.get(MOVED):
         # Detach the first copy from its host, so that powering it off does not end the process there.
         rest = {name: host for name, host in sim.network.carriers.items() if name != guest.name}
         sim.network = replace(sim.network, carriers=rest)
         power_off(sim, guest.name)
-    if machine is None or guest.container:
+    if machine is None or guest.container:  # A virtual machine keeps its files between starts; a container does not.
         _install(sim, event.node, guest)
     network = sim.network
-    forwards = {place: name for place, name in network.forwards.items() if name != guest.name}
+    forwards = {endpoint: name for endpoint, name in network.forwards.items() if name != guest.name}
     host_address = sim.network.addresses[event.node]
     forwards |= {(address or host_address, port): guest.name for address, port in guest.published}
     carriers = {**network.carriers, guest.name: event.node}
@@ -156,6 +159,7 @@ def _attach_to_network(sim: Simulation, interface: NetworkInterface, main_addres
         candidates = (str(IPv4Address(number)) for number in range(int(last), int(first) - 1, -1))
         if host_address.permanent and (free := next((ip for ip in candidates if ip not in taken), None)):
             addresses.append(replace(host_address, ip=free))
+    # Keep the host's vendor prefix, and tell guests apart by the last two octets of their main address.
     mac = f"{interface.mac[:9]}fe:" + ":".join(f"{int(part):02x}" for part in main_address.split(".")[2:])
     return NetworkInterface(interface.name, mac, tuple(addresses))
 

@@ -21,7 +21,7 @@ def find_router_node(sim: Simulation, node: str) -> str:
     """Return the cluster node whose controller manages a node, or "" for a disconnected remote node."""
     stack = sim.stacks.get(node)
     if stack is not None and (stack.corosync is not None or stack.launcher is not None or stack.controller is not None):
-        return node
+        return node  # It runs a cluster daemon, so it is a cluster node.
     holders = []
     for name, other in sim.stacks.items():
         connection = other.controller.connections.get(node) if other.controller is not None else None

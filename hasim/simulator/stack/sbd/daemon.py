@@ -95,7 +95,7 @@ def start(sim: Simulation, event: ScheduledEvent[events.SbdStartDue]) -> None:
         return
     times = disks[0].times if disks else SbdTimeouts(watchdog=settings.timeout, msgwait=2 * settings.timeout)
     set_sbd(sim, node, times=times)
-    delay_ms = 1000 * times.msgwait if settings.delay is None else settings.delay
+    delay_ms = 1000 * times.msgwait if settings.delay is None else settings.delay  # None means "yes".
     sim.schedule(delay_ms, events.SbdSlotAllocationDue(sbd.pid), node)
 
 
@@ -110,7 +110,8 @@ def allocate_slots(sim: Simulation, event: ScheduledEvent[events.SbdSlotAllocati
         path: disk for path in sbd.settings.devices if (disk := find_usable_disk(sim, node, sbd, path)) is not None
     }
     slots = {path: disk.slot(name) for path, disk in disks.items()}
-    if sbd.settings.clean and any(slot is not None and slot.message not in (CLEAR, EXIT) for slot in slots.values()):
+    messages = (slot.message for slot in slots.values() if slot is not None)
+    if sbd.settings.clean and any(message not in (CLEAR, EXIT) for message in messages):
         exit_with_error(sim, node, FENCED_BEFORE, "warning")
         return
     for path, disk in disks.items():
@@ -141,7 +142,7 @@ def arm(sim: Simulation, node: str) -> bool:
         log(sim, node, f"Cannot open watchdog device '{path}': No such file or directory (2)", "error")
         exit_with_error(sim, node, "Not enough votes to proceed. Aborting start-up.")
         return False
-    # Resume feeding the watchdog that a killed sbd left open.
+    # Resume feeding the watchdog that a killed sbd left open. A reset by its orphaned watchers cannot be prevented.
     for event in sim.list_pending(events.SbdWatchdogExpired):
         if event.node == node and not event.data.watchers:
             sim.cancel(event.number)
@@ -171,8 +172,8 @@ def on_exit(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
     fed = sim.time if sbd.dormant else sbd.fed  # The skipped polls of a dormant sbd would have fed the watchdog.
     remaining_ms = 1000 * sbd.times.loop if sbd.settings.devices else max(0, fed + sbd.timeout - sim.time)
     booted = sim.machines[event.node].booted
-    watchers = bool(sbd.settings.devices)
-    sim.schedule(remaining_ms, events.SbdWatchdogExpired(booted=booted, why="killed", watchers=watchers), event.node)
+    has_disks = bool(sbd.settings.devices)
+    sim.schedule(remaining_ms, events.SbdWatchdogExpired(booted=booted, why="killed", watchers=has_disks), event.node)
 
 
 @on(ProcessEnded)

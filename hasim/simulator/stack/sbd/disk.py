@@ -71,8 +71,8 @@ class SbdDisk:
 
     def with_slot(self, slot: MessageSlot) -> SbdDisk:
         """Return a copy with the slot added or replaced."""
-        others = [other.node for other in self.slots]
-        if slot.node not in others:
+        owners = [other.node for other in self.slots]
+        if slot.node not in owners:
             return replace(self, slots=(*self.slots, slot))
         return replace(self, slots=tuple(slot if other.node == slot.node else other for other in self.slots))
 

@@ -122,13 +122,14 @@ def _check_health(sim: Simulation, node: str, sbd: SbdDaemon) -> None:
     healthy = {name for name, time in sbd.seen.items() if sim.time - time < REPORT_VALIDITY_MS}
     sbd = set_sbd(sim, node, seen={name: time if name in healthy else NEVER for name, time in sbd.seen.items()})
     feeding = _should_feed(sbd, healthy)
-    if feeding and not sbd.armed and _can_arm(sbd, healthy) and not arm(sim, node):
+    should_arm = feeding and not sbd.armed and _can_arm(sbd, healthy)
+    if should_arm and not arm(sim, node):
         return  # There is no watchdog, so sbd has exited.
     if PACEMAKER in healthy and CLUSTER in healthy:
         set_sbd(sim, node, cluster_seen=True)
     if feeding:
         _feed(sim, node, sbd, too_few_disks=bool(sbd.settings.devices) and not _has_enough_disks(sbd, healthy))
-    elif sbd.armed and not sbd.reset:
+    elif sbd.armed and not sbd.reset:  # No reset is scheduled yet.
         text = f"Latency: No liveness for {POLL_INTERVAL_MS // 1000}s (healthy servants: {len(healthy)})"
         log(sim, node, text, "warning")
         _stop_feeding(sim, node, sbd, _find_reset_reason(sim, node, sbd, healthy))
@@ -150,11 +151,11 @@ def _poll_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[SbdDaemo
         path: HealthStatus.GOOD if find_usable_disk(sim, node, sbd, path) else HealthStatus.BAD
         for path in sbd.settings.devices
     }
-    quorate = sbd.quorate
+    has_had_quorum = sbd.quorate
     if sbd.settings.pacemaker:
         reports[PACEMAKER], now_quorate = check_pacemaker(sim, node, sbd)
         reports[CLUSTER] = check_corosync(sim, node, sbd)
-        quorate = quorate or (now_quorate and reports[PACEMAKER] is HealthStatus.GOOD)
+        has_had_quorum = has_had_quorum or (now_quorate and reports[PACEMAKER] is HealthStatus.GOOD)
     seen = {}
     for name, report in reports.items():
         last_healthy = sbd.seen.get(name, NEVER)
@@ -166,7 +167,7 @@ def _poll_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> tuple[SbdDaemo
             last_healthy = max(last_healthy, sim.time - POLL_INTERVAL_MS)
         seen[name] = last_healthy
     both_nodes_seen = sbd.both_nodes_seen or len(list_protected_nodes(sim, node)) > 1
-    return set_sbd(sim, node, seen=seen, quorate=quorate, both_nodes_seen=both_nodes_seen), reports
+    return set_sbd(sim, node, seen=seen, quorate=has_had_quorum, both_nodes_seen=both_nodes_seen), reports
 
 
 def _should_feed(sbd: SbdDaemon, healthy: set[str]) -> bool:
@@ -220,12 +221,15 @@ def predict_reset(sim: Simulation, node: str) -> tuple[int, str] | None:
     if sbd is None or not sbd.armed:
         return None
     if _is_frozen(sim, node, sbd):
-        return (sim.time if sbd.dormant else sbd.fed) + sbd.timeout, "killed"
-    if sbd.settings.devices or not (sbd.cluster_seen and sbd.quorate) or corosync is None or corosync.quorate:
+        fed_at = sim.time if sbd.dormant else sbd.fed
+        return fed_at + sbd.timeout, "killed"
+    has_lost_quorum = sbd.cluster_seen and sbd.quorate and corosync is not None and not corosync.quorate
+    if sbd.settings.devices or not has_lost_quorum:
         return None
     # Without quorum, sbd feeds the watchdog until the last healthy Pacemaker report expires.
-    reported = sim.time if sbd.dormant else sbd.seen.get(PACEMAKER, NEVER)
-    return max(reported + REPORT_VALIDITY_MS - POLL_INTERVAL_MS, sbd.fed) + sbd.timeout, "quorum"
+    reported_at = sim.time if sbd.dormant else sbd.seen.get(PACEMAKER, NEVER)
+    last_feed_at = max(reported_at + REPORT_VALIDITY_MS - POLL_INTERVAL_MS, sbd.fed)
+    return last_feed_at + sbd.timeout, "quorum"
 
 
 def _find_reset_reason(sim: Simulation, node: str, sbd: SbdDaemon, healthy: set[str]) -> str:
@@ -277,6 +281,7 @@ def _process_messages(sim: Simulation, node: str, sbd: SbdDaemon) -> bool:
 
 
 def _self_fence(sim: Simulation, node: str, path: str, slot: MessageSlot) -> None:
+    """Power off or reset the node, as the message in its slot demands."""
     text = translate("event.panic.message", "en", node=node, message=slot.message, sender=slot.sender, disk=path)
     sim.record(PanicRecord(sim.time, node, text, message=slot.message, sender=slot.sender, disk=path))
     if slot.message == OFF:
@@ -288,9 +293,9 @@ def _self_fence(sim: Simulation, node: str, path: str, slot: MessageSlot) -> Non
 
 def _start_watchers(sim: Simulation, node: str, sbd: SbdDaemon) -> None:
     """Start a process for each watcher that is not running."""
-    names = {path: path for path in sbd.settings.devices} | {PACEMAKER: "Pacemaker", CLUSTER: "Cluster"}
+    titles = {path: path for path in sbd.settings.devices} | {PACEMAKER: "Pacemaker", CLUSTER: "Cluster"}
     running = {process.command for process in sim.machines[node].processes.list_children(sbd.pid)}
-    for watcher, title in names.items():
+    for watcher, title in titles.items():
         disk = find_usable_disk(sim, node, sbd, watcher) if watcher in sbd.settings.devices else None
         command_line = f"sbd: watcher: {title}"
         if disk is not None:

@@ -146,6 +146,7 @@ def unpack_cached(cib: Cib, now: int, timezone: str = "UTC") -> WorkingSet:
 
 @lru_cache(maxsize=64)
 def _build_status(key: _StatusKey) -> ClusterStatus:
+    """Summarize the unpacked CIB, merging the instances of a clone under the ID of their primitive."""
     cib = key.cib
     cluster = _unpack(key)
     dc = next((node.name for node in cluster.nodes if node.id == cib.root.get("dc-uuid")), None)
@@ -218,7 +219,8 @@ def read_fail_counts(world: World | Simulation) -> dict[tuple[str, str], int]:
         _, counts_by_resource = _read_transient_attributes(cib)
         for resource, counts in counts_by_resource.items():
             for node, count in counts.items():
-                if copies.get(node, fallback) is cib:
+                is_authoritative = copies.get(node, fallback) is cib
+                if is_authoritative:
                     fail_counts[resource, node] = count
     return fail_counts
 
@@ -280,6 +282,7 @@ def read_unique_instances(cib: Cib, now: int, timezone: str) -> dict[str, list[s
 
 
 def _list_running_nodes(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
+    """Return the machines that actually run a primitive or one of its globally unique `instances`."""
     names = read_agent_names(primitive)
     agent = find_agent(*names, world.stub_agents)
     if agent is None:

@@ -71,7 +71,8 @@ def poll(sim: Simulation, event: ScheduledEvent[events.ClientRequestDue]) -> Non
     last = event.data.last
     answer = _get_response(sim, _find_current_website(sim), last)
     # An address that has never responded is not in service yet, so this is not an outage.
-    new = answer if answer is not None and (last is not None or answer.seen == OK) else last
+    is_in_service = answer is not None and (last is not None or answer.seen == OK)
+    new = answer if is_in_service else last
     if new is not None and new != last:
         _record_response(sim, new)
     sim.schedule_dormant(
@@ -86,13 +87,13 @@ def _find_current_website(sim: Simulation) -> Website | None:
 
 def _get_response(sim: Simulation, website: Website | None, last: ClientResponse | None) -> ClientResponse | None:
     """Request the page. The client keeps its last address until the website's new address serves the page."""
-    retried = request_page(sim, last.address) if last is not None else None
-    if website is None or (retried and retried.address == website.address):
-        return retried
-    if retried and retried.seen == OK and retried.address in website.aliases:
-        return retried
-    response = request_page(sim, website.address)
-    return response if retried is None or response.seen == OK else retried
+    at_last_address = request_page(sim, last.address) if last is not None else None
+    if website is None or (at_last_address and at_last_address.address == website.address):
+        return at_last_address
+    if at_last_address and at_last_address.seen == OK and at_last_address.address in website.aliases:
+        return at_last_address
+    at_new_address = request_page(sim, website.address)
+    return at_new_address if at_last_address is None or at_new_address.seen == OK else at_last_address
 
 
 def find_last_response(sim: Simulation) -> ClientResponse | None:

@@ -97,6 +97,7 @@ class ServicePart:
     def list_unique_instances(self, machine: Machine) -> list[str]:
         """Return the IDs of the globally unique instances serving on the machine, if the agent distinguishes them."""
         primitive, *unique = self.instances
+        # An agent that also finds the resource under its plain ID does not tell the instances apart.
         if not unique or self._resolve(machine).is_serving(machine, primitive):
             return []
         return [parameters["#id"] for parameters in unique if self._resolve(machine).is_serving(machine, parameters)]
@@ -222,6 +223,7 @@ def _read_website(cib: Cib) -> Website | None:
         return None
     graph = _ColocationGraph(cib)
     candidates, free = _match_addresses(graph, types, addresses)
+    # Take the addresses of the most closely tied web server or, if there is no web server, the unclaimed ones.
     chosen = next(iter(candidates.values()), free)
     if not chosen:
         return None
@@ -229,7 +231,8 @@ def _read_website(cib: Cib) -> Website | None:
     address, *aliases = (read_parameters(primitives[name]).get("ip", "") for name in chosen)
     servers = tuple(name for name in candidates if address_id in candidates[name])
     services = tuple(dict.fromkeys(graph.top_level[name] for name in (*servers, address_id)))
-    is_certain = {name for found in candidates.values() for name in found} == {address_id}
+    possible_addresses = {name for found in candidates.values() for name in found}
+    is_certain = possible_addresses == {address_id}
     return Website(address, address_id, tuple(aliases), servers, services, is_certain) if address else None
 
 
@@ -254,10 +257,12 @@ def select_required_parts(
     servers = {name for name, part in installed.items() if is_server(part.instances[0]["#type"])}
     essential = servers | {name for name, part in installed.items() if part.kind is not ServicePartKind.PROGRAM}
     remaining = list(takewhile(enabled.__contains__, members))
-    required = remaining if servers and essential.issubset(remaining) else list(members)
+    works_without_rest = servers and essential.issubset(remaining)
+    required = remaining if works_without_rest else list(members)
     if any(name not in installed for name in required):
         return ()
     parts = tuple(installed[name] for name in required)
+    # Members without clients count only if the resource has no others.
     return tuple(part for part in parts if part.has_clients) or parts
 
 
@@ -272,15 +277,14 @@ def find_services(world: World) -> tuple[Service, ...]:
 
 def find_unserved(world: World) -> tuple[str, ...]:
     """Return the names of the configured services that are unavailable without having been stopped deliberately."""
-    cib, served = get_current_cib(world), {service.name for service in find_services(world)}
+    cib = get_current_cib(world)
     if cib is None:
         return ()
-    served |= find_stopped_ids(cib, int(world.now), world.timezone)
-    return tuple(
-        element.id
-        for element in cib.resources.children
-        if element.id not in served and _list_parts(world, element, cib)
-    )
+    served = {service.name for service in find_services(world)}
+    served_or_stopped = served | find_stopped_ids(cib, int(world.now), world.timezone)
+    down = (element for element in cib.resources.children if element.id not in served_or_stopped)
+    # A resource without parts that have clients, such as a fence device, is not a service.
+    return tuple(element.id for element in down if _list_client_parts(world, element, cib))
 
 
 def find_missing_members(world: World, services: Iterable[Service]) -> tuple[str, ...]:
@@ -297,13 +301,14 @@ def find_missing_members(world: World, services: Iterable[Service]) -> tuple[str
     missing: list[str] = []
     for element in (element for element in cib.resources.children if element.id in running):
         members = (primitive.id for primitive in element.walk() if primitive.tag == "primitive")
-        expected = set(takewhile(lambda name: name not in stopped, members)) - running[element.id]
-        missing += (part.id for part in _list_parts(world, element, cib) if part.id in expected)
+        expected = set(takewhile(lambda name: name not in stopped, members))
+        inactive = expected - running[element.id]
+        missing += (part.id for part in _list_client_parts(world, element, cib) if part.id in inactive)
     return tuple(missing)
 
 
 def find_stopped_ids(cib: Cib, now: int, timezone: str = "UTC") -> set[str]:
-    """Return the ids of the resources that are stopped by target-role."""
+    """Return the ids of the top-level resources that are stopped by target-role."""
     return {
         resource.configured_id
         for resource in unpack_cached(cib, now, timezone).resources
@@ -314,7 +319,7 @@ def find_stopped_ids(cib: Cib, now: int, timezone: str = "UTC") -> set[str]:
 def _build_service(world: World, element: Element, cib: Cib) -> Service | None:
     """Return the running parts of a top-level resource as a service, or None if no client could use it."""
     machines = [machine for machine in world.machines.values() if machine.on]
-    parts = [part for part in _list_parts(world, element, cib) if _is_running(part, machines)]
+    parts = [part for part in _list_client_parts(world, element, cib) if _is_running(part, machines)]
     web_hosts = [
         machine for machine in machines if any(part.is_web_server and part.is_running(machine) for part in parts)
     ]
@@ -322,9 +327,9 @@ def _build_service(world: World, element: Element, cib: Cib) -> Service | None:
     if not parts or is_firewalled:
         return None
     clone = element.tag in ("clone", "master", "bundle")
-    promoted = sum(any(part.is_promoted(machine) for part in parts) for machine in machines)
+    promoted_count = sum(any(part.is_promoted(machine) for part in parts) for machine in machines)
     clone_max = read_clone_max(element, cib, int(world.now), world.timezone)
-    return Service(element.id, tuple(parts), clone, promoted, clone_max)
+    return Service(element.id, tuple(parts), clone, promoted_count, clone_max)
 
 
 def read_clone_max(element: Element, cib: Cib, now: int, timezone: str) -> int | None:
@@ -339,7 +344,7 @@ def _is_running(part: ServicePart, machines: Collection[Machine]) -> bool:
     return any(part.is_running(machine) for machine in machines)
 
 
-def _list_parts(world: World, element: Element, cib: Cib) -> list[ServicePart]:
+def _list_client_parts(world: World, element: Element, cib: Cib) -> list[ServicePart]:
     """Return the primitives of a top-level resource that are installed and have clients."""
     inside = {primitive.id for primitive in element.walk() if primitive.tag == "primitive"}
     unique = read_unique_instances(cib, int(world.now), world.timezone)
@@ -366,8 +371,8 @@ def read_part(primitive: Element, stub_agents: Collection[str], instances: Itera
 def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind:
     if type_ in ADDRESS_AGENTS:
         return ServicePartKind.ADDRESS
-    shared = type_ == "Filesystem" and parameters.get("fstype") in CLUSTER_AWARE
-    if (type_ in STORAGE_AGENTS and not shared) or type_.lower().startswith(DATABASE_AGENT_PREFIXES):
+    allows_concurrent_mounts = type_ == "Filesystem" and parameters.get("fstype") in CLUSTER_AWARE
+    if (type_ in STORAGE_AGENTS and not allows_concurrent_mounts) or type_.lower().startswith(DATABASE_AGENT_PREFIXES):
         return ServicePartKind.DATA
     return ServicePartKind.PROGRAM
 
@@ -379,7 +384,7 @@ def is_server(type_: str) -> bool:
 
 def find_blocked_port(machine: Machine) -> str:
     """Return a port of the web servers if the firewall blocks them all (a proxy needs only one open), else ""."""
-    processes = machine.processes.by_pid.values() if machine.chains else ()
+    processes = machine.processes.by_pid.values() if machine.chains else ()  # Without chains, there is no firewall.
     sockets = (socket for process in processes if "server" in process.data for socket in process.data["server"].listen)
     ports = [f"{port}/tcp" for address, port in sockets if not address.startswith("127.")]
     return ports[0] if ports and all(machine.is_blocking(port, CLIENT_ADDRESS) for port in ports) else ""

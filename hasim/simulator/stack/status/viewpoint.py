@@ -38,15 +38,17 @@ def find_viewpoint(world: World | Simulation, seen_from: str | None = None) -> V
     copies = {node: cib for node in nodes if (cib := world.stacks[node].cib) and world.machines[node].on}
     rings = {node: corosync for node in copies if (corosync := world.stacks[node].corosync) is not None}
     links = world.network.links
-    is_damaged = any(link.unplugged or link.cuts or link.unreachable for link in links)
+    has_link_fault = any(link.unplugged or link.cuts or link.unreachable for link in links)
 
     def rank(node: str) -> tuple[bool, bool, int, int, bool, bool]:
+        """Return a key that is highest for the node whose CIB is most likely to be up to date."""
         quorate, size = (rings[node].quorate, len(rings[node].members)) if node in rings else (False, 0)
         # A node that was just cut off still has quorum, and a node that is joining still has an old CIB.
-        peers = sum(any(link.is_connected(node, peer) for link in links) for peer in copies) if is_damaged else 0
+        peers = sum(any(link.is_connected(node, peer) for link in links) for peer in copies) if has_link_fault else 0
         has_address = world.network.addresses.get(node) in world.machines[node].addresses
         is_current = "corosync" not in world.stacks[node].frozen  # A frozen Corosync keeps its last membership.
-        return is_current, quorate, size, peers, has_address, copies[node].root.get("have-quorum") == "1"
+        cib_has_quorum = copies[node].root.get("have-quorum") == "1"
+        return is_current, quorate, size, peers, has_address, cib_has_quorum
 
     node = seen_from or max(copies, key=rank, default="")
     if node not in copies:

@@ -51,7 +51,10 @@ class AgentNotice:
 def find_agent_notices(sim: Simulation, node: str, cib: Cib) -> dict[str, AgentNotice]:
     """Return the notices by primitive id, except for the stubs that an import has already reported."""
     notices = (
-        (primitive.id, _find_notice(sim, node, primitive, cib.resources) or _find_ignored(sim, node, primitive))
+        (
+            primitive.id,
+            _find_notice(sim, node, primitive, cib.resources) or _find_ignored_parameters(sim, node, primitive),
+        )
         for primitive in list_primitives(cib)
     )
     return {resource: notice for resource, notice in notices if notice is not None}
@@ -70,7 +73,7 @@ def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Elem
     """Return a notice if a resource's agent is a stub, or needs something that the session lacks."""
     standard, provider, type_ = read_agent_names(primitive)
     agent = format_agent_name(standard, provider, type_)
-    if agent in sim.stub_agents:
+    if agent in sim.stub_agents:  # The import has already reported it.
         return None
     if is_stub(agent) and not read_agent_script(sim.machines[node].files, provider, type_):
         return _make_stub_notice(agent)
@@ -90,7 +93,7 @@ def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Elem
     return None
 
 
-def _find_ignored(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+def _find_ignored_parameters(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
     """Return a notice about the parameters that change what the real agent does, but not what its model does."""
     standard, provider, type_ = read_agent_names(primitive)
     agent, parameters = format_agent_name(standard, provider, type_), read_parameters(primitive)
@@ -161,7 +164,8 @@ def _find_missing_ping_host(sim: Simulation, node: str, primitive: Element) -> A
     known = {*sim.network.hosts, *sim.machines, "127.0.0.1"}
     known.update(address for link in sim.network.links for address in link.addresses.values())
     for host in read_parameters(primitive).get("host_list", "").split():
-        if not known & {host, resolve(sim, node, host)} and not is_internet_host(sim, node, host):
+        known_names = known & {host, resolve(sim, node, host)}
+        if not known_names and not is_internet_host(sim, node, host):
             return AgentNotice("no-host", {"resource": primitive.id, "host": host, "gateway": sim.network.gateway})
     return None
 
@@ -174,6 +178,7 @@ def find_missing_hardware(resource: str, type_: str, call: FenceCall) -> AgentNo
     known = agent.list_addresses(call.sim)
     if not known or not address or resolve(call.sim, call.node, address) in known:
         return None
+    # The notice suggests a value for `power_switch`. A device for a single host implies one BMC per node.
     is_per_node = isinstance(agent, BmcAgent) and len(call.get_parameter("pcmk_host_list", "hostname").split()) == 1
     placeholders = ", ".join(f"<{name} BMC>" for name in call.sim.nodes)
     value = f"[{placeholders}]" if is_per_node else f'"{address}"'

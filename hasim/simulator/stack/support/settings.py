@@ -148,7 +148,7 @@ def find_unsimulated_settings(cib: Cib) -> dict[SettingUse, SettingSupport]:
     [('load-threshold=50%', 'MINOR')]
     """
     uses = _find_unsimulated(cib.configuration)
-    if uses and has_legacy_schema(cib):
+    if uses and has_legacy_schema(cib):  # An older schema makes default-resource-stickiness take effect.
         return {use: support for use, support in uses.items() if use.name != "default-resource-stickiness"}
     return uses
 

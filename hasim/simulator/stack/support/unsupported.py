@@ -34,17 +34,15 @@ def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] 
         else:
             is_unknown = agent is None
         if is_unknown and _is_installed(primitive, machine):
-            full = ":".join(name for name in names if name)
-            raise Unsupported(f"the resource agent {full} in a running cluster", "primitive", primitive.id)
+            agent_name = ":".join(name for name in names if name)
+            raise Unsupported(f"the resource agent {agent_name} in a running cluster", "primitive", primitive.id)
 
 
 def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
-    """Yield an error for each feature that the scheduler supports but the running cluster does not simulate."""
-    yield from _check_instance_count(cib)
+    """Yield an error for each feature that the scheduler supports but the running cluster does not simulate.
 
-
-def _check_instance_count(cib: Cib) -> Iterator[Unsupported]:
-    """Yield an error if there are so many instances that each scheduler run would take minutes."""
+    These are the instance counts at which each scheduler run would take minutes.
+    """
     for clone in (element for element in cib.resources.walk() if element.tag in ("clone", "master")):
         if _get_clone_max(cib, clone) > MAX_CLONE_INSTANCES:
             yield Unsupported(
@@ -65,7 +63,7 @@ def _count_guests(cib: Cib) -> int:
     guests = sum(element.tag == "nvpair" and element.get("name") == "remote-node" for element in cib.resources.walk())
     for bundle in cib.resources.all("bundle"):
         for container in bundle.children:
-            if container.get("image") is not None:
+            if container.get("image") is not None:  # Only the docker, podman or rkt child has an image.
                 replicas = container.get("replicas") or container.get("promoted-max") or ""
                 guests += int(replicas[:9]) if replicas.isdecimal() else 1
     return guests

@@ -137,15 +137,16 @@ class SapHana(HanaAgent):
         else:
             state = "SFAIL"
         self._publish(call, "sync_state", state)
-        score = SCORES[mode] if synced or mode == UNREGISTERED else DISCONNECTED_SCORE
+        is_disconnected = not synced and mode != UNREGISTERED
+        score = DISCONNECTED_SCORE if is_disconnected else SCORES[mode]
         attributes.update(call.sim, call.node, call.node, f"master-{call.request.resource}", score)
 
     def _is_in_sync(self, call: AgentCall) -> bool:
-        """Return whether the secondary is in sync, or was in sync when its primary was lost."""
+        """Update the lag marker, and return whether the secondary is in sync or was when its primary was lost."""
         lag_marker = f"{get_mode_path(call.parameters['SID'])}.behind"
-        primary = self._find_primary(call)
+        reachable_primary = self._find_primary(call)
         machine = call.machine
-        if primary and machine.find_file(lag_marker) is not None:
+        if reachable_primary and machine.find_file(lag_marker) is not None:
             call.set_machine(machine.without_file(lag_marker))
         has_primary_elsewhere = any(
             self._read_mode(call, node) == PRIMARY and self.is_running(other, call.parameters) and other.on
@@ -153,7 +154,7 @@ class SapHana(HanaAgent):
             if node != call.node
         )
         # A primary that runs out of reach takes writes that this node misses. The marker outlasts that primary.
-        if not primary and has_primary_elsewhere and machine.find_file(lag_marker) is None:
+        if not reachable_primary and has_primary_elsewhere and machine.find_file(lag_marker) is None:
             call.set_machine(machine.with_file(lag_marker, "", now=call.sim.now))
         return call.machine.find_file(lag_marker) is None
 

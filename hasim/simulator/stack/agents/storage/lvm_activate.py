@@ -73,6 +73,7 @@ class LvmActivate(ResourceAgent):
             group = lvm.get_group(call.sim, call.node, name, others=True)
         except lvm.LvmError:
             return ActionResult(ERROR, f"Volume group[{name}] doesn't exist, or not visible on this node!", CHECK_MS)
+        # An invalid mode matches only a group without a mode, and is then rejected by `_check_setup`.
         known_mode = wanted if wanted in ACCESS_MODES else ""
         # A group gets its tag only when it is activated, so that mode cannot be compared.
         if wanted != "tagging" and known_mode != self._detect_access_mode(group):
@@ -119,7 +120,7 @@ class LvmActivate(ResourceAgent):
             return ActionResult(OK, after=CHECK_MS)
         group = self._claim_group(call, group)
         shared = call.parameters.get("activation_mode") == "shared"
-        label = f"{group.name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else group.name
+        label = self._format_label(call, group.name)
         try:
             for volume in self._list_volumes(call, group):
                 lvm.activate(call.sim, call.node, group, volume, shared=shared)
@@ -127,11 +128,15 @@ class LvmActivate(ResourceAgent):
             return ActionResult(ERROR, f"{label}: failed to activate.", START_MS)
         return ActionResult(OK, after=START_MS)
 
+    def _format_label(self, call: AgentCall, group: str) -> str:
+        """Return the name of the managed volume or group for an exit reason."""
+        return f"{group}/{call.parameters['lvname']}" if call.parameters.get("lvname") else group
+
     def _list_volumes(self, call: AgentCall, group: VolumeGroup) -> list[str]:
         return [call.parameters["lvname"]] if call.parameters.get("lvname") else list(group.volumes)
 
     def _claim_group(self, call: AgentCall, group: VolumeGroup) -> VolumeGroup:
-        """Return the group with this machine as its owner, if the access mode has owners."""
+        """Set the group's system ID or tag, or start its lockspace, and return the updated group."""
         mode = call.parameters.get("vg_access_mode")
         changed = group
         if mode == "system_id":
@@ -152,7 +157,7 @@ class LvmActivate(ResourceAgent):
         group = next(
             (candidate for candidate in list_reachable_groups(call.sim, call.node) if candidate.name == name), None
         )
-        label = f"{name}/{call.parameters['lvname']}" if call.parameters.get("lvname") else name
+        label = self._format_label(call, name)
         if group is None or lvm.is_foreign(call.machine, group):
             return ActionResult(ERROR, f"{label}: failed to deactivate.", STOP_MS)
         try:

@@ -71,7 +71,7 @@ class Lvm(ResourceAgent):
             if problem := check_volume_list(call.machine, group, tag):
                 return ActionResult(ERROR, problem, CHECK_MS)
             call.sim.storage = call.sim.storage.with_group(replace(group, tags=frozenset({tag})))
-        if not group.lock_type:
+        if not group.lock_type:  # A group that uses lvmlockd stays inactive, so the start fails.
             for volume in group.volumes:
                 if tag or lvm.is_listed(call.machine, "volume_list", group, volume):
                     lvm.activate(call.sim, call.node, group, volume)

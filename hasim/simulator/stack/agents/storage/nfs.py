@@ -69,6 +69,7 @@ class NfsServer(ResourceAgent):
         return ActionResult(OK, after=CHECK_MS) if is_serving(call.machine) else ActionPending("look", POLL_INTERVAL_MS)
 
     def _mount_state_directory(self, call: AgentCall) -> None:
+        """Create the state files in ``nfs_shared_infodir``, if it is set, and bind it to the state directory."""
         folder = call.parameters.get("nfs_shared_infodir", "").rstrip("/")
         if folder and find_mount(call.machine, STATE_DIRECTORY) is None:
             machine = call.machine.with_file(f"{folder}/rmtab", "", now=call.sim.now)
@@ -107,7 +108,7 @@ class Exportfs(StateFileAgent):
     def _is_exported(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         known = {(entry.directory, entry.client) for entry in list_exports(machine)}
         client = parameters.get("clientspec", "")
-        return bool(known) and all((entry, client) in known for entry in self._list_directories(parameters))
+        return bool(known) and all((directory, client) in known for directory in self._list_directories(parameters))
 
     def check_paths(self, call: AgentCall) -> ActionResult | None:
         """Check that all paths exist."""
@@ -161,7 +162,7 @@ class Nfsnotify(StateFileAgent):
         return super().is_running(machine, parameters) and machine.is_active(LOCK_DAEMON)
 
     def monitor(self, call: AgentCall) -> ActionOutcome:
-        """Fail if the lock daemon has restarted since the clients were notified."""
+        """Fail if the clients were notified but the lock daemon is no longer running."""
         if not self._is_up(call):
             return ActionResult(NOT_RUNNING, after=CHECK_MS)
         if call.machine.is_active(LOCK_DAEMON):
