@@ -12,14 +12,6 @@ from hasim.simulator.tools.crm.command_tree import CommandLevel, CrmCommand
 from hasim.simulator.tools.crm.root_level import ROOT
 from hasim.simulator.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS, list_commands
 
-ARGUMENT_CHECKS_ONLY = (
-    "crm configure rsctest",
-    "crm configure validate-all",
-    "crm maintenance action",
-    "crm resource secret",
-)
-"""The commands that check their arguments and then report that they are not simulated."""
-
 
 def render_tools() -> Iterator[str]:
     """Yield an overview of the low-level tools, and the options of each."""
@@ -72,8 +64,7 @@ def _format_crm_row(command: CrmCommand, path: str) -> str:
     text = f"{_format_sentence(summary)} Usage: `{usage}`" if has_usage else _format_sentence(text)
     text = text.replace("|", "\\|")
     typed = f"{path} {command.usage}".rstrip().replace("|", "\\|")
-    is_simulated = command.simulated and path not in ARGUMENT_CHECKS_ONLY
-    return f"| `{typed}`{others} | {'yes' if is_simulated else '**no**'} | {text} |"
+    return f"| `{typed}`{others} | {'yes' if command.simulated else '**no**'} | {text} |"
 
 
 def render_pcs() -> Iterator[str]:

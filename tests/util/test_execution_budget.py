@@ -32,12 +32,8 @@ ENDLESS = [
     "printf '%.*f' 1000000000 1",
     "ping -c 100000000 node2",
     "sleep 300000000000",
-    "awk 'BEGIN { while (1) x = x \"a\" }'",
-    "awk 'BEGIN { for (;;); }'",
     "awk 'BEGIN { printf \"%1000000000d\", 1 }'",
     "echo | awk '{ $1000000000 = 1 }'",
-    "echo a | sed ':a; s/a/aa/g; ba'",
-    "echo a | sed ':a; ba'",
 ]
 DEEPLY_NESTED = [
     "f() { f; }; f",
@@ -110,6 +106,6 @@ def test_session_is_usable_after_infinite_kill_loop() -> None:
 
 def test_untrusted_session_over_budget_is_rejected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("hasim.replay.serialization._REPLAY_BUDGET_INPUTS", 3)
-    lines = ['{"hasim": 1, "scenario": "bare"}', *['{"at": "node1", "run": "awk \'BEGIN{for(;;);}\'"}'] * 9]
+    lines = ['{"hasim": 1, "scenario": "bare"}', *['{"at": "node1", "run": "while :; do :; done"}'] * 9]
     with pytest.raises(SessionError, match=r"line 4: the session is too large to simulate beyond this line"):
         Session.from_link(encode_link("\n".join(lines) + "\n"))

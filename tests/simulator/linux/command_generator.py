@@ -74,16 +74,16 @@ _GREP = _split_items(r"""
     a  node  e  ^1  [0-9]*  o$  .  error  two\|one  (a|o)  [[:digit:]]\+  n.  (.)\1  o+  t\?w  e{2}
 """)
 _SED = _split_items(r"""
-    s/a/X/  s/[0-9]*/N/g  2d  $d  1,2p  /o/d  s/\(.\)\(.\)/\2\1/  /a/,/t/d  s/o/&&/g  y/abc/xyz/  1!d  s/.*/"&"/
-    2q  s/a\|b/-/g  /^$/d  s/ \+/_/g  s/x*/-/g  $!N;s/\n/+/  G  1i\top  a end  2,$s/e/E/2  s/E/_/I  =
-    s/(a|o)+/<&>/g  n;d  0~2p  /two/{s/t/T/;p}  N;P;D  1~2d  s/./\U&/
+    s/a/X/  s/[0-9]*/N/g  2d  $d  1,2p  /o/d  s/\(.\)\(.\)/\2\1/  /a/,/t/d  s/o/&&/g  1!d  s/.*/"&"/
+    2q  s/a\|b/-/g  /^$/d  s/ \+/_/g  s/x*/-/g  1i\top  a end  2,$s/e/E/2  s/E/_/I  =
+    s/(a|o)+/<&>/g  n;d  /two/{s/t/T/;p}
 """)
 _AWK = _split_items(r"""
     {print $1}  {print $NF}  NR==2  /o/{print NR": "$0}  {s+=$1}END{print s}  BEGIN{print 1/4, 2^10, 7%3}
-    {gsub(/o/,"0");print}  {printf "%s-%d\n",$1,NR}  $1>2  {a[$1]++}END{for(k in a)n++;print n}
+    {gsub(/o/,"0");print}  {printf "%s-%d\n",$1,NR}  $1>2
     {print toupper(substr($1,1,2))}  !/a/  {$1="x";print}  NF>1{print $2,$1}
     {n=split($0,q,"[ :]+");print n,q[1]}  {if($1~/^[0-9]+$/)print "n";else print "t"}  NR==1,NR==2
-    {print index($0,"o"), match($0,/e+/), RSTART, RLENGTH}  BEGIN{while(i<3){i++;if(i==2)continue;print i}}
+    {print index($0,"o")}
     {sub(/a+/,"[&]")}1  BEGIN{print 10 < 9, "10" < "9", 1==1.0, 5 " items", 2^5000}
 """)
 _READERS = _split_items(r"""

@@ -71,6 +71,14 @@ def verify(shell: CrmShell, arguments: list[str]) -> bool:
 @resource.LEVEL.command("untrace", "[args ...]", help="stop tracing a resource agent", simulated=False)
 @corosync.LEVEL.command("add-node", "[args ...]", aliases=("add_node",), help="add a node entry", simulated=False)
 @corosync.LEVEL.command("del-node", "[args ...]", aliases=("del_node",), help="remove a node entry", simulated=False)
+@configure.LEVEL.command("filter", "[args ...]", help="edit statements with a program", simulated=False)
+@configure.LEVEL.command("schema", "[args ...]", help="show or change the schema", simulated=False)
+@configure.LEVEL.command("rsctest", "[args ...]", help="test resources outside the cluster's control", simulated=False)
+@configure.LEVEL.command(
+    "validate-all", "[args ...]", aliases=("validate_all",), help="validate a primitive's parameters", simulated=False
+)
+@maintenance.LEVEL.command("action", "[args ...]", help="run an agent action manually", simulated=False)
+@resource.LEVEL.command("secret", "[args ...]", help="store a parameter outside the CIB", simulated=False)
 def _do_nothing(shell: CrmShell, arguments: list[str]) -> None:
     """Serve as a placeholder for unsupported commands; never called."""
 

@@ -134,18 +134,14 @@ class CrmShell:
         if not self.context.dialect.has_crmsh_2:
             # In a running cluster, this value comes from hasim's import rather than from the user.
             if cib.root.get("validate-with") == "none" and not self.context.cluster.live:
-                self.report_missing_schema("none")
+                path = "/usr/share/pacemaker/none.rng"
+                self.console.error(f"Cannot read schema file '{path}': [Errno 2] No such file or directory: '{path}'")
             self._report_unrecognized(cib)
             presenter = self.make_formatter(self._draft)
             self.console.write_messages(presenter.messages)
             if presenter.fault:
                 self._draft = None
                 raise CommandError(presenter.fault)
-
-    def report_missing_schema(self, name: str) -> None:
-        """Print the error message for a nonexistent schema."""
-        path = f"/usr/share/pacemaker/{name}.rng"
-        self.console.error(f"Cannot read schema file '{path}': [Errno 2] No such file or directory: '{path}'")
 
     def _report_unrecognized(self, cib: Cib) -> None:
         for section in cib.configuration.children:

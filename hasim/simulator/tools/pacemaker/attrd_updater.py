@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from hasim.core.cib import Element
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.cib.duration import parse_duration
 from hasim.simulator.linux.programs.context import ProgramContext
@@ -63,5 +62,4 @@ def _query(context: ProgramContext, parsed: ParsedArgs, node: str | None) -> int
         return context.fail(f"attrd_updater: Could not query value of {name}: attribute does not exist", 105)
     for host, value in chosen.items():
         context.out(f'name="{name}" host="{host}" value="{value}"\n')
-        parsed.content.append(Element("attribute", {"name": name, "value": value, "host": host}))
     return 0

@@ -129,16 +129,12 @@ def _query(context: ProgramContext, cib: Cib, parsed: ParsedArgs) -> int:
             if result is None:
                 raise _make_request_error(context, "No such device or address", "cib_query")
             element = result
-        context.out(_serialize(context, _strip_children(element, parsed)))
+        context.out(_serialize(context, element))
         return 0
     matches = _select(cib, parsed)
     if not matches:
         raise _make_request_error(context, "No such device or address", "cib_query")
-    if "node-path" in parsed:
-        bare = "no-children" in parsed
-        context.out("".join(f"{match.element.id if bare else match.path}\n" for match in matches))
-        return 0
-    elements = [_strip_children(match.element, parsed) for match in matches]
+    elements = [match.element for match in matches]
     result = elements[0] if len(elements) == 1 else Element("xpath-query", {}, tuple(elements))
     context.out(_serialize(context, result))
     return 0
@@ -152,10 +148,6 @@ def _get_section(cib: Cib, scope: str) -> Element | None:
     if scope in ("configuration", "status"):
         return cib.root.first(scope)
     return cib.configuration.first(scope)
-
-
-def _strip_children(element: Element, parsed: ParsedArgs) -> Element:
-    return element.with_children(()) if "no-children" in parsed else element
 
 
 def _make_request_error(context: ProgramContext, reason: str, call: str) -> ToolError:

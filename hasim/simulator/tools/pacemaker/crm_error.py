@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 
-from hasim.core.cib import Element
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import load_codes
 from hasim.simulator.tools.common.options import ParsedArgs
@@ -23,12 +22,11 @@ def crm_error(context: ProgramContext, parsed: ParsedArgs) -> int:
     numbers = sorted(table) if listing else map(_parse_leading_int, parsed.words)
     for number in numbers:
         name, text = _describe_code(number, table, parsed)
-        named = {"name": name} if "name" in parsed else {}
-        parsed.content.append(Element("result-code", {"code": str(number), **named, "description": text}))
+        shows_name = "name" in parsed
         if listing:
-            context.out(f"{number:5d}: {name:<26}  {text}\n" if named else f"{number:5d}: {text}\n")
+            context.out(f"{number:5d}: {name:<26}  {text}\n" if shows_name else f"{number:5d}: {text}\n")
         else:
-            context.out(f"{name} - {text}\n" if named else f"{text}\n")
+            context.out(f"{name} - {text}\n" if shows_name else f"{text}\n")
     return 0
 
 

@@ -1,10 +1,9 @@
-"""`crmadmin`: shows the DC, the controller and pacemakerd states, and the node list."""
+"""`crmadmin`: shows the DC, the state of a controller, and the node list."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from hasim.core.cib import Element, Unsupported
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.model import NodeKind
 from hasim.simulator.linux.programs.context import ProgramContext
@@ -13,7 +12,7 @@ from hasim.simulator.tools.common.tool_spec import load_tool, tool_program
 from hasim.simulator.tools.common.working_set import unpack_working_set
 
 TOOL = load_tool("crmadmin")
-_COMMANDS = ("dc", "status", "nodes", "pacemakerd")
+_COMMANDS = ("dc", "status", "nodes")
 
 
 @tool_program(TOOL)
@@ -25,13 +24,13 @@ def crmadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
     try:
         return _run(context, commands[-1], parsed)
     except NotConnectedError:
-        return _report_not_connected(context, "launcher" if commands[-1] == "pacemakerd" else "controller")
+        return _report_not_connected(context)
 
 
-def _report_not_connected(context: ProgramContext, daemon: str) -> int:
+def _report_not_connected(context: ProgramContext) -> int:
     if context.dialect.uses_legacy_messages:
         return context.fail("Could not connect to CRMd: Transport endpoint is not connected", 1)
-    context.err(f"error: Could not connect to {daemon}: Connection refused\n")
+    context.err("error: Could not connect to controller: Connection refused\n")
     return context.fail("error: Command failed: Connection refused", 102)
 
 
@@ -39,32 +38,16 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if command == "dc":
         dc = context.cluster.designated_controller()
         context.out(f"{'' if 'quiet' in parsed else 'Designated Controller is: '}{dc or 'not yet elected'}\n")
-        parsed.content.append(Element("dc", {"node_name": dc}))
     elif command == "status":
         return _show_status(context, parsed)
-    elif command == "pacemakerd":
-        _show_pacemakerd(context, parsed)
     else:
         _show_nodes(context, parsed)
     return 0
 
 
-def _show_pacemakerd(context: ProgramContext, parsed: ParsedArgs) -> None:
-    launcher = context.cluster.launcher()
-    if launcher is None:
-        raise Unsupported("crmadmin --pacemakerd on a Pacemaker Remote node")
-    date = context.format_iso_date(launcher.checked)
-    state = "shutting_down" if "shutting down" in launcher.state else "running"
-    line = f"Status of pacemakerd: '{launcher.state}' (last updated {date})"
-    context.out(f"{state if 'quiet' in parsed else line}\n")
-    attributes = {"sys_from": "pacemakerd", "state": state, "last_updated": date}
-    parsed.content.append(Element("pacemakerd", attributes))
-
-
 def _show_status(context: ProgramContext, parsed: ParsedArgs) -> int:
     node = parsed.get("status")
     state = context.cluster.controller_state(node)
-    parsed.content.append(Element("crmd", {"node_name": node, "state": state, "result": "ok"}))
     if "quiet" in parsed:
         context.out(f"{state}\n")
     elif context.dialect.uses_legacy_messages:
@@ -78,16 +61,12 @@ def _show_nodes(context: ProgramContext, parsed: ParsedArgs) -> None:
     wanted = (parsed.get("nodes") or "all").split(",")
     selected = [node for node in _list_nodes(context) if "all" in wanted or node[0] in wanted]
     for kind, name, id in selected:
-        if "bash" in parsed:
-            context.out(f"export {name}={id}\n")
-        elif "quiet" in parsed:
+        if "quiet" in parsed:
             context.out(f"{name}\n")
         else:
             context.out(f"{kind} node: {name} ({id})\n")
     if not selected:
         context.out("No nodes configured\n")
-    nodes = (Element("node", {"type": kind, "name": name, "id": id}) for kind, name, id in selected)
-    parsed.content.append(Element("nodes", {}, tuple(nodes)))
 
 
 def _list_nodes(context: ProgramContext) -> Iterator[tuple[str, str, str]]:

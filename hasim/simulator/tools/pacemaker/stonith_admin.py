@@ -181,20 +181,18 @@ def _show_history(context: ProgramContext, access: FencerClient, parsed: ParsedA
 
 def _show_last(context: ProgramContext, access: FencerClient, parsed: ParsedArgs) -> int:
     name = parsed.get("last")
-    if "as-node-id" in parsed:
-        name = next((member.name for member in context.cluster.members() if str(member.node_id) == name), name)
     done = [
         operation
         for operation in access.fence_history(name)
         if operation.phase is FencePhase.DONE and operation.action != "on"
     ]
     if not done:
-        context.out(f"Node {parsed.get('last')} has never been fenced\n")
+        context.out(f"Node {name} has never been fenced\n")
     else:
         moment = context.format_ctime(access.sim.start + done[0].completed / 1000)
-        context.out(f"Node {parsed.get('last')} last fenced at: {moment}\n")
+        context.out(f"Node {name} last fenced at: {moment}\n")
         date = get_fencing_history(context, full=True).date(done[0])
-        parsed.content.append(Element("last-fenced", {"target": parsed.get("last"), "when": date}))
+        parsed.content.append(Element("last-fenced", {"target": name, "when": date}))
     return 0
 
 

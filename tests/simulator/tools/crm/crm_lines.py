@@ -18,7 +18,6 @@ EXCLUDED_CASES = {
     "configure primitive ... op monitor interval": "ends with a fault of its own (TypeError)",
     "cd to a level that is none": "names the level by an address in its memory",
     "node server NODE": "finds none of the nodes that are named",
-    "maintenance action behind maintenance on or off": "still sees the configuration from before, in the same run",
     "rsc_defaults rule ... typed again": "takes the rule for the same where pairs stand before it, else for another one",
     "ls": "leaves out no name but breaks rows where they do not divide by three",
     "resource cleanup and refresh": "crm_resource ends with a segmentation fault on a file without status",
@@ -108,8 +107,6 @@ maintenance off
 maintenance on e
 maintenance off e
 maintenance on nosuch
-maintenance action nosuch start
-maintenance action cc start
 corosync show
 corosync get totem.token
 corosync set totem.token 1
@@ -127,24 +124,17 @@ ra info
 ra info nosuch lsb
 ra validate nosuch
 ra classes foo
-configure validate-all nosuch
-configure validate-all g
 configure get_property
 configure get_property nosuch
 configure get_property no-quorum-policy stonith-enabled
 configure get-property -t no-quorum-policy nosuch stonith-enabled
 configure ptest nograph foo
-configure schema pacemaker-3.9
-configure schema pacemaker-3.7
-configure schema nosuch
-configure schema
 configure upgrade
 configure upgrade foo
 configure upgrade force
 configure edit
 configure edit a
 configure refresh
-configure rsctest nosuch
 cd
 cd configure
 cd ..
@@ -257,13 +247,6 @@ resource meta cs set notify true
 resource utilization a set cpu 4
 resource utilization a show cpu
 resource utilization a delete cpu
-resource secret a set passwd x
-resource secret a show passwd
-resource secret a stash passwd
-resource secret a unstash passwd
-resource secret a check passwd
-resource secret a delete passwd
-resource secret a foo passwd
 resource operations
 resource operations a
 resource operations a node1

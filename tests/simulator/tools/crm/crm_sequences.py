@@ -245,7 +245,6 @@ configure get_property -t stonith-enabled
 configure edit
 configure erase foo
 configure erase nodes
-configure schema
 configure refresh
 configure foo
 configure p

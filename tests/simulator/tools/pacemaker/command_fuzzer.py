@@ -93,7 +93,7 @@ class _CommandLineFuzzer:
         ends = f'first="vip" then="{id}" kind="{self.one(("Optional", "Mandatory", "Never"))}"'
         return "cibadmin " + self.one(
             (
-                f"-Q -A \"//*[@id='{id}']\"{self.maybe(0.3, '-e')}{self.maybe(0.2, '-n')}",
+                f"-Q -A \"//*[@id='{id}']\"",
                 f"-D -A \"//*[@id='{id}']\"",
                 f"-D -X '<{tag} id=\"{id}\"/>'",
                 f'-C -o constraints -X \'<rsc_location id="l{number}" rsc="{id}" node="node1" score="{score}"/>\'',

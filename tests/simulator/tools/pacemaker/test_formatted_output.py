@@ -28,8 +28,7 @@ FENCING = (
 )
 LINES = (
     *("crm_attribute -n default_ping_set -l reboot -N node1 -G", "crm_attribute -n nosuch -G"),
-    *("crmadmin -D", "crmadmin -S node1", "crmadmin -P", "crm_verify -L", "crm_error -l -X", "crm_mon -1A"),
-    *("attrd_updater -n default_ping_set -Q -A", "attrd_updater -n default_ping_set -U 5"),
+    *("crm_verify -L", "crm_mon -1A"),
 )
 
 
@@ -53,7 +52,6 @@ def collect_xml_output(session: Session, *lines: str) -> list[str]:
 @pytest.mark.differential
 @pytest.mark.parametrize(("make", "lines"), [(lambda: Session("tutorial"), LINES), (create_fenced_cluster, FENCING)])
 def test_xml_output_conforms_to_schema(make: Callable[[], Session], lines: tuple[str, ...]) -> None:
-    """crmadmin -N is exempt, because the real tool violates the schema too."""
     errors = validate_documents(collect_xml_output(make(), *lines))
     assert [(line, fault) for line, fault in zip(lines, errors, strict=True) if fault] == []
 
@@ -69,13 +67,3 @@ def test_fencing_history_xml_lists_events_and_devices() -> None:
     assert 'origin="node1" status="success" delegate="node1" completed="2026-11-23 02:00:' in past
     assert '<last-fenced target="node2" when="2026-11-23 02:00:' in last
     assert '<item name="device">apc</item>' in devices
-
-
-def test_daemon_queries_support_xml_output() -> None:
-    session = Session("tutorial", start="2026-11-23T02:00:00+00:00")
-    dc, state, launcher = collect_xml_output(session, "crmadmin -D", "crmadmin -S node1", "crmadmin -P")
-    assert '<dc node_name="node1"/>' in dc
-    assert '<crmd node_name="node1" state="S_IDLE" result="ok"/>' in state
-    assert '<pacemakerd sys_from="pacemakerd" state="running" last_updated="2026-11-23 0' in launcher
-    (values,) = collect_xml_output(session, "attrd_updater -n default_ping_set -Q -A")
-    assert '<attribute name="default_ping_set" value="1000" host="node1"/>' in values

@@ -80,7 +80,6 @@ def test_credentials_are_read_from_stdin(servers: Session) -> None:
     assert "a cell cannot answer prompts" in run_command(servers, "pcs host auth ash elm")
     assert run_command(servers, r"printf 'hacluster\nacorn\n' | pcs host auth oak") == "oak: Authorized\n"
     run_command(servers, r"printf 'hacluster\nwrong\n' | pcs host auth oak", status=1)
-    assert run_command(servers, "pcs client local-auth -u hacluster -p acorn") == "localhost: Authorized\n"
 
 
 @pytest.mark.parametrize(("typed", "answer"), [("acorn", "elm: Authorized"), ("walnut", "password is incorrect")])
@@ -117,9 +116,8 @@ def test_remote_commands_require_pcsd_but_not_ssh(pcs_cluster: Session) -> None:
     run_command(pcs_cluster, "pcs cluster stop")
 
 
-@pytest.mark.parametrize("line", ["pcs host deauth elm", "ssh elm pcs pcsd deauth"])
-def test_deauth_requires_new_authentication(pcs_cluster: Session, line: str) -> None:
-    run_command(pcs_cluster, line)
+def test_deauth_requires_new_authentication(pcs_cluster: Session) -> None:
+    run_command(pcs_cluster, "pcs host deauth elm")
     assert "elm: Unable to authenticate" in run_command(pcs_cluster, "pcs pcsd status", status=2)
     assert "Nodes to authorize: elm" in run_command(pcs_cluster, "pcs cluster auth -u hacluster -p acorn")
     run_command(pcs_cluster, "pcs pcsd status")

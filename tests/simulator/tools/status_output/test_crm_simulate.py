@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import os
-import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
-from hasim.cli import main
 from hasim.core.cib import Cib
 from hasim.simulator.tools.common.options import UsageError, parse_args
 from hasim.simulator.tools.pacemaker.crm_simulate.options import TOOL, SimulateOptions
@@ -162,18 +160,3 @@ def test_actions_match_real_cluster_recordings(case: Path) -> None:
     expected = [" ".join(line.split()) for line in recorded if line.strip().startswith(words)]
     lines = (line.strip().removeprefix("* ") for line in simulate("-x", str(case), "-S").splitlines())
     assert [" ".join(line.split()) for line in lines if line.startswith(words)] == expected
-
-
-def test_profile_reports_time_per_file(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    for name in ("b.xml", "a.xml"):
-        (tmp_path / name).write_text(Path(CASE).read_text(encoding="utf-8"), encoding="utf-8")
-    (tmp_path / "bundle.xml").write_text(
-        "<cib><configuration><resources><bundle id='web'/></resources></configuration></cib>"
-    )
-    status = main(["crm_simulate", "-P", str(tmp_path), "-N", "2"])
-    lines = capsys.readouterr().out.splitlines()
-    assert lines[0] == "Timings:"
-    assert [re.sub(r"\d+\.\d\d", "S", line) for line in lines[1:3]] == [
-        f"  * Testing {tmp_path}/{name} ... S secs" for name in ("a.xml", "b.xml")
-    ]
-    assert status in (0, 3)

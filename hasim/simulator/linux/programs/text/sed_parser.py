@@ -18,15 +18,11 @@ class SedError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class SedAddress:
-    """A sed address: a line number, the last line, or a pattern. A pattern of None reuses the last pattern.
-
-    With ``step``, the address matches every step-th line starting at ``line``.
-    """
+    """A sed address: a line number, the last line, or a pattern. A pattern of None reuses the last pattern."""
 
     line: int = 0
     last: bool = False
     pattern: PosixRegex | None = None
-    step: int = 0
 
 
 @dataclass(slots=True)
@@ -34,7 +30,7 @@ class SedCommand:
     """A sed command with its addresses, arguments, and runtime range state.
 
     ``first`` and ``until`` are the addresses. ``count`` is the number in ``,+N`` or the exit status of ``q``. ``text``
-    is a label, the text for ``a``, ``i`` or ``c``, or the file name for ``r``, ``w`` or ``s///w``. ``active``,
+    is the text for ``a``, ``i`` or ``c``, or the file name for ``r``. ``active``,
     ``begun`` and ``end_line`` track whether the current line is in the range.
     """
 
@@ -48,7 +44,6 @@ class SedCommand:
     replacement: tuple[str | int, ...] = ()
     flags: str = ""
     occurrence: int = 1
-    table: dict[int, str] = field(default_factory=dict)
     body: list[SedCommand] = field(default_factory=list)
     active: bool = False
     begun: bool = False
@@ -135,8 +130,7 @@ class _Reader:
         if is_number(char):
             line = self._parse_number()
             if self._peek() == "~":
-                self.place += 1
-                return SedAddress(line, step=self._parse_number())
+                raise Unsupported("sed's address FIRST~STEP")
             return SedAddress(line)
         if char == "$":
             self.place += 1
@@ -183,27 +177,22 @@ class _Reader:
         name = command.name
         if name == "s":
             self._parse_substitution(command)
-        elif name == "y":
-            self._parse_transliteration(command)
         elif name in ("a", "i", "c"):
             command.text = self._read_inserted_text()
             return
         elif name == "{":
             command.body = self.block(True)
-        elif name in ("r", "w"):
+        elif name == "r":
             command.text = self._read_file_name()
             return
-        elif name in (":", "b", "t", "T"):
-            command.text = self._read_label(name)
-            return
-        elif name in ("q", "Q"):
+        elif name == "q":
             self._skip(" \t")
             command.count = self._parse_number() if is_number(self._peek()) else 0
         elif name == "":
             raise self.fault("missing command")
-        elif name in "eFRvWz":
+        elif name in ":bDeFgGhHlNPQRtTvwWxyz":
             raise Unsupported(f"sed's command {name}")
-        elif name not in "dDpPnNhHgGx=l":
+        elif name not in "dpn=":
             raise self.fault(f"unknown command: `{name}'")
         self._parse_end_of_command()
 
@@ -215,16 +204,6 @@ class _Reader:
             raise self.fault("missing filename in r/R/w/W commands")
         self.place += len(name)
         return name
-
-    def _read_label(self, name: str) -> str:
-        """Read the name of a label, up to a space, semicolon or closing brace."""
-        self._skip(" \t")
-        match = re.compile(r"[^\s;}]*").match(self.text, self.place)
-        label = match.group() if match else ""
-        self.place += len(label)
-        if name == ":" and not label:
-            raise self.fault('":" lacks a label')
-        return label
 
     def _parse_end_of_command(self) -> None:
         self._skip(" \t")
@@ -256,12 +235,9 @@ class _Reader:
         return result + "\n"
 
     def _decode_escape(self) -> str:
-        """Decode a GNU sed escape in inserted text, leaving the position at its last character."""
-        number = re.compile(r"x([0-9A-Fa-f]{1,2})|d(\d{1,3})|o([0-7]{1,3})").match(self.text, self.place)
-        if number:
-            self.place = number.end() - 1
-            digits = next(group for group in number.groups() if group)
-            return chr(int(digits, {"x": 16, "d": 10, "o": 8}[number[0][0]]) % 256)
+        """Decode the character after a backslash in inserted text."""
+        if re.match(r"x[0-9A-Fa-f]|d\d|o[0-7]", self.text[self.place : self.place + 2]):
+            raise Unsupported("numeric escapes in sed")
         char = self.text[self.place]
         return {"a": "\a", "f": "\f", "n": "\n", "r": "\r", "t": "\t", "v": "\v"}.get(char, char)
 
@@ -277,10 +253,8 @@ class _Reader:
         self.place += len(command.flags)
         number = re.search(r"\d+", command.flags)
         command.occurrence = int(number.group()) if number else 1
-        if strange := set(command.flags) & set("eMm"):
+        if strange := set(command.flags) & set("eMmw"):
             raise Unsupported(f"the flag {min(strange)} of sed's command s")
-        if "w" in command.flags:
-            command.text = self._read_file_name()
         command.pattern = self._parse_regex(pattern, "I" in command.flags or "i" in command.flags)
         command.replacement = _parse_replacement(replacement)
         if self._peek() not in ("", ";", "\n", "}", " ", "\t", "#"):
@@ -291,21 +265,9 @@ class _Reader:
             if isinstance(piece, int) and piece > groups:
                 raise self.fault(f"invalid reference \\{piece} on `s' command's RHS")
 
-    def _parse_transliteration(self, command: SedCommand) -> None:
-        delimiter = self._peek()
-        self.place += 1
-        first = self._read_until(delimiter, "unterminated `y' command")
-        second = self._read_until(delimiter, "unterminated `y' command")
-        if len(first) != len(second):
-            raise self.fault("strings for `y' command are different lengths")
-        command.table = {ord(old): new for old, new in zip(first, second, strict=True)}
-
 
 def _parse_replacement(text: str) -> tuple[str | int, ...]:
-    r"""Parse the replacement of ``s`` into strings and group numbers (0 for ``&``).
-
-    The escapes \U, \L, \E, \u and \l are kept as separate strings.
-    """
+    """Parse the replacement of ``s`` into strings and group numbers (0 for ``&``)."""
     pieces: list[str | int] = []
     position, plain = 0, ""
     while position < len(text):
@@ -319,10 +281,8 @@ def _parse_replacement(text: str) -> tuple[str | int, ...]:
         elif char == "\\" and position + 1 < len(text):
             following = text[position + 1]
             if following in "ULEul":
-                pieces += [plain, "\\" + following] if plain else ["\\" + following]
-                plain = ""
-            else:
-                plain += {"n": "\n", "t": "\t"}.get(following, following)
+                raise Unsupported("case conversion in sed")
+            plain += {"n": "\n", "t": "\t"}.get(following, following)
             position += 2
         else:
             plain += char

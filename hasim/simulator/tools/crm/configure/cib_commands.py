@@ -1,40 +1,11 @@
-"""``crm configure`` commands for the whole CIB: schema, upgrade, and simulation."""
+"""``crm configure`` commands for the whole CIB: upgrade and simulation."""
 
 from __future__ import annotations
 
-from hasim.core.cib import Unsupported
 from hasim.simulator.tools.crm.arguments import parse_simulation_options
 from hasim.simulator.tools.crm.command_tree import CommandError
 from hasim.simulator.tools.crm.configure.level import LEVEL
-from hasim.simulator.tools.crm.language.schema import SCHEMAS, CibSchema
-from hasim.simulator.tools.crm.language.validation import expand_template
 from hasim.simulator.tools.crm.shell import CrmShell
-
-
-@LEVEL.command("schema", "[schema_st]")
-def show_or_set_schema(shell: CrmShell, arguments: list[str]) -> bool:
-    """Show or change the schema."""
-    draft = shell.require_draft()
-    name = draft.cib.root.get("validate-with") or ""
-    if not arguments:
-        shell.console.out(name)
-        return True
-    wanted = arguments[0]
-    if wanted == name:
-        shell.console.info(f"already using schema {name}")
-        return True
-    if wanted not in SCHEMAS:
-        shell.report_missing_schema(wanted)
-        shell.console.error(f"schema {wanted} does not exist")
-        return False
-    unsupported = [item for item in draft.inventory.items if not CibSchema(wanted).has_tag(item.kind.tag)]
-    for item in unsupported:
-        shell.console.error(f"Element '{item.element.tag}' is not supported by the RNG schema {wanted}")
-    if unsupported:
-        shell.console.error(f"Schema {wanted} conflicts with current configuration")
-    else:
-        draft.cib = draft.cib.with_root_attributes({"validate-with": wanted})
-    return True
 
 
 @LEVEL.command("upgrade", "[force]")
@@ -64,34 +35,3 @@ def simulate(shell: CrmShell, arguments: list[str]) -> bool:
     if text or error:
         shell.console.out((error + text).strip())
     return True
-
-
-@LEVEL.command("validate-all", "rsc", aliases=("validate_all",))
-def validate_all(shell: CrmShell, arguments: list[str]) -> bool:
-    """Validate a primitive's parameters with its agent."""
-    name = arguments[0]
-    draft = shell.require_draft()
-    item = draft.inventory.find(name)
-    if item is None:
-        raise CommandError(f"Not found: {name}")
-    if item.kind.keyword != "primitive":
-        raise CommandError(f"Not a primitive: {name}")
-    expanded = expand_template(draft, item.element)
-    if expanded is None:
-        raise CommandError(f"No resource template {item.element.get('template')} for {name}")
-    raise Unsupported("crm configure validate-all", "primitive", name)
-
-
-@LEVEL.command("rsctest", "[args ...]")
-def test_resources(shell: CrmShell, arguments: list[str]) -> bool:
-    """test resources by starting and stopping them outside the cluster's control"""
-    inventory = shell.require_draft().inventory
-    missing = [argument for argument in arguments if inventory.find(argument) is None]
-    for name in missing:
-        shell.console.error(f"element {name} does not exist")
-    if missing:
-        return False
-    if not arguments:
-        shell.console.error("specify at least one resource")
-        return False
-    raise Unsupported("crm configure rsctest")

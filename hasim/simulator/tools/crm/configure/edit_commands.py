@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from hasim.core.cib import Element, Unsupported
-from hasim.simulator.linux.programs.registry import lookup
+from hasim.core.cib import Element
 from hasim.simulator.tools.crm.command_tree import CommandError
-from hasim.simulator.tools.crm.configure import selection
 from hasim.simulator.tools.crm.configure.level import LEVEL
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib
 from hasim.simulator.tools.crm.language.load import replace_objects
@@ -106,27 +104,3 @@ def _find_value_owner(item: CibObject, parts: list[str], path: str) -> tuple[Ele
     if not exact:
         raise CommandError(f'Operation "{parts[1]}" interval "{parts[2]}" not found for resource {parts[0]}')
     return exact[0], name
-
-
-@LEVEL.command("filter", "filterprog [args ...]")
-def filter_text(shell: CrmShell, arguments: list[str]) -> bool:
-    """Edit statements by piping them through a program: ``filter PROGRAM [ID...]``."""
-    program, *chosen = arguments
-    draft = shell.require_draft()
-    text, succeeded = selection.format_selection(shell, draft, chosen, ())
-    if not succeeded:
-        return False
-    words = [word.text for word in tokenize(program)]
-    executable = lookup(words[0]) if words else None
-    if executable is None or (chosen and chosen[0] == "xml"):
-        raise Unsupported(f"crm configure filter {program}")
-    items = selection.select_objects(draft.inventory, chosen, draft)
-    context, out, err = shell.context.capture_output()
-    context.stdin = text + "\n"
-    code = executable(context, words[1:])
-    shell.context.err("".join(err))
-    if code != 0:
-        return False
-    succeeded = replace_objects(draft, items, "".join(out))
-    shell.flush_messages(draft.messages)
-    return succeeded

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import re
 
-from hasim.core.cib import Unsupported
 from hasim.core.failcount import format_name
 from hasim.simulator.tools.crm.arguments import (
-    find_usage_error,
     get_node_id,
     is_known_node,
     manage_attribute,
-    report_usage_error,
     validate_names,
 )
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel, Function
@@ -333,15 +330,3 @@ def _select_failcounts(matches: list[re.Match[str]], values: list[str]) -> re.Ma
         "Usage: failcount <rsc> set <node> <value> [operation] [interval]\n"
         f"Should specify (operation, interval) between {[(match[1], match[2][:-3]) for match in matches]}"
     )
-
-
-@LEVEL.command("secret", "rsc cmd param [value]")
-def manage_secret(shell: CrmShell, arguments: list[str]) -> bool:
-    """Store a parameter outside the CIB: ``secret RESOURCE {set|stash|unstash|delete|show|check} PARAMETER``."""
-    problem = find_usage_error(arguments, ("set", "delete", "show", "stash", "unstash", "check"))
-    if problem:
-        return report_usage_error(shell, "secret", arguments, problem)
-    if shell.context.cluster.live:
-        raise Unsupported("crm resource secret")
-    shell.console.out("ERROR: pacemaker not running? cibsecret needs pacemaker")
-    return False

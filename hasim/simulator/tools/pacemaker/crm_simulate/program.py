@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from hasim.core.cib import Cib, CibError, Unsupported
+from hasim.core.cib import Cib, CibError
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.cib.dates import parse_date
 from hasim.core.cib.schema.enumerations import find_invalid_values
@@ -32,7 +32,7 @@ from hasim.simulator.tools.pacemaker.crm_simulate import text_output
 from hasim.simulator.tools.pacemaker.crm_simulate.graph_output import render_transition_dot, render_transition_xml
 from hasim.simulator.tools.pacemaker.crm_simulate.options import TOOL, SimulateOptions
 
-_ERROR, _UNIMPLEMENTED, _USAGE, _NO_INPUT, _UNREADABLE, _NOT_FOUND = 1, 3, 64, 66, 78, 105
+_ERROR, _NO_INPUT, _UNREADABLE, _NOT_FOUND = 1, 66, 78, 105
 # The Unix times of the start of year 1 and the end of year 9999
 _FIRST_SECOND, _LAST_SECOND = -62_135_596_800, 253_402_300_799
 
@@ -44,13 +44,7 @@ def crm_simulate(context: ProgramContext, parsed: ParsedArgs) -> int:
     The exit status is 1 for an incomplete transition, 66 for missing input, 78 for invalid input, and 105 for an
     unknown node.
     """
-    return _run(context, SimulateOptions.from_parsed(parsed))
-
-
-def _run(context: ProgramContext, options: SimulateOptions) -> int:
-    profile = options.get_last("profile")
-    if profile is not None:
-        return _profile(context, options, profile)
+    options = SimulateOptions.from_parsed(parsed)
     try:
         cib = _read(context, options)
     except FileNotFoundError as error:
@@ -73,32 +67,6 @@ def _read(context: ProgramContext, options: SimulateOptions) -> Cib:
         except FileNotFoundError:
             raise FileNotFoundError(path) from None
     return context.cluster.query() if options.source == "live-check" else Cib.parse(context.stdin)
-
-
-def _profile(context: ProgramContext, options: SimulateOptions, folder: str) -> int:
-    """Run the scheduler `--repeat` times on each XML file in a directory, and print the elapsed times."""
-    path = context.resolve_path(folder)
-    if not context.files.is_dir(path):
-        return context.fail(f"crm_simulate: Could not read {folder}", _NO_INPUT)
-    repeats = max(1, parse_integer(options.get_last("repeat")) or 1)
-    status = 0
-    context.out("Timings:\n")
-    for name in context.files.listdir(path):
-        if not name.endswith(".xml"):
-            continue
-        context.out(f"  * Testing {folder.rstrip('/')}/{name} ...")
-        simulation = _Simulation(context, options, Cib.parse(context.files.read(f"{path}/{name}")))
-        begin = context.now
-        try:
-            for _ in range(repeats):
-                decide(simulation.unpack(simulation.cib))
-        except Unsupported as refusal:  # Continue with the other files.
-            context.out(" not simulated by hasim\n")
-            status = context.fail(f"crm_simulate: {name}: {refusal}", _UNIMPLEMENTED)
-            continue
-        duration = context.now - begin
-        context.out(f" {duration:.2f} secs\n")
-    return status
 
 
 @dataclass(slots=True)

@@ -132,7 +132,8 @@ def _read_credentials(run: Invocation) -> tuple[str, str | None]:
 def deauth(run: Invocation, words: list[str]) -> None:
     """Delete the tokens of these hosts, or of all hosts, on all nodes of the cluster."""
     run.require_node()
-    _require_daemon(run, "host deauth")
+    if get_simulation(run).world.has_implicit_pcsd:
+        raise Unsupported("pcs host deauth in a prebuilt scenario, where all hosts are authenticated (use 'bare')")
     known = get_known_hosts(run)
     if missing := set(words) - set(known):
         raise PcsError(f"Following hosts were not found: {format_quoted_list(missing)}")
@@ -140,23 +141,6 @@ def deauth(run: Invocation, words: list[str]) -> None:
     pcsd_client.send_known_hosts(run, _list_known_nodes(run), removed)
     kept = {name: host for name, host in known.items() if name not in removed}
     pcsd_client.write_known_hosts(get_simulation(run), run.context.node, kept)
-
-
-@command("pcsd deauth", "[<token>...]")
-def revoke_tokens(run: Invocation, words: list[str]) -> None:
-    """Make the local pcsd reject these tokens, or all tokens that it has issued."""
-    run.require_node()
-    _require_daemon(run, "pcsd deauth")
-    sim, node = get_simulation(run), run.context.node
-    tokens = pcsd_client.read_tokens(sim.machines[node])
-    if missing := set(words) - set(tokens):
-        raise PcsError(f"Following tokens were not found: {format_quoted_list(missing)}")
-    pcsd_client.write_tokens(sim, node, [token for token in tokens if words and token not in words])
-
-
-def _require_daemon(run: Invocation, description: str) -> None:
-    if get_simulation(run).world.has_implicit_pcsd:
-        raise Unsupported(f"pcs {description} in a prebuilt scenario, where all hosts are authenticated (use 'bare')")
 
 
 @command("cluster auth", _CREDENTIALS, options="-u -p", nargs=0)
@@ -179,17 +163,12 @@ def authenticate_cluster(run: Invocation, words: list[str]) -> None:
         pcsd_client.send_known_hosts(run, nodes, get_known_hosts(run))
 
 
-@command("client local-auth", f"[<port>] {_CREDENTIALS}", options="-u -p", max_args=1)
-def authenticate_locally(run: Invocation, words: list[str]) -> None:
-    """Authenticate with the local pcsd."""
-    run.require_node()
-    authenticate_hosts(run, ["localhost"], {"localhost": _parse_address(":".join(["localhost", *words]))})
-
-
 @command("pcsd certkey|sync-certificates", "...", options="--force --skip-offline")
 def ignore_certificates(run: Invocation, words: list[str]) -> None:
     """This command has no effect because TLS is not simulated."""
     run.context.report_no_effect(kind="pcsd-certificate")
 
 
+register_unsupported("pcsd deauth", "Revoke tokens that the local pcsd has issued.")
+register_unsupported("client local-auth", "Authenticate with the local pcsd.", "-u -p")
 register_unsupported("cluster certkey", "Deprecated alias for `pcsd certkey`.", "--force")
