@@ -160,7 +160,7 @@ def watch(context: MachineContext, arguments: list[str]) -> int:
     parsed = getopt(
         "watch", arguments, "n:t", ("interval=", "no-title"), ignored="c color d differences?", permute=False
     )
-    given, text = parsed.get("n") or parsed.get("interval", "2"), " ".join(parsed.operands)
+    given, text = parsed.get_either("n", "interval", default="2"), " ".join(parsed.operands)
     interval = _parse_seconds(given)
     if interval is None:
         raise CommandUsageError(f"watch: failed to parse argument: '{given}'")

@@ -171,7 +171,7 @@ def stat(context: MachineContext, arguments: list[str]) -> int:
             "n": operand, "s": str(entry.size), "a": f"{entry.mode:o}", "A": format_mode(entry), "U": entry.owner,
             "G": entry.group, "F": kind, "Y": str(int(entry.mtime)),
         }  # fmt: skip
-        form = parsed.get("c") or parsed.get("format")
+        form = parsed.get_either("c", "format")
         form = form or "  File: %n\n  Size: %s\t%F\nAccess: (%a/%A)  Uid: %U  Gid: %G"
         context.out(_expand_format(form, values) + "\n")
     return status

@@ -103,8 +103,8 @@ def cp(context: MachineContext, arguments: list[str]) -> int:
 def install(context: MachineContext, arguments: list[str]) -> int:
     """Copy files as executables or, with ``-d``, create directories. Supports ``-m``, ``-o`` and ``-g``."""
     parsed = getopt("install", arguments, "dDm:o:g:", ("directory", "mode=", "owner=", "group="), ignored="v p c")
-    mode = _apply_mode(parsed.get("m") or parsed.get("mode") or "755", FileEntry(FileType.FILE, mode=0))
-    owner, group = parsed.get("o") or parsed.get("owner", "root"), parsed.get("g") or parsed.get("group", "root")
+    mode = _apply_mode(parsed.get_either("m", "mode") or "755", FileEntry(FileType.FILE, mode=0))
+    owner, group = parsed.get_either("o", "owner", default="root"), parsed.get_either("g", "group", default="root")
 
     def set_attributes(tree: FileSystem, path: str) -> None:
         context.disk.change(tree.put(path, replace(tree.get_entry(path), mode=mode, owner=owner, group=group)))
@@ -258,7 +258,7 @@ def mkdir(context: MachineContext, arguments: list[str]) -> int:
     parsed = getopt("mkdir", arguments, "pvm:", ("parents", "verbose", "mode="))
     if not parsed.operands:
         raise CommandUsageError("mkdir: missing operand\nTry 'mkdir --help' for more information.")
-    mode = _apply_mode(parsed.get("m") or parsed.get("mode") or "755", FileEntry(FileType.DIRECTORY, mode=0o755))
+    mode = _apply_mode(parsed.get_either("m", "mode") or "755", FileEntry(FileType.DIRECTORY, mode=0o755))
     parents = parsed.has("p", "parents")
 
     def change(path: str) -> FileSystem:

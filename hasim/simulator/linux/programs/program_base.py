@@ -86,6 +86,10 @@ class ParsedOptions:
         """Return the last value of an option, or the default."""
         return next((value for option, value in reversed(self.options) if option == name), default)
 
+    def get_either(self, short: str, long: str, *, default: str = "") -> str:
+        """Return the value of an option that has two spellings. The short one takes precedence."""
+        return self.get(short) or self.get(long, default)
+
     def get_all(self, name: str) -> list[str]:
         """Return all values of an option, in order."""
         return [value for option, value in self.options if option == name]

@@ -48,7 +48,7 @@ def rpm(context: MachineContext, arguments: list[str]) -> int:
     )
     if "import" in parsed:
         return context.report_no_effect("rpm --import")
-    if macro := parsed.get("E") or parsed.get("eval"):
+    if macro := parsed.get_either("E", "eval"):
         return _evaluate(context, macro)
     if parsed.has("q", "query"):
         return _query(context, parsed)

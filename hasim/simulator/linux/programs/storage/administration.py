@@ -51,12 +51,12 @@ def iscsiadm(context: MachineContext, arguments: list[str]) -> int:
     long = ("mode=", "portal=", "targetname=", "login")
     ignored = "t= type= o= op= n= name= v= value= P= print= I= interface= D discover R rescan"
     parsed = getopt("iscsiadm", arguments, "m:p:T:lL:", long, ignored=ignored, refused="u U= logout")
-    mode, files = parsed.get("m") or parsed.get("mode"), context.tree
+    mode, files = parsed.get_either("m", "mode"), context.tree
     if mode not in ("discovery", "discoverydb", "node", "session"):
         raise Unsupported(f"iscsiadm -m {mode}")
-    portal = parsed.get("p") or parsed.get("portal") or (files.read(_DISCOVERED) if files.exists(_DISCOVERED) else "")
+    portal = parsed.get_either("p", "portal") or (files.read(_DISCOVERED) if files.exists(_DISCOVERED) else "")
     portal += ":3260" if portal and ":" not in portal else ""
-    target = parsed.get("T") or parsed.get("targetname") or _TARGET
+    target = parsed.get_either("T", "targetname") or _TARGET
     if mode == "session":
         if not files.exists(SESSIONS):
             return context.fail("iscsiadm: No active sessions.", _NO_OBJECTS)

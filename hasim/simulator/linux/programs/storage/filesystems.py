@@ -59,12 +59,12 @@ def mount(context: MachineContext, arguments: list[str]) -> int:
         "mount", arguments, "at:o:r", ("all", "types=", "options=", "bind", "read-only"), ignored="v verbose n l"
     )
     if len(parsed.operands) > 1:
-        return _mount(context, parsed.operands, parsed.get("t") or parsed.get("types"), _options(parsed.options))
-    if parsed.operands and "remount" in (parsed.get("o") or parsed.get("options")).split(","):
+        return _mount(context, parsed.operands, parsed.get_either("t", "types"), _options(parsed.options))
+    if parsed.operands and "remount" in parsed.get_either("o", "options").split(","):
         raise Unsupported("mount -o remount")
     if parsed.operands or parsed.has("a", "all"):
         return _mount_from_fstab(context, parsed.operands)
-    kind = parsed.get("t") or parsed.get("types")
+    kind = parsed.get_either("t", "types")
     for entry in list_all_mounts(context):
         if kind in ("", entry.fstype):
             context.out(f"{entry.device} on {entry.directory} type {entry.fstype} ({entry.options})\n")

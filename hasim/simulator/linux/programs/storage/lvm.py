@@ -279,7 +279,7 @@ def vgchange(context: MachineContext, arguments: list[str]) -> None:
 
 
 def _change(context: MachineContext, parsed: ParsedOptions, group: VolumeGroup) -> None:
-    mode = parsed.get("a") or parsed.get("activate")
+    mode = parsed.get_either("a", "activate")
     if parsed.has("lockstart"):
         if group.lock_type:
             _require_lockd(context)
@@ -393,11 +393,11 @@ def lvcreate(context: MachineContext, arguments: list[str]) -> None:
         raise _make_syntax_error("lvcreate")
     if parsed.get("type", "linear") not in ("linear", "striped"):
         raise Unsupported(f"lvcreate --type {parsed.get('type')}")
-    name = parsed.get("n") or parsed.get("name")
+    name = parsed.get_either("n", "name")
     group_name = parsed.operands[0].removeprefix("/dev/mapper/").removeprefix("/dev/").partition("/")[0]
     group = get_group(context.sim, context.node, group_name)
-    size = (parsed.get("L") or parsed.get("size")).removeprefix("+")
-    extents = _parse_size(context, size) if size else _parse_extents(group, parsed.get("l") or parsed.get("extents"))
+    size = parsed.get_either("L", "size").removeprefix("+")
+    extents = _parse_size(context, size) if size else _parse_extents(group, parsed.get_either("l", "extents"))
     name = name or next(f"lvol{number}" for number in range(999) if f"lvol{number}" not in group.volumes)
     if name in group.volumes:
         raise LvmError(f'Logical Volume "{name}" already exists in volume group "{group.name}"')
@@ -406,7 +406,7 @@ def lvcreate(context: MachineContext, arguments: list[str]) -> None:
         raise LvmError(f'Volume group "{group.name}" has {text}')
     group = replace(group, volumes={**group.volumes, name: extents})
     context.sim.storage = context.sim.storage.with_group(group)
-    mode = parsed.get("a") or parsed.get("activate") or "y"
+    mode = parsed.get_either("a", "activate") or "y"
     _switch(context, group, name, mode)
     for node, machine in context.sim.machines.items():
         if group.clustered and machine.processes.find_by_name("clvmd"):
@@ -448,7 +448,7 @@ def _parse_volume_name(context: MachineContext, text: str) -> tuple[VolumeGroup,
 def lvchange(context: MachineContext, arguments: list[str]) -> None:
     """Activate or deactivate logical volumes (``lvchange -ay|-an GROUP[/NAME]...``)."""
     parsed = _parse_options("lvchange", arguments, "a:", ["activate="], ignored="partial P K ignoreactivationskip")
-    mode = parsed.get("a") or parsed.get("activate")
+    mode = parsed.get_either("a", "activate")
     if not mode or not parsed.operands:
         raise _make_syntax_error("lvchange")
     for operand in parsed.operands:
@@ -492,7 +492,7 @@ def lvextend(context: MachineContext, arguments: list[str]) -> None:
     group, name = _parse_volume_name(context, parsed.operands[0])
     if not name:
         raise _make_syntax_error("lvextend")
-    size, extents = parsed.get("L") or parsed.get("size"), parsed.get("l") or parsed.get("extents")
+    size, extents = parsed.get_either("L", "size"), parsed.get_either("l", "extents")
     amount = _parse_size(context, size.lstrip("+")) if size else _parse_extents(group, extents.lstrip("+"))
     old = group.volumes[name]
     new = old + amount if (size or extents).startswith("+") else amount

@@ -140,7 +140,7 @@ def _describe_curl_error(
             elapsed_ms = _ARP_TIMEOUT_MS if answer is ConnectFailure.NO_ROUTE else 0
             return 7, f"Failed to connect to {host} port {port} after {elapsed_ms} ms: Couldn't connect to server"
         return 7, f"Failed to connect to {host} port {port}: {answer}"
-    seconds = float(parsed.get("m") or parsed.get("max-time") or 60)
+    seconds = float(parsed.get_either("m", "max-time") or 60)
     context.wait(seconds)
     return 28, f"Operation timed out after {round(seconds * 1000)} milliseconds with 0 bytes received"
 
@@ -170,7 +170,7 @@ def wget(context: MachineContext, arguments: list[str]) -> int:
         else:
             reason = "timed out"
         if reason == "timed out":
-            context.wait(float(parsed.get("T") or parsed.get("timeout") or 60))
+            context.wait(float(parsed.get_either("T", "timeout") or 60))
         if not quiet:
             context.err(f"wget: {host}:{port}: failed: {reason}.\n")
         return 4
@@ -184,7 +184,7 @@ def wget(context: MachineContext, arguments: list[str]) -> int:
 
 def _save(context: MachineContext, parsed: ParsedOptions, url: str, body: str, quiet: bool) -> None:
     directory = parsed.get("P") + "/" if "P" in parsed else ""
-    name = parsed.get("O") or parsed.get("output-document") or directory + _get_file_name(url)
+    name = parsed.get_either("O", "output-document") or directory + _get_file_name(url)
     if "spider" in parsed:
         return
     if name == "-":

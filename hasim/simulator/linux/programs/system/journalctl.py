@@ -151,11 +151,11 @@ def _filter_by_content(parsed: ParsedOptions, lines: list[str]) -> list[str]:
     """Filter lines by --identifier, --grep and --priority. A message without a severity label has the priority info."""
     if tags := (*parsed.get_all("t"), *parsed.get_all("identifier")):
         lines = [line for line in lines if re.split(r"[\[:]", line.split(" ", 4)[-1])[0] in tags]
-    if text := parsed.get("g") or parsed.get("grep"):
+    if text := parsed.get_either("g", "grep"):
         if not re.fullmatch(r"[\w |:-]+", text):
             raise Unsupported("journalctl --grep with a regular expression (use grep)")
         lines = [line for line in lines if re.search(text, line, re.IGNORECASE if text.islower() else 0)]
-    if level := parsed.get("p") or parsed.get("priority"):
+    if level := parsed.get_either("p", "priority"):
         if level not in (*_PRIORITIES, *"01234567"):
             raise Unsupported(f"journalctl --priority={level}")
         shown = _PRIORITIES[: 1 + (int(level) if is_number(level) else _PRIORITIES.index(level))]
@@ -166,8 +166,8 @@ def _filter_by_content(parsed: ParsedOptions, lines: list[str]) -> list[str]:
 
 def _filter_by_time(context: MachineContext, parsed: ParsedOptions, lines: list[str]) -> list[str]:
     """Filter lines by --since and --until."""
-    since = _parse_time(context, parsed.get("S") or parsed.get("since"))
-    until = _parse_time(context, parsed.get("U") or parsed.get("until"))
+    since = _parse_time(context, parsed.get_either("S", "since"))
+    until = _parse_time(context, parsed.get_either("U", "until"))
     if since is None and until is None:
         return lines
     early, late = since or 0, context.now if until is None else until

@@ -52,7 +52,7 @@ def last(context: MachineContext, arguments: list[str]) -> int:
     parsed = getopt("last", arguments, "xFn:", ("system", "fulltimes", "limit="))
     if others := [user for user in parsed.operands if user not in _LINES]:
         raise Unsupported(f"the login records of {others[0]} (use last reboot or last -x)")
-    limit = parse_integer("last", parsed.get("n") or parsed.get("limit", "0"), "failed to parse number")
+    limit = parse_integer("last", parsed.get_either("n", "limit", default="0"), "failed to parse number")
     users = set(_LINES if parsed.has("x", "system") else ["reboot"]) & set(parsed.operands or _LINES)
     entries = [entry for entry in _list_entries(context.machine.boots) if entry.user in users]
     is_full, kernel = parsed.has("F", "fulltimes"), get_kernel_release(context.machine)

@@ -47,9 +47,9 @@ def _parse_client_options(name: str, arguments: list[str], short: str, long: Seq
 def _connect(context: MachineContext, parsed: ParsedOptions) -> ServerConnection:
     """Connect by the local socket or by TCP; raise CommandUsageError with the client's message on failure."""
     options = mysql.read_options(context.machine, [], ("client", "mysql", "client-server"))
-    host = parsed.get("h") or parsed.get("host") or "localhost"
+    host = parsed.get_either("h", "host") or "localhost"
     if host == "localhost":
-        path = parsed.get("S") or parsed.get("socket") or options["socket"]
+        path = parsed.get_either("S", "socket") or options["socket"]
         for process in context.machine.processes.by_pid.values():
             if _is_database(process) and process.data["server"].socket == mysql.normalize_socket(path):
                 return ServerConnection(context.node, process)
@@ -57,7 +57,7 @@ def _connect(context: MachineContext, parsed: ParsedOptions) -> ServerConnection
     address = resolve(context.sim, context.node, host)
     if address is None:
         raise CommandUsageError(f"ERROR 2005 (HY000): Unknown MySQL server host '{host}' (-2)")
-    port = parsed.get("P") or parsed.get("port") or options["port"]
+    port = parsed.get_either("P", "port") or options["port"]
     connection = connect_server(context.sim, context.node, (address, int(port[:9]) if port.isdecimal() else 0))
     if isinstance(connection, ConnectFailure):
         number = 111 if connection is ConnectFailure.REFUSED else 113
@@ -82,7 +82,7 @@ def run_mysql(context: MachineContext, arguments: list[str]) -> int:
     connection = _connect(context, parsed)
     for database in filter(None, (parsed.get("D"), parsed.get("database"), *parsed.operands[:1])):
         _execute(context, connection, f"use {database}", parsed)
-    script = parsed.get("e") or parsed.get("execute") or context.stdin
+    script = parsed.get_either("e", "execute") or context.stdin
     statements = _split_statements(script) if script else _prompt_statements(context)
     for statement in statements:
         if statement.lower() in ("exit", "quit", r"\q"):

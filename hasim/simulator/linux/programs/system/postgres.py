@@ -63,7 +63,7 @@ def initdb(context: MachineContext, arguments: list[str]) -> int:
     parsed = getopt(
         "initdb", arguments, "D:", ("pgdata=",), ignored="E= k data-checksums encoding= locale= U= A= X= no-locale"
     )
-    data = _find_data_directory(context, parsed.get("D") or parsed.get("pgdata") or "".join(parsed.operands[:1]))
+    data = _find_data_directory(context, parsed.get_either("D", "pgdata") or "".join(parsed.operands[:1]))
     if not _create(context, data):
         return context.fail(f'initdb: error: directory "{data}" exists but is not empty')
     context.out(f"Success. You can now start the database server using:\n\n    pg_ctl -D {data} -l logfile start\n\n")
@@ -81,8 +81,8 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
         ignored="X= x P c= w v W C S= progress xlog xlog-method= wal-method= username= checkpoint= verbose",
     )
     host, data = (
-        parsed.get("h") or parsed.get("host"),
-        _find_data_directory(context, parsed.get("D") or parsed.get("pgdata")),
+        parsed.get_either("h", "host"),
+        _find_data_directory(context, parsed.get_either("D", "pgdata")),
     )
     address = resolve(context.sim, context.node, host) if host else None
     source = find_machine(context.sim, context.node, address) if address else ""
@@ -113,7 +113,7 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
 def pg_ctl(context: MachineContext, arguments: list[str]) -> int:
     """Control a PostgreSQL server (``pg_ctl start|stop|restart|reload|status|promote [-D DIRECTORY]``)."""
     parsed = getopt("pg_ctl", arguments, "D:", ("pgdata=",), ignored="w W l= m= t= o= s mode= timeout=")
-    data, verb = _find_data_directory(context, parsed.get("D") or parsed.get("pgdata")), (parsed.operands or [""])[0]
+    data, verb = _find_data_directory(context, parsed.get_either("D", "pgdata")), (parsed.operands or [""])[0]
     running = postgres.find_server(context.machine, data)
     if verb == "restart":
         others = ["-D", data]
@@ -198,7 +198,7 @@ def _format_rows(parsed: ParsedOptions, columns: Sequence[str], rows: Sequence[S
 def psql(context: MachineContext, arguments: list[str]) -> int:
     """Run a query (``psql -c QUERY``). Only recovery and standby status are simulated; CREATE has no effect."""
     parsed = getopt("psql", arguments, "c:Atxh:p:", ("command=",), ignored="U= d= X q w")
-    text = (parsed.get("c") or parsed.get("command")).strip().rstrip(";")
+    text = parsed.get_either("c", "command").strip().rstrip(";")
     port = parsed.get("p") or context.environment.get("PGPORT") or postgres.DEFAULT_PORT
     if not re.fullmatch("[0-9]{1,5}", port):
         return context.fail(f'psql: error: invalid integer value "{port}" for connection option "port"', 2)

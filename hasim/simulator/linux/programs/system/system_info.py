@@ -21,7 +21,7 @@ def date(context: MachineContext, arguments: list[str]) -> int:
     if parsed.has("s", "set"):
         return context.report_no_effect(kind="clock")
     name = "UTC" if parsed.has("u", "utc") else resolve_tz_variable(context.environment.get("TZ", context.sim.timezone))
-    date_spec = parsed.get("d") or parsed.get("date")
+    date_spec = parsed.get_either("d", "date")
     if date_spec and not re.fullmatch(r"@\d+|now", date_spec):
         raise CommandUsageError(f"not simulated by hasim: the date {date_spec}", 3)
     epoch = float(date_spec[1:]) if date_spec.startswith("@") else context.now
@@ -200,6 +200,6 @@ def _format_bytes(size: int, unit: str, dialect: Dialect) -> str:
 def logger(context: MachineContext, arguments: list[str]) -> int:
     """Write a message to the system log (``logger [-t TAG] TEXT...``)."""
     parsed = getopt("logger", arguments, "t:", ("tag=",), ignored="p= priority=", refused="i s")
-    tag = parsed.get("t") or parsed.get("tag", context.user)
+    tag = parsed.get_either("t", "tag", default=context.user)
     syslog(context.sim, context.node, tag, " ".join(parsed.operands) or context.stdin.strip())
     return 0

@@ -251,7 +251,7 @@ def _reload_service(context: MachineContext, parsed: ParsedOptions, verb: str, n
 def _kill(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     from hasim.simulator.linux.programs.system.processes import parse_signal
 
-    signal = parse_signal(parsed.get("s") or parsed.get("signal") or "TERM")
+    signal = parse_signal(parsed.get_either("s", "signal") or "TERM")
     for name in names:
         for process in [p for p in context.machine.processes.by_pid.values() if p.unit == name]:
             if context.machine.find_process(process.pid):
@@ -382,7 +382,7 @@ def _edit(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
 
 
 def _status(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
-    recent = parsed.get("n") or parsed.get("lines") or "10"
+    recent = parsed.get_either("n", "lines") or "10"
     return max([print_status(context, name, int(recent) if is_number(recent) else 10) for name in names] or [0])
 
 
@@ -448,7 +448,7 @@ def _show(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
 
 def _list_units(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
     """List the units that systemd has in memory, one per line."""
-    kind = parsed.get("t") or parsed.get("type")
+    kind = parsed.get_either("t", "type")
     rows = []
     for name, state in sorted(context.machine.units.items()):
         unit = systemd.get_unit_file(context.machine, name)
@@ -467,7 +467,7 @@ def _list_units(context: MachineContext, parsed: ParsedOptions, verb: str, names
 
 
 def _list_unit_files(context: MachineContext, parsed: ParsedOptions, verb: str, names: list[str]) -> int:
-    kind = parsed.get("t") or parsed.get("type")
+    kind = parsed.get_either("t", "type")
     rows = []
     for name in unitfile.list_units(context.tree):
         unit = unitfile.read_unit(context.tree, name)

@@ -105,7 +105,7 @@ def groupadd(context: MachineContext, arguments: list[str]) -> int:
     name = _get_name("groupadd", parsed)
     if name in _read_groups(context):
         return context.fail(f"groupadd: group '{name}' already exists", 9)
-    gid = parsed.get("g") or parsed.get("gid") or _find_free_id(context, is_system=parsed.has("r", "system"))
+    gid = parsed.get_either("g", "gid") or _find_free_id(context, is_system=parsed.has("r", "system"))
     _set_entry(context, GROUP, name, [name, "x", gid, ""])
     return 0
 
@@ -240,7 +240,7 @@ def sudo(context: MachineContext, arguments: list[str]) -> int:
     parsed = getopt("sudo", arguments, "u:is", ("user=", "login"), ignored="E H n S preserve-env?", permute=False)
     if not parsed.operands and not parsed.has("i", "s", "login"):
         raise CommandUsageError("usage: sudo [-EHn] [-u user] [-i | -s] [command]")
-    name = parsed.get("u") or parsed.get("user", "root")
+    name = parsed.get_either("u", "user", default="root")
     row = _get_user(context, name, f"sudo: unknown user {name}")
     if name == "root" and parsed.operands[:1] == ["su"]:  # In a subshell, su could not change the directory.
         return su(context, parsed.operands[1:])
@@ -253,7 +253,7 @@ def su(context: MachineContext, arguments: list[str]) -> int:
     if arguments[:1] == ["-u"]:
         return sudo(context, arguments)
     parsed = getopt("su", [word for word in arguments if word != "-"], "c:l", ("command=", "login"), ignored="s= m p")
-    name, text = next(iter(parsed.operands), "root"), parsed.get("c") or parsed.get("command")
+    name, text = next(iter(parsed.operands), "root"), parsed.get_either("c", "command")
     row = _get_user(context, name, f"su: user {name} does not exist")
     is_login = "-" in arguments or parsed.has("l", "login")
     return _run_as(context, row, ["sh", "-c", text] * bool(text), is_login=is_login)

@@ -96,8 +96,8 @@ def _print_with_headings(
 def head(context: MachineContext, arguments: list[str]) -> int:
     """Print the beginning of files (``head [-n NUMBER | -c NUMBER] [FILE...]``)."""
     parsed = getopt("head", _expand_count_options(arguments), "n:c:qv", ("lines=", "bytes=", "quiet"))
-    size = parsed.get("c") or parsed.get("bytes")
-    count, sign = _parse_count("head", size or parsed.get("n") or parsed.get("lines") or "10")
+    size = parsed.get_either("c", "bytes")
+    count, sign = _parse_count("head", size or parsed.get_either("n", "lines") or "10")
     if size and len(parsed.operands) == 1 and parsed.operands[0] in ENDLESS_DEVICES:
         context.out(generate_data(context, parsed.operands[0], count))
         return 0
@@ -121,7 +121,7 @@ def tail(context: MachineContext, arguments: list[str]) -> int:
     )
     texts, status = read_inputs(context, "tail", parsed.operands)
     size = parsed.get("c")
-    count, sign = _parse_count("tail", size or parsed.get("n") or parsed.get("lines") or "10")
+    count, sign = _parse_count("tail", size or parsed.get_either("n", "lines") or "10")
 
     def cut(text: str) -> str:
         if size:
@@ -359,9 +359,9 @@ def _parse_cut_ranges(text: str) -> Callable[[int], bool]:
 def cut(context: MachineContext, arguments: list[str]) -> int:
     """Print selected fields or characters (``cut -d SEPARATOR -f LIST | -c LIST [FILE...]``)."""
     parsed = getopt("cut", arguments, "d:f:c:b:s", ("delimiter=", "fields=", "characters=", "only-delimited"))
-    separator = parsed.get("d") or parsed.get("delimiter", "\t")
-    fields = parsed.get("f") or parsed.get("fields")
-    characters = parsed.get("c") or parsed.get("characters") or parsed.get("b")
+    separator = parsed.get_either("d", "delimiter", default="\t")
+    fields = parsed.get_either("f", "fields")
+    characters = parsed.get_either("c", "characters") or parsed.get("b")
     if not fields and not characters:
         raise CommandUsageError(
             "cut: you must specify a list of bytes, characters, or fields\nTry 'cut --help' for more information."
