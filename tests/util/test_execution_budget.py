@@ -32,6 +32,8 @@ ENDLESS = [
     "printf '%.*f' 1000000000 1",
     "ping -c 100000000 node2",
     "sleep 300000000000",
+    "awk 'BEGIN { while (1) x = x \"a\" }'",
+    "awk 'BEGIN { for (;;); }'",
     "awk 'BEGIN { printf \"%1000000000d\", 1 }'",
     "echo | awk '{ $1000000000 = 1 }'",
 ]

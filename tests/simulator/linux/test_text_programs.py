@@ -141,7 +141,9 @@ LINES = [
     "awk '$1 == \"apple\" {n++} END {print n+0}' words",
     "awk '{print toupper($1) \"-\" substr($1, 2, 3)}' words",
     "awk -v x=5 '$2 >= x' words; awk '{if ($2 % 2) print $1; else print \"-\"}' words",
-    "awk 'END {next}' words; echo $?",
+    "awk '{c[$1]++} END {for (k in c) print k, c[k]}' words | sort",
+    "awk 'BEGIN {do {i++; if (i == 1) break} while (i < 5); do {j++; if (j < 3) continue} while (j < 5); print i, j}'",
+    "awk 'BEGIN {break}'; echo $?; awk 'BEGIN {if (1) continue}'; echo $?; awk 'END {next}' words; echo $?",
     "awk '{gsub(/a/, \"A\"); print}' words; awk '{sub(/p+/, \"[&]\"); print $0}' words",
 ]
 

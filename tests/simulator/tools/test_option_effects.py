@@ -258,8 +258,6 @@ def test_pcs_reads_every_accepted_option() -> None:
         "sed 's/o/x/w out' a.txt",
         "sed 's/o/\\U&/' a.txt",
         "sed 'a x\\x41' a.txt",
-        "awk 'BEGIN { for (;;); }'",
-        "awk 'match($0, /o/)' a.txt",
     ],
 )
 def test_unsupported_features_are_rejected(line: str) -> None:

@@ -160,12 +160,6 @@ class XPathMatch:
     element: Element
     ancestors: tuple[Element, ...] = ()
 
-    @property
-    def path(self) -> str:
-        """The absolute path of the element, with ids where available."""
-        chain = (*self.ancestors, self.element)
-        return "".join(f"/{element.tag}" + (f"[@id='{element.id}']" if element.id else "") for element in chain)
-
 
 def select(root: Element, expression: str) -> list[XPathMatch]:
     """Return the selected elements in document order. Raise XPathError for an invalid expression.

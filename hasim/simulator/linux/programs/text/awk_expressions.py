@@ -14,12 +14,14 @@ from hasim.simulator.linux.programs.text.awk_values import AwkError, InputText, 
 from hasim.util.execution_budget import enter_nested
 
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", '"': '"', "\\": "\\", "/": "/"}
-_FUNCTIONS = frozenset({"length", "substr", "index", "toupper", "tolower", "sprintf", "int", "split", "sub", "gsub"})
+_FUNCTIONS = frozenset(
+    {"length", "substr", "index", "toupper", "tolower", "sprintf", "int", "match", "split", "sub", "gsub"}
+)
 _UNKNOWN = frozenset(
     {
         *("and", "asort", "asorti", "atan2", "close", "compl", "cos", "exp", "fflush", "func", "function", "gensub"),
         *("getline", "isarray", "log", "lshift", "mktime", "nextfile", "or", "patsplit", "rand", "return", "rshift"),
-        *("sin", "sqrt", "srand", "strftime", "strtonum", "switch", "system", "systime", "typeof", "xor", "match"),
+        *("sin", "sqrt", "srand", "strftime", "strtonum", "switch", "system", "systime", "typeof", "xor"),
     }
 )
 
@@ -70,7 +72,7 @@ class AwkExpressionParser(AwkTokenReader):
 
     def _parse_membership(self) -> Expression:
         left = self._parse_match()
-        while self._text == "in":
+        while self._text == "in" and not self.no_in:
             self.place += 1
             name = self._token.text
             self.place += 1

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from hasim.simulator.linux.programs.text.awk_runtime import AwkRuntime, substitute
+from hasim.simulator.linux.programs.text.awk_runtime import AwkRuntime, LoopExit, substitute
 from hasim.simulator.linux.programs.text.awk_values import (
     AwkError,
+    InputText,
     Value,
     compare,
     is_true,
@@ -60,10 +61,50 @@ def build_sequence(body: list[Statement]) -> Statement:
 
 
 def build_jump(make: Callable[[AwkRuntime], Exception]) -> Statement:
-    """Build a statement that raises an exception, to implement next and exit."""
+    """Build a statement that raises an exception, to implement next, exit, break, and continue."""
 
     def statement(run: AwkRuntime) -> None:
         raise make(run)
+
+    return statement
+
+
+def build_loop(
+    condition: Expression, body: Statement, step: Statement | None = None, *, body_first: bool = False
+) -> Statement:
+    """Build a loop that runs while a condition is true and evaluates ``step`` after each iteration.
+
+    With ``body_first``, the condition is not tested until after the first iteration, as in ``do``.
+    """
+
+    def statement(run: AwkRuntime) -> None:
+        unasked = body_first
+        while unasked or is_true(condition(run)):
+            unasked = False
+            spend(_STEPS_PER_STATEMENT)
+            try:
+                body(run)
+            except LoopExit as jump:
+                if not jump.again:
+                    return
+            if step:
+                step(run)
+
+    return statement
+
+
+def build_for_in(name: str, array: str, body: Statement) -> Statement:
+    """Build a ``for (name in array)`` loop."""
+
+    def statement(run: AwkRuntime) -> None:
+        for key in list(run.get_array(array)):
+            spend(_STEPS_PER_STATEMENT)
+            run.variables[name] = InputText(key)
+            try:
+                body(run)
+            except LoopExit as jump:
+                if not jump.again:
+                    return
 
     return statement
 

@@ -15,6 +15,14 @@ class NextRecord(Exception):
     """Raised by ``next`` to skip the remaining rules for the current record."""
 
 
+class LoopExit(Exception):
+    """Raised by ``break``, or by ``continue`` if ``again`` is true."""
+
+    def __init__(self, again: bool) -> None:
+        super().__init__(again)
+        self.again = again
+
+
 class ProgramExit(Exception):
     """Raised by ``exit`` to terminate the program with a status."""
 
@@ -135,4 +143,9 @@ def call(run: AwkRuntime, name: str, arguments: list[awk_values.Value]) -> awk_v
         return awk_values.format_printf(texts[0], arguments[1:])
     if name == "int":
         return float(awk_values.truncate(awk_values.to_number(arguments[0])))
+    if name == "match":
+        match = run.compile_regex(texts[1]).search(texts[0])
+        run.variables["RSTART"] = float(match.start + 1) if match else 0.0
+        run.variables["RLENGTH"] = float(match.end - match.start) if match else -1.0
+        return run.variables["RSTART"]
     raise awk_values.AwkError(f"not simulated by hasim: awk's function {name}", 3)
