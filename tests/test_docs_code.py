@@ -15,6 +15,8 @@ from docs.update import PAGES
 from hasim.cli import COMMANDS, main
 
 USAGE_STATUS = 64
+FIRST_PAGES = ("README", "getting-started", "getting-started-ja", "python", "use-the-board")
+"""The pages that a learner reads first. The examples of the others run with ``--exhaustive``."""
 BLOCKS = {page: find_blocks(page.read_text(encoding="utf-8")) for page in PAGES}
 
 
@@ -30,7 +32,12 @@ def test_every_block_is_tested_or_exempt(page: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "page", [page for page in PAGES if any(map(CodeBlock.to_cell, BLOCKS[page]))], ids=lambda page: page.stem
+    "page",
+    [
+        pytest.param(page, id=page.stem, marks=() if page.stem in FIRST_PAGES else pytest.mark.exhaustive)
+        for page in PAGES
+        if any(map(CodeBlock.to_cell, BLOCKS[page]))
+    ],
 )
 def test_examples_run_and_print_quoted_output(page: Path) -> None:
     """Refresh the quoted output with ``python -m docs.update PAGE``."""

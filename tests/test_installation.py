@@ -12,7 +12,7 @@ from tests.support import ROOT
 
 PAGES = ["README.md", "README.ja.md", "docs/tutorials/getting-started.md", "docs/tutorials/getting-started-ja.md"]
 PLATFORMS = [
-    pytest.param(f"{processor}-{system}", version, marks=[] if version == "3.13" else pytest.mark.exhaustive)
+    (f"{processor}-{system}", version)
     for system in ("apple-darwin", "pc-windows-msvc", "manylinux_2_28")
     for processor in ("x86_64", "aarch64")
     for version in ("3.11", "3.12", "3.13", "3.14", "3.15")
@@ -53,6 +53,7 @@ def test_source_tree_takes_precedence_over_installed_copy(tmp_path: Path) -> Non
 
 
 @pytest.mark.packaging
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("platform", "version"), PLATFORMS)
 def test_pinned_test_dependencies_have_wheels(platform: str, version: str) -> None:
     command = [pytest.importorskip("uv").find_uv_bin(), "pip", "compile", "pyproject.toml", "--extra", "test"]

@@ -70,7 +70,7 @@ def find_undeclared(folder: str, *extras: str) -> list[str]:
 
 
 def test_package_imports_are_declared() -> None:
-    assert [] == find_undeclared("hasim", "dask")
+    assert "distributed" in list_declared("dask")
     # This is the only import of an optional dependency.
     assert find_undeclared("hasim") == ["hasim/cli/process_pool.py: distributed"]
 

@@ -58,6 +58,7 @@ def install_wheel(wheel: Path, target: Path) -> None:
     subprocess.run([sys.executable, "-m", "pip", "install", *options, str(wheel)], check=True)
 
 
+@pytest.mark.exhaustive
 def test_template_is_built_solved_and_graded_from_wheel(wheel: Path, tmp_path: Path) -> None:
     install_wheel(wheel, tmp_path / "site")
     environment = os.environ | {"PYTHONPATH": str(tmp_path / "site"), "HASIM_AUTOSAVE": "class/learner"}

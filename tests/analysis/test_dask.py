@@ -16,6 +16,7 @@ property stonith-enabled=false no-quorum-policy=ignore
 """
 
 
+@pytest.mark.exhaustive
 @pytest.mark.packaging
 def test_dask_search_matches_serial() -> None:
     distributed = pytest.importorskip("distributed")

@@ -297,6 +297,7 @@ def port(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> int:
     return number
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_occupied_port_is_reported(port: int) -> None:
     with socket.create_server(("127.0.0.1", port)):

@@ -146,7 +146,7 @@ def test_killing_a_group_counts_one_failure(create: Callable[[list[str]], Cluste
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=4)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("seed", generate_seeds(30))
 def test_real_scheduler_reaches_same_placement(seed: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """crm_simulate gets each CIB that an action produces, and must end its transition with the same placement."""

@@ -23,6 +23,7 @@ def test_decision_matches_recording(case: Path) -> None:
     assert parse(run.stdout, "").differences(recorded) == {}
 
 
+@pytest.mark.exhaustive(sample=12)
 @pytest.mark.differential
 @pytest.mark.parametrize("case", CORPUS, ids=lambda case: case.stem)
 def test_recording_matches_real_crm_simulate(case: Path) -> None:

@@ -49,6 +49,7 @@ def check(program: str, cib: Cib, path: Path) -> None:
         assert find_unexplained_differences(cib, theirs, query_simulated(path)) == {}, path.read_text(encoding="utf-8")
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.differential
 @pytest.mark.parametrize("kind", KINDS)
 def test_generated_clusters_match_real_program(kind: str, simulator: str, tmp_path: Path) -> None:

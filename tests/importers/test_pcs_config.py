@@ -77,6 +77,7 @@ def run_commands(lines: list[str], begin: str) -> str:
     return files.read("/cib.xml")
 
 
+@pytest.mark.exhaustive(sample=4)
 @pytest.mark.differential
 @pytest.mark.parametrize("name", [*SEQUENCES, *SECTIONS])
 def test_real_pcs_output_round_trips(real: RealPcs, name: str) -> None:

@@ -18,7 +18,7 @@ CASES = list(product(["fenced 2.1", "tutorial 1.1", "rich 2.1"], support.generat
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("cluster", "seed"), CASES)
 def test_plots_match_tools_after_every_step(cluster: str, seed: int) -> None:
     session, rng = start_session(cluster), random.Random(f"{cluster} {seed}")

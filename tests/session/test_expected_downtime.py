@@ -290,6 +290,7 @@ def executor(request: pytest.FixtureRequest) -> Iterator[Any]:
             yield pool
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_results_do_not_depend_on_executor(executor: Any) -> None:
     cluster = build_cluster(2, stickiness=100)

@@ -59,7 +59,7 @@ def test_board_and_tables_share_history_with_cluster(cluster: Cluster) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=4)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("resource", [None, "web", "httpd"])
 @pytest.mark.parametrize(("tools", "dialect"), EDITIONS)
 def test_every_setting_takes_effect(tools: str, dialect: str, resource: str | None) -> None:

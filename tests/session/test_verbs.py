@@ -71,6 +71,7 @@ def test_kill_in_bundle_affects_one_replica(name: str) -> None:
     assert (len(session.running()["app"]), get_failcounts(session)) == (2, {})
 
 
+@pytest.mark.exhaustive(sample=4)
 @pytest.mark.parametrize("demo", DEMOS)
 def test_kill_stops_every_demo_resource(demo: str) -> None:
     session, rows = build_demo(DEMOS[demo], "en", "crm")

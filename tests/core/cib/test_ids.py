@@ -17,6 +17,7 @@ NAMES = ("web", "_x", "a.b-c_1", "ウェブ", "a·b", "é", "1web", "-x", ".x", 
 SCHEMAS = ("pacemaker-3.9", "pacemaker-2.10", "pacemaker-1.2")
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.differential
 @pytest.mark.parametrize("schema", SCHEMAS)
 def test_id_validation_matches_crm_verify(tmp_path: Path, schema: str) -> None:

@@ -91,6 +91,7 @@ def test_broken_cluster_can_be_evaluated(task: Task, disaster: str) -> None:
     assert task.evaluate(session).done is False
 
 
+@pytest.mark.exhaustive(sample=6)
 @pytest.mark.slow
 @pytest.mark.parametrize("task", [task for task in TASKS if not task.incident], ids=ids)
 def test_each_misconception_is_detected(task: Task) -> None:
@@ -153,6 +154,7 @@ def test_quiz_setup_matches_its_text(name: str) -> None:
     assert INITIAL_PLACEMENTS[name] == {resource: running[resource] for resource in INITIAL_PLACEMENTS[name]}
 
 
+@pytest.mark.exhaustive(sample=7)
 @pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
 def test_each_distractor_is_detected(quiz: Question) -> None:

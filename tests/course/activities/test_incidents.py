@@ -44,6 +44,7 @@ def meets_goals(incident: TaskAttempt, session: Session) -> bool:
     return all(goal.is_met(session) for goal in task.goals) and bool(task.evaluate(session))
 
 
+@pytest.mark.exhaustive(sample=6)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS, ids="seed{:02}".format)
 @pytest.mark.parametrize("name", IDS)

@@ -49,6 +49,7 @@ def write_class(folder: Path) -> None:
         submit(folder / f"learner{index:02}.ipynb", [text, *incidents.get(index, ())], {"predict:kill-3:1": answer})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_report_names_common_mistake_first_and_flags_copies(tmp_path: Path) -> None:
     write_class(tmp_path)

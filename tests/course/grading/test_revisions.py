@@ -129,9 +129,11 @@ def play_for_part_of_points(name: str) -> str:
 @pytest.mark.parametrize(
     "name",
     [
-        "mine/move",
         "failover/one-more",
-        *(pytest.param(name, marks=pytest.mark.exhaustive) for name in ("exam/build", "incidents/no-failover")),
+        *(
+            pytest.param(name, marks=pytest.mark.exhaustive)
+            for name in ("mine/move", "exam/build", "incidents/no-failover")
+        ),
     ],
 )
 def test_no_edit_of_header_raises_grade(name: str) -> None:
@@ -150,6 +152,7 @@ def test_no_edit_of_header_raises_grade(name: str) -> None:
             assert grade_session("", edit_header(text, **{key: edit})).points <= honest.points, (key, edit)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_earlier_revision_is_remarked_on_in_every_output(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     earlier = compile_activity("mine/move", MOVE)

@@ -43,6 +43,7 @@ def test_draw_option_returns_fixed_values_for_exam_numbers() -> None:
     assert [draw_option(range(100), number, "a word") for number in range(5)] == [48, 68, 15, 53, 23]
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("number", NUMBERS)
 @pytest.mark.parametrize("name", NAMES)
 def test_each_exam_is_solvable(number: int, name: str) -> None:

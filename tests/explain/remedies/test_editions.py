@@ -117,6 +117,7 @@ def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
     program.close()
 
 
+@pytest.mark.exhaustive(sample=6)
 @pytest.mark.differential
 @pytest.mark.parametrize("name", sorted(CHANGES.keys() - {"move-clone", "prefer-again", "default", "timeout-second"}))
 def test_real_pcs_makes_the_described_edit(real: RealPcs, name: str) -> None:

@@ -100,6 +100,7 @@ def wait_for_copies(page: Any, count: int, text: str = "") -> None:
     raise AssertionError(f"the browser does not have {count} copies")
 
 
+@pytest.mark.exhaustive
 def test_work_is_downloaded_without_server_and_continued_on_another(lab_page: LabPage, tmp_path: Path) -> None:
     with launch(lab_page, tmp_path / "lost") as lost:
         state = work_until_failover(lost)

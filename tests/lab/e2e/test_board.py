@@ -37,7 +37,7 @@ def get_button_boxes(lab_page: Any) -> list[Any]:
     return [lab_page.page.locator(f".hasim-action-{name}").bounding_box() for name in ("undo", "kill", "more")]
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("lang", "size"), [("en", (1440, 900)), ("ja", (1280, 720))])
 def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[int, int], lab_page: Any) -> None:
     lab_page.page.set_viewport_size(dict(zip(("width", "height"), size, strict=True)))
@@ -62,6 +62,7 @@ def test_three_kills_cause_failover_and_undo_reverts_it(lang: str, size: tuple[i
     check_panels(lab_page)
 
 
+@pytest.mark.exhaustive
 def test_click_is_acknowledged_while_kernel_is_busy(lab_page: Any, tmp_path: Path) -> None:
     page, release = lab_page.page, tmp_path / "release"
     lab_page.open_lab()

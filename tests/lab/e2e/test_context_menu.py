@@ -7,7 +7,7 @@ import pytest
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("front_end", "lang"), [("lab", "en"), ("notebook_7", "ja"), ("voila", "en")])
 def test_context_menu_acts_on_nodes_resources_and_links(front_end: str, lang: str, lab_page: Any) -> None:
     getattr(lab_page, f"open_{front_end}")(lang=lang)

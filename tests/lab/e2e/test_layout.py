@@ -30,7 +30,7 @@ def find_violations(page: Any) -> list[str]:
     ]
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("lang", "theme"), [("en", "Light"), ("ja", "Dark")])
 def test_diagram_is_visible_and_accessible_with_every_panel(lab_page: LabPage, lang: str, theme: str) -> None:
     page, violations = lab_page.page, {}

@@ -92,7 +92,7 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     page.locator(".jp-OutputArea", has_text="Connection refused").first.wait_for()
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("clicks_before_run", "waits"), [(3, False), (0, False), (1, True)])
 def test_learner_who_clicks_kill_keeps_their_failover(lab_page: LabPage, clicks_before_run: int, waits: bool) -> None:
     page = lab_page.page
@@ -117,6 +117,7 @@ def test_learner_who_clicks_kill_keeps_their_failover(lab_page: LabPage, clicks_
     assert page.locator(".hasim-checkpoint, .hasim-deferral").count() == 0
 
 
+@pytest.mark.exhaustive
 def test_experiment_is_replaced_only_on_request(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1366, "height": 680})

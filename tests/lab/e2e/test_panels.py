@@ -9,6 +9,7 @@ from tests.lab.lab_page import DIAGRAM_IN_VIEW
 pytestmark = pytest.mark.browser
 
 
+@pytest.mark.exhaustive
 def test_configuration_is_edited_previewed_and_applied(lab_page: Any) -> None:
     lab_page.open_lab(lang="en")
     lab_page.wait_for_board()

@@ -87,6 +87,7 @@ FIND_OBSCURED_CONTROLS = """() => {
 }"""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("lang", ["ja", pytest.param("en", marks=pytest.mark.exhaustive)])
 def test_presenter_can_improvise(lab_page: Any, lang: str) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard

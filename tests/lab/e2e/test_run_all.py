@@ -67,6 +67,7 @@ def test_run_all_shows_plots_and_board_follows_text(
     assert page.locator("figure.hasim-result img:visible").count() == figure_count
 
 
+@pytest.mark.exhaustive
 def test_buttons_act_on_the_cluster_of_the_example(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size(LAPTOP)
@@ -89,6 +90,7 @@ def test_buttons_act_on_the_cluster_of_the_example(lab_page: LabPage) -> None:
         assert browser.evaluate_in_kernel(page, "cluster.running()['web']") == [target]
 
 
+@pytest.mark.exhaustive
 def test_boards_can_be_placed_in_a_layout(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size(LAPTOP)

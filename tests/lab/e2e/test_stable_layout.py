@@ -50,7 +50,7 @@ def check_layouts(page: Any) -> None:
         assert layout["edges"] == pytest.approx(first["edges"], abs=TOLERANCE_PX), layout["caption"]
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("name", "lang"), [("08-fencing", "en"), ("07-quorum", "ja"), ("01-failover", "en")])
 def test_nodes_keep_their_places_in_a_demo(lab_page: LabPage, name: str, lang: str) -> None:
     lab_page.page.set_viewport_size(PROJECTOR)

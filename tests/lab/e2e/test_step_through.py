@@ -36,6 +36,7 @@ READ_STEP = """() => {
 """JavaScript that returns what the cluster view shows, the time cursor, and the scale and places of the nodes."""
 
 
+@pytest.mark.exhaustive
 def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1366, "height": 680})

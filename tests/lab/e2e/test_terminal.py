@@ -111,6 +111,7 @@ def check_editor(lab_page: LabPage, pane: PaneDriver) -> None:
     assert "nonsense unsaved" in pane.root.evaluate(READ_EDITOR)
 
 
+@pytest.mark.exhaustive
 def test_terminal_supports_editing_themes_and_reload(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 3000, "height": 720})  # wide enough for two panes

@@ -48,6 +48,7 @@ def test_dragging_the_threshold_turns_three_kills_into_a_dead_website(lab_page: 
     lab_page.wait_for_resource("httpd", "node2")
 
 
+@pytest.mark.exhaustive
 def test_keyboard_without_the_extension(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size(LAPTOP)

@@ -14,6 +14,7 @@ panel
 """
 
 
+@pytest.mark.exhaustive
 @pytest.mark.browser
 def test_rerunning_the_cell_preserves_solution(lab_page: LabPage) -> None:
     page = lab_page.page

@@ -62,6 +62,7 @@ def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage
         assert not export.get_by_text(SECOND_EXPLANATION).is_visible()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.browser
 def test_explanation_is_folded_until_answered_without_the_extension(lab_page: LabPage) -> None:
     page = lab_page.page

@@ -183,6 +183,7 @@ class NotebookLearner(RuleBasedStateMachine):
 LATER_LESSONS = ["04-resources-and-groups", "06-failure-handling", "09-maintenance", "12-clones"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["01-failover", *(pytest.param(name, marks=pytest.mark.exhaustive) for name in LATER_LESSONS)]

@@ -233,7 +233,7 @@ def test_database_follows_the_web_server_without_typing(lab_page: Any, edition: 
 
 
 @pytest.mark.browser
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("edition", ["en", "ja"])
 def test_failed_fencing_is_resolved_without_typing(lab_page: Any, edition: str) -> None:
     page = lab_page.page
@@ -257,6 +257,7 @@ def test_failed_fencing_is_resolved_without_typing(lab_page: Any, edition: str) 
     lab_page.wait_for_resource("httpd", "node2")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.browser
 def test_playground_shows_few_controls_and_words(lab_page: Any) -> None:
     page = lab_page.page

@@ -111,7 +111,7 @@ def test_innocent_input_is_not_confirmed() -> None:
     assert not is_confirmed(session, "httpd", trigger)
 
 
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("lesson", LESSON_NAMES[1:])
 def test_answer_is_about_the_caption_and_its_trigger_is_needed(lesson: str) -> None:
     check_cards(list_cards(lesson))

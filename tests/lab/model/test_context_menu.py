@@ -74,6 +74,7 @@ def test_link_and_host_faults_can_be_injected_and_repaired(board: Board) -> None
         assert board.session.world.network.down == before.down, selection
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_every_menu_item_runs_without_error(start: Session, lang: str) -> None:

@@ -18,7 +18,7 @@ TRIGGERS = {
 """The prefixes of the triggers that each kind of action can have."""
 
 
-@pytest.mark.exhaustive(sample=7)
+@pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize("seed", generate_seeds(42))
 def test_what_if_equals_doing_it_by_hand(seed: int) -> None:
     story, setting = make_story(seed), SETTINGS[seed % len(SETTINGS)]

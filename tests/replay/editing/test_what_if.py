@@ -74,7 +74,7 @@ def load_recording(path: Path) -> Iterator[Session]:
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("path", RECORDINGS, ids=lambda path: path.name.removesuffix(checkpoints.SUFFIX))
 def test_lesson_is_reproduced_and_matches_configuration_by_hand(path: Path) -> None:
     for session in load_recording(path):
@@ -96,7 +96,7 @@ def test_lesson_is_reproduced_and_matches_configuration_by_hand(path: Path) -> N
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=7)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("seed", generate_seeds(60))
 def test_random_session_is_reproduced_and_matches_configuration_by_hand(seed: int) -> None:
     random = Random(seed)

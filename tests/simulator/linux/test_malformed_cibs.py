@@ -92,6 +92,7 @@ def test_deep_nesting_is_rejected(name: str, cib_file: Path) -> None:
     assert "nested deeper" in run_simulated(["crm_simulate", "-x", str(cib_file), "-S"]).stderr
 
 
+@pytest.mark.exhaustive(sample=14)
 @pytest.mark.differential
 @pytest.mark.parametrize("name", sorted(COMPARED_CASES - set(KNOWN_DIFFERENCES)))
 def test_malformed_cib_result_matches_crm_simulate(name: str, cib_file: Path) -> None:

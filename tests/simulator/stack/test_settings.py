@@ -100,6 +100,7 @@ def test_settings_table_includes_every_documented_name(scope: SettingScope) -> N
     assert {*DOCUMENTED[scope].split(), *METADATA[scope]} - known == set()
 
 
+@pytest.mark.exhaustive(sample=5)
 @pytest.mark.slow
 @parametrize_rows(SettingSupport.RECORDED)
 def test_setting_appears_in_its_cited_recording(scope: SettingScope, setting: SupportEntry) -> None:

@@ -261,7 +261,7 @@ def test_invariants_hold_for_random_inputs() -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("outside")
 @pytest.mark.parametrize("share", range(SHARDS))
 def test_real_programs_accept_state_after_random_inputs(share: int) -> None:

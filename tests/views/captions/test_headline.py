@@ -23,7 +23,7 @@ DEMOS = {name: table for lesson in LESSONS for name, table in lesson.demos.items
 ACTION_KEYS = {"run", "write", "wait", "settle", "fault"}
 
 
-@pytest.mark.exhaustive(sample=7)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("name", DEMOS)
 def test_narration_is_valid_for_every_demo_scene(name: str) -> None:
     session, rows = build_demo(DEMOS[name], "en", "crm")
@@ -70,6 +70,7 @@ def test_downtime_includes_outage_that_began_before_next_request() -> None:
     assert animate(session, *run_and_settle("pkill -9 httpd")).summary.endswith("(10.1 s of downtime).")
 
 
+@pytest.mark.exhaustive
 def test_headline_summarizes_failover_of_100_resources() -> None:
     primitives = [f"primitive database-{number} ocf:pacemaker:Dummy" for number in range(100)]
     configuration = "\n".join(["property stonith-enabled=false", "rsc_defaults resource-stickiness=100", *primitives])

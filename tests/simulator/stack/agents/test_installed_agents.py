@@ -102,6 +102,7 @@ def test_omitted_parameter_uses_real_default(name: str) -> None:
     assert observe(name, given) == observe(name, defaults | given)
 
 
+@pytest.mark.exhaustive
 def test_real_scripts_print_metadata_or_are_rejected() -> None:
     machine, identical = servers().machines["node1"], 0
     for path in sorted((ROOT / "resource.d").glob("*/[!.]*")):
@@ -115,6 +116,7 @@ def test_real_scripts_print_metadata_or_are_rejected() -> None:
     assert identical > 100
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(
     ("name", "options"),
     [

@@ -50,12 +50,13 @@ def format_differences(played: Iterator[CrmComparison]) -> str:
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("name", LINES)
 def test_lines_match_real_crm(name, tmp_path):
     assert format_differences(compare_calls(CIB, batch_calls(parse_calls(LINES[name])), tmp_path)) == ""
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_sequences_match_real_crm(name, tmp_path):
@@ -64,7 +65,7 @@ def test_sequences_match_real_crm(name, tmp_path):
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", generate_seeds(8, first=1))
 def test_generated_statements_match_real_crm(seed, tmp_path):
     assert format_differences(compare_calls(CIB, [CrmCall(("-f", "-"), StatementFuzzer(seed).text())], tmp_path)) == ""

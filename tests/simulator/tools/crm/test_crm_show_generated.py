@@ -14,7 +14,7 @@ CALLS = (CrmCall(("configure", "show")), CrmCall(("configure", "show", "xml")))
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=5)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("schema", list_schemas())
 def test_show_matches_real_crm(schema, tmp_path):
     """Both sparse and dense configurations are generated."""

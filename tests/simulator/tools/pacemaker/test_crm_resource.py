@@ -107,6 +107,7 @@ SEQUENCES = {
 }
 
 
+@pytest.mark.exhaustive(sample=4)
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_sequence_matches_real_crm_resource(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -47,14 +47,14 @@ def play(sequence: list[str], tmp_path: Path) -> None:
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=170)
+@pytest.mark.exhaustive(sample=50)
 @pytest.mark.parametrize("sequence", SEQUENCES)
 def test_sequence_matches_real_tools(sequence: str, tmp_path: Path) -> None:
     play(sequence.split("; "), tmp_path)
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=10)
+@pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize("seed", generate_seeds(GENERATED_COUNT))
 def test_generated_sequence_matches_real_tools(seed: int, tmp_path: Path) -> None:
     """`HASIM_EXAMPLES` sets the number of sequences."""

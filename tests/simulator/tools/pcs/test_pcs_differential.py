@@ -37,12 +37,14 @@ def assert_same_results(real: RealPcs, lines: list[str], cib: str = BASE) -> Non
         assert simulated.corosync == theirs.corosync, line
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_commands_match_real_pcs(real: RealPcs, name: str) -> None:
     assert_same_results(real, [line for line in SEQUENCES[name].split("\n") if line])
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.differential
 @pytest.mark.parametrize("name", SECTIONS)
 def test_uncommon_commands_match_real_pcs(real: RealPcs, name: str) -> None:

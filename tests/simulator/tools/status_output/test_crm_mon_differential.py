@@ -26,7 +26,7 @@ def _compare(path: Path, option_set: str, turn: int) -> str:
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=12)
+@pytest.mark.exhaustive(sample=4)
 @pytest.mark.parametrize("option_set", OPTION_SETS)
 def test_corpus_output_matches_real_crm_mon(option_set: str) -> None:
     """Each option set is tested on a different sample of six clusters from the corpus."""
@@ -47,7 +47,7 @@ def test_mutated_cib_output_matches_real_tools(first: int, tmp_path: Path) -> No
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=7)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.unpublished
 @pytest.mark.skipif(not PEERS, reason="reference recordings are absent")
 @pytest.mark.parametrize("option_set", OPTION_SETS)

@@ -95,7 +95,7 @@ def run_real_on_cib(line: str, cib_text: str, folder: Path) -> tuple[subprocess.
 
 
 @pytest.mark.differential
-@pytest.mark.exhaustive(sample=41)
+@pytest.mark.exhaustive(sample=14)
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("change", CHANGES)
 def test_scenario_matches_real_tool(change: str, mode: str, tmp_path: Path) -> None:
