@@ -423,7 +423,7 @@ class Bundle(Resource):
 
     @property
     def current_node(self) -> Node | None:
-        """The main node on which the bundle's containers are active, or None."""
+        """The first host of an active container, or None. Without required fencing, healthy hosts come first."""
         hosts = dict.fromkeys(node for replica in self.replicas for node in replica.container.active_on)
         if not self.needs_fencing:
             for node in hosts:

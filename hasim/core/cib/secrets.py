@@ -122,7 +122,9 @@ def _iter_assigned_secrets(text: str) -> Iterator[re.Match[str]]:
     """Yield the values in ``password=X``, ``password: X`` and ``--password X``."""
     position = 0
     while match := _NAME.search(text, position):
-        name, position = match[1] or match[2], match.end()
+        assigned_name, option_name = match.groups()
+        name, position = assigned_name or option_name, match.end()
+        # The last group of this match is the value without its quotes.
         value = _ASSIGNED_VALUE.match(text, position) if is_secret(name) else None
         if value is not None and not _is_harmless(name, value[value.lastgroup or 0]):
             position = value.end()

@@ -87,7 +87,10 @@ def get_role_after_failure(resource: Primitive, task: str, response: OnFail) -> 
 
 
 def _get_valid_on_fail(resource: Primitive, task: str, interval: int, options: dict[str, str]) -> str | None:
-    """Return the configured ``on-fail``, or None if it is unset or not allowed for the operation."""
+    """Return the configured ``on-fail``, or None if there is none that the operation allows.
+
+    "stop" and "demote" name both tasks and responses. A demote task without a response takes the promoted monitor's.
+    """
     value = options.get("on-fail")
     if task == "stop" and value is not None and value.lower() in ("standby", "demote", "stop"):
         return None

@@ -32,7 +32,10 @@ class ActionUpdater:
     plan: ActionPlan
 
     def update(self, then: Action) -> None:
-        """Apply an action's incoming edges, and update all affected actions."""
+        """Apply an action's incoming edges, and update all affected actions.
+
+        An edge can change the action at either end. Each changed action is updated in turn, as are its successors.
+        """
         old_flags = then.flags
         changed = 0
         if then.required_runnable:
