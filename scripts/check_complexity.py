@@ -19,6 +19,7 @@ FLAT_DISPATCHES = {
     "hasim/simulator/linux/programs/system/nmcli.py": {"nmcli"},
     "hasim/simulator/linux/programs/system/processes.py": {"ps"},
     "hasim/simulator/stack/status/event_text.py": {"_select_message"},
+    "hasim/simulator/tools/pcs/status/query.py": {"query_resource"},
 }
 """The exempt functions by module. Each has one short branch per case, which is easier to read in one piece."""
 

@@ -26,7 +26,7 @@ from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
 DOCS = ROOT / "docs"
-MAX_PAGES = 41
+MAX_PAGES = 42
 PUBLIC_MODULES = (
     "session",
     "cluster",

@@ -88,7 +88,7 @@ FIND_OBSCURED_CONTROLS = """() => {
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("lang", ["ja", pytest.param("en", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("lang", ["ja", "en"])
 def test_presenter_can_improvise(lab_page: Any, lang: str) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     page.set_viewport_size(PROJECTOR)

@@ -185,9 +185,7 @@ LATER_LESSONS = ["04-resources-and-groups", "06-failure-handling", "09-maintenan
 
 @pytest.mark.exhaustive
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "name", ["01-failover", *(pytest.param(name, marks=pytest.mark.exhaustive) for name in LATER_LESSONS)]
-)
+@pytest.mark.parametrize("name", ["01-failover", *LATER_LESSONS])
 def test_notebook_keeps_its_promises(name: str) -> None:
     options = settings(make_settings(16 if name in LATER_LESSONS else 48), stateful_step_count=12)
     run_state_machine_as_test(lambda: NotebookLearner(name), settings=options)

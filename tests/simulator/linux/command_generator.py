@@ -80,10 +80,10 @@ _SED = _split_items(r"""
 """)
 _AWK = _split_items(r"""
     {print $1}  {print $NF}  NR==2  /o/{print NR": "$0}  {s+=$1}END{print s}  BEGIN{print 1/4, 2^10, 7%3}
-    {gsub(/o/,"0");print}  {printf "%s-%d\n",$1,NR}  $1>2
+    {gsub(/o/,"0");print}  {printf "%s-%d\n",$1,NR}  $1>2  {a[$1]++}END{for(k in a)n++;print n}
     {print toupper(substr($1,1,2))}  !/a/  {$1="x";print}  NF>1{print $2,$1}
     {n=split($0,q,"[ :]+");print n,q[1]}  {if($1~/^[0-9]+$/)print "n";else print "t"}  NR==1,NR==2
-    {print index($0,"o")}
+    {print index($0,"o"), match($0,/e+/), RSTART, RLENGTH}  BEGIN{while(i<3){i++;if(i==2)continue;print i}}
     {sub(/a+/,"[&]")}1  BEGIN{print 10 < 9, "10" < "9", 1==1.0, 5 " items", 2^5000}
 """)
 _READERS = _split_items(r"""
