@@ -14,7 +14,9 @@ export const isCodeCell = (cell: ICellModel): cell is ICodeCellModel => cell.typ
 /** Return the language of the notebook or its folder (`ja`, `ja-pcs`), or else that of the page. */
 export function getLanguage(panel: NotebookPanel): Language {
   const declared = String(panel.context.model.getMetadata("hasim_language")); // set in an instructor's lesson
-  return chooseLanguage(declared, panel.context.path.split("/").at(-2), document.documentElement.lang);
+  const role = panel.context.model.getMetadata("hasim") as { language?: unknown } | undefined;
+  const folder = panel.context.path.split("/").at(-2);
+  return chooseLanguage(declared, folder, String(role?.language), document.documentElement.lang);
 }
 
 /** Return every output with its cell and its index in that cell. */

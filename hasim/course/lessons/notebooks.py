@@ -5,6 +5,7 @@ import locale
 import os
 import re
 from dataclasses import dataclass, field
+from functools import cache
 from hashlib import blake2b
 from pathlib import Path
 from typing import Any
@@ -205,8 +206,9 @@ def language() -> str:
     -------
     str
         The first supported language found in the name of the notebook's folder (such as ``ja`` or ``ja-pcs``),
-        the name of the working directory, the ``HASIM_LANG`` environment variable, or the system locale. Defaults
-        to ``"en"``. In your own lesson, it is the language with which `start_lesson` was called.
+        the name of the working directory, the ``HASIM_LANG`` environment variable, the lesson's metadata, or the
+        system locale. Defaults to ``"en"``. In your own lesson, it is the language with which `start_lesson` was
+        called.
 
     Examples
     --------
@@ -219,7 +221,17 @@ def language() -> str:
         lang = name.partition("-")[0]
         if lang in LANGUAGES:
             return lang
-    return detect_system_language()
+    return _read_lesson_language(os.environ.get("JPY_SESSION_NAME", "")) or detect_system_language()
+
+
+@cache
+def _read_lesson_language(path: str) -> str | None:
+    """Return the language in a lesson's metadata. A lesson that was downloaded alone has no folder to name it."""
+    try:
+        lang = json.loads(Path(path).read_bytes())["metadata"]["hasim"]["language"]
+        return lang if lang in LANGUAGES else None
+    except (OSError, ValueError, KeyError, TypeError):
+        return None
 
 
 def detect_command_language() -> str:

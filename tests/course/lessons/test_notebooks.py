@@ -4,7 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from hasim.course.lessons.notebooks import detect_command_language, detect_system_language, language
+from hasim.course.lessons.notebooks import (
+    detect_command_language,
+    detect_system_language,
+    find_lessons_folder,
+    language,
+)
 
 
 @pytest.fixture(autouse=True)
@@ -35,6 +40,17 @@ def test_language_falls_back_to_working_directory(monkeypatch: pytest.MonkeyPatc
     (tmp_path / "ja").mkdir()
     monkeypatch.chdir(tmp_path / "ja")
     assert language() == "ja"
+
+
+@pytest.mark.parametrize(("length", "expected"), [(None, "ja"), (100, "en")], ids=["complete", "truncated"])
+def test_lesson_outside_its_folder_keeps_its_language(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, length: int | None, expected: str
+) -> None:
+    copy = tmp_path / "download.ipynb"
+    copy.write_bytes((find_lessons_folder() / "ja" / "01-failover.ipynb").read_bytes()[:length])
+    monkeypatch.setenv("JPY_SESSION_NAME", str(copy))
+    monkeypatch.setenv("LANG", "en_US.UTF-8")
+    assert language() == expected
 
 
 def test_language_falls_back_to_environment_then_locale(monkeypatch: pytest.MonkeyPatch) -> None:
