@@ -117,7 +117,13 @@ def select_fonts(texts: Iterable[Text]) -> None:
             text.set_fontfamily(_add_symbol_font(text.get_fontfamily()))
         if measure_width(text.get_text()) > len(text.get_text()):
             text.set_fontfamily(list(dict.fromkeys([*text.get_fontfamily(), *_load_japanese_font()])))
-            text.set_fontweight("normal")  # The font has no bold face.
+        if not _has_bold_face(text.get_fontfamily()):
+            text.set_fontweight("normal")
+
+
+def _has_bold_face(family: Iterable[str]) -> bool:
+    """Return False for the font of matplotlib-fontja. matplotlib logs a warning when asked for a missing weight."""
+    return "IPAexGothic" not in family
 
 
 def _add_symbol_font(family: Iterable[str]) -> list[str]:
@@ -271,7 +277,8 @@ def _remove_shared_prefix(names: list[str]) -> list[str]:
 def _measure_character(character: str, family: tuple[str, ...], bold: bool) -> float:
     if measure_width(character) == 2:
         return 1.0
-    font = FontProperties(family=_add_symbol_font(family), weight="bold" if bold else "normal", size=100)
+    weight = "bold" if bold and _has_bold_face(family) else "normal"
+    font = FontProperties(family=_add_symbol_font(family), weight=weight, size=100)
     # Measure the text between two "|" characters so that side bearings and spaces are included.
     full, empty = (text_to_path.get_text_width_height_descent(t, font, False)[0] for t in (f"|{character}|", "||"))
     return (full - empty) / 100
