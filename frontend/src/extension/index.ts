@@ -71,7 +71,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   const flow = new LessonFlow(panel, connection);
   const dock = new Dock(app, panel, new DockPanel(app, panel, layout), connection, () => flow.resume());
   attachRecord(panel.context.model, connection);
-  attachNotebookState(app, panel, connection, () => flow.scrollToStop());
+  attachNotebookState(app, panel, connection, () => flow.findSavedStop());
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
   attachClosing(app, panel, connection);

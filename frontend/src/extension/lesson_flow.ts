@@ -89,12 +89,12 @@ export class LessonFlow {
     this.update();
   }
 
-  /** Show a lesson that was saved halfway at the place where it waits. */
-  scrollToStop(): void {
+  /** Return the ID of the cell at which a lesson that was saved halfway waits. */
+  findSavedStop(): string | undefined {
     if (this.panel.isDisposed || this.hasUserActed) return;
     this.update();
     const hasBegun = this.cells.map(readProgress).some(({ kind, state }) => kind !== "setup" && state !== "new");
-    if (this.stop && this.isLesson && hasBegun) void this.panel.content.scrollToCell(this.stop, "center");
+    return this.isLesson && hasBegun ? this.stop?.model.id : undefined;
   }
 
   private get cells(): readonly Cell[] {

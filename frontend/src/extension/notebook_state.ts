@@ -117,25 +117,26 @@ function restorePosition(panel: NotebookPanel, { active, first, offset }: Scroll
   panel.disposed.connect(release);
 }
 
-/** Restore the position from before a reload, or else call `onOpened`. */
-async function keepPosition(panel: NotebookPanel, onOpened: () => void): Promise<void> {
+/** Restore the position from before a reload, or else show the cell whose ID `findStart` returns. */
+async function keepPosition(panel: NotebookPanel, findStart: () => string | undefined): Promise<void> {
   await panel.revealed;
   const getKey = () => `hasim:position:${panel.context.path}`;
   const position = sessionStorage.getItem(getKey());
   sessionStorage.removeItem(getKey());
   const store = () => sessionStorage.setItem(getKey(), JSON.stringify(getPosition(panel.content)));
   window.addEventListener("pagehide", store, { signal: createCloseSignal(panel) });
-  if (position) restorePosition(panel, JSON.parse(position));
-  else onOpened();
+  if (position) return restorePosition(panel, JSON.parse(position));
+  const id = findStart();
+  if (id) restorePosition(panel, { active: id, first: id, offset: panel.content.outerNode.clientHeight / 3 });
 }
 
 export function attachNotebookState(
   app: JupyterFrontEnd,
   panel: NotebookPanel,
   connection: Connection,
-  onOpened: () => void,
+  findStart: () => string | undefined,
 ): void {
   saveOnChange(app, panel, connection);
   followDisplayUpdates(panel);
-  keepPosition(panel, onOpened).catch(console.warn); // the browser may block its storage
+  keepPosition(panel, findStart).catch(console.warn); // the browser may block its storage
 }
