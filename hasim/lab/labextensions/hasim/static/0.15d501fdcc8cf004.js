@@ -678,7 +678,7 @@
 }
 /* A question that is asked again does not withhold the rest of the lesson, but its explanation has the answer. */
 [data-hasim-cell="question"][data-hasim-state="open"]:has(.hasim-live:not(.jupyter-widgets-disconnected)) {
-  :is(&, & + .jp-CodeCell) + .jp-MarkdownCell .hasim-explanation { display: none; }
+  :is(&, & + .jp-CodeCell) + .jp-MarkdownCell .jp-RenderedMarkdown:has(.hasim-explanation) { display: none; }
 }
 
 .hasim-cell-controls { display: none; }
