@@ -303,7 +303,9 @@ class AttemptDiagnoser:
         for index, action, pair in islice(self._iter_exchanges(), MAX_TRIALS):
             inputs = [step.input.to_json() for step in self._session.history[index:]]
             inputs[0] = _rename(inputs[0], {pair[0]: pair[1], pair[1]: pair[0]})
-            if self._is_cured(self._rewind(index), inputs):
+            before = self._rewind(index)
+            # If leaving the command out helps too, the other name has only made it harmless.
+            if self._is_cured(before, inputs) and not self._is_cured(before, inputs[1:]):
                 used = [name for name in dict.fromkeys(_NAME.findall(action.line)) if name in pair]
                 kind = "wrong_node" if used[0] in self._session.nodes else "wrong_resource"
                 key = "clue.reversed" if used[1:] else f"clue.{kind}"
