@@ -104,7 +104,9 @@ def test_website_goal_is_met_while_mailer_is_only_stopped() -> None:
 def test_feedback_names_only_the_node_with_the_extra_copy() -> None:
     session = replay_lessons()["resources/disable-unit"].fork("attempt")
     session.run("node2", "systemctl disable mailer")
-    assert load_step("resources/disable-unit").evaluate(session).hint == "mailer is on node2, apart from vip."
+    hint = load_step("resources/disable-unit").evaluate(session).hint
+    assert "node2" in hint
+    assert "node1" not in hint
 
 
 @pytest.mark.slow

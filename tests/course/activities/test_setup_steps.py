@@ -43,7 +43,7 @@ STEP_MISTAKES = [
     ("installation/firewall", "firewall-cmd --permanent --add-service=high-availability", "in effect"),
     ("installation/boot", "pcs cluster start --all; pcs cluster enable; reboot", "at boot"),
     ("installation/same-key", "scp node1:/etc/corosync/authkey /etc/corosync", "online"),
-    ("project/fencing", DEVICE.replace("password=apc", "password=abc"), "either node"),
+    ("project/fencing", DEVICE.replace("password=apc", "password=abc"), "log in"),
     ("project/fencing", DEVICE.replace("node1:1;node2:2", "node1:2;node2:1"), "either node"),
     ("project/fencing", DEVICE.replace("pcmk_delay_base=node1:9s", ""), "delay"),
     ("project/kill", "pcs resource defaults update migration-threshold=2; pcs resource restart httpd", "crashes"),
