@@ -165,10 +165,7 @@ def _choose_layout(full: Headline, episode: Narrative, lang: str) -> Headline:
             omits_reason=not reason,
         )
         candidates.setdefault(flaws, headline)
-    least = min(candidates)
-    if least.is_too_long and full.causes and full.results:  # The final state matters more than its cause.
-        return _choose_layout(replace(full, causes=()), episode, lang)
-    return candidates[least]
+    return candidates[min(candidates)]
 
 
 def _select_essential(claims: Sequence[Claim]) -> list[Claim]:

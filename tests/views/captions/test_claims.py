@@ -214,16 +214,6 @@ def test_start_before_the_stated_cause_is_not_its_result() -> None:
 
 
 @pytest.mark.slow
-def test_result_is_kept_if_its_cause_does_not_fit() -> None:
-    session = start_session("four 2.1")
-    for data in (SETTLE, {"fault": "cut", "between": ["node3", "node2"]}, SETTLE):
-        session.apply(data)
-    before = session.world
-    steps = [session.apply(data) for node in ("node1", "node3") for data in run_and_settle("pkill -9 httpd", node)]
-    assert "スプリットブレイン" in check_narration(before, steps, "ja").summary
-
-
-@pytest.mark.slow
 def test_probe_that_finds_a_running_resource_is_not_a_failure() -> None:
     summary = animate(Session("tutorial"), *run_and_settle("kill -9 $(pidof pacemaker-controld)")).summary
     assert "vip and httpd moved to node2" in summary
