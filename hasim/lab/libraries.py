@@ -48,7 +48,7 @@ DOWNLOAD_DELAY_SECONDS: Final = 2.0
 """The delay in seconds between a cell and the background download, so that the live view can load first."""
 EXTENSION_CALL_PREFIX: Final = "def _hasim_call():"
 """The start of the code that the extension runs. It never waits, although its arguments may quote cells."""
-_PLOT_USE: Final = re.compile(r"\b(matplotlib|networkx|plotting)\b|\.(plot|\w+_graph)\b")
+_PLOT_USE: Final = re.compile(r"\b(matplotlib|networkx|plotting)\b|\.(plot(_chain)?|\w+_graph|expected_downtime)\b")
 _TABLE_USE: Final = re.compile(
     r"\b(pandas|list_incidents)\b"
     r"|(?<!\.plot)\.(downtime|events|failcounts|placement|predictions|scores|\w*to_(data)?frame)\b"
@@ -105,6 +105,8 @@ def _show_import_error(
 ) -> None:
     """Say why a library is unavailable, in place of a traceback."""
     name, lang = (error.name or "").replace("_", "-"), language()
+    if name == "numpy":  # It is downloaded with matplotlib.
+        name = "matplotlib"
     if name not in (*LIBRARIES, FONT_PACKAGE):
         shell.showtraceback((kind, error, traceback), tb_offset=tb_offset)
     elif name not in _downloads or not _downloads[name].done():  # The cell's source did not reveal that it needs it.
