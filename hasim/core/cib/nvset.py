@@ -51,7 +51,7 @@ def _rule_passes(rule: Element, context: RuleContext) -> bool:
 
 def _add_pairs(block: Element, context: RuleContext, values: dict[str, str]) -> None:
     """Add the values of one set, keeping those that sets of higher precedence have supplied."""
-    # A set without ``id-ref`` or ``#default`` does not depend on the context, so its pairs are cached.
+    # Pairs without ``id-ref`` or ``#default`` do not depend on the context, so they are cached.
     pairs = _read_plain_pairs(block)
     if pairs is not None:
         for pair_name, pair_value in pairs:

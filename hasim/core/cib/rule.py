@@ -196,7 +196,7 @@ def _parse_version(text: str) -> list[int]:
 
 
 def _evaluate_date_expression(condition: Element, context: RuleContext) -> bool:
-    """Test the current time, and note when the answer changes, so that the scheduler can run again then."""
+    """Test the current time. Except for a ``date_spec``, note when the answer changes, for the next recheck."""
     now = datetime.fromtimestamp(context.now, context.zone)
     operation = (condition.get("operation") or "in_range").lower()
     if operation == "date_spec":

@@ -34,7 +34,7 @@ def unpack_ticket(cluster: WorkingSet, element: Element) -> None:
 
 
 def _add_ticket_constraint(cluster: WorkingSet, element: Element, resource: Resource, role_text: str | None) -> None:
-    """Make a resource depend on a ticket, and apply the loss-policy if the ticket is not granted or in standby."""
+    """Make a resource depend on a ticket, and apply the loss-policy if the ticket is not granted or is in standby."""
     role = Role.parse(role_text)
     if role is Role.STARTED:
         role = Role.UNKNOWN

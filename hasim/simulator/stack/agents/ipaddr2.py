@@ -169,7 +169,7 @@ class IPaddr2(ResourceAgent):
         network, interface = _parse_network(ip, netmask), call.machine.find_interface(nic)
         if network is None or interface is None:
             return ActionResult(ERROR, "not simulated by hasim: IPv6 addresses", START_MS)
-        # The values "+" and "-" are not addresses, so they are treated as unset.
+        # To ip, "+" means setting the host bits and "-" clearing them. The model sets them in both cases.
         broadcast = call.parameters.get("broadcast", "").strip("+-") or str(network.broadcast_address)
         address = InterfaceAddress(ip, network.prefixlen, broadcast, label and f"{nic}:{label}")
         call.set_machine(call.machine.with_interface(replace(interface, up=True)).with_address(nic, address))

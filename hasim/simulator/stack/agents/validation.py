@@ -77,7 +77,7 @@ def iter_failed_rules(
         is_action_exempt = action in rule.skip or (rule.only and action not in rule.only)
         if is_action_exempt or not _passes(rule.when, values, machine):
             continue
-        # Without requirements, a rule fails whenever it applies.
+        # A rule without requirements fails whenever it applies, unless it has a method that decides.
         if not rule.require or not _passes(rule.require, values, machine):
             yield rule
 

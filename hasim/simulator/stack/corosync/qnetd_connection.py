@@ -71,7 +71,7 @@ on(MachineOff)(check_heartbeats)
 def check_reachability(sim: Simulation, *, is_immediate: bool = False) -> None:
     """Schedule the time at which each node detects that the arbiter has become reachable or unreachable.
 
-    `is_immediate` means that a socket was opened or closed, so that neither side waits for heartbeats.
+    `is_immediate` means that corosync-qdevice has started or either daemon has exited, which is detected at once.
     """
     gaining_votes = []
     for node in sim.nodes:

@@ -68,7 +68,7 @@ def _with_conf(sim: Simulation, node: str, conf: CorosyncConf) -> CorosyncState:
 
 
 def _read_new_conf(sim: Simulation, node: str) -> CorosyncConf:
-    """Return the configuration that a node uses after the reload, or raise Unsupported if it needs a restart."""
+    """Return a node's configuration after the reload, or raise Unsupported if reloading a change is not simulated."""
     reject_unsupported(sim, node)
     corosync = get_corosync(sim, node)
     old, new = corosync.conf, read_files(sim, node, corosync.pid).conf

@@ -461,7 +461,10 @@ class SbdPollDue(ProcessTimer):
 
 
 class SbdWatchdogExpired(NamedTuple):
-    """The watchdog resets the machine because sbd stopped feeding it. ``watchers`` lists those that outlived sbd."""
+    """The watchdog resets the machine because sbd stopped feeding it.
+
+    If ``watchers`` is true, the disk watchers of a killed sbd reset it instead, even if sbd has restarted by then.
+    """
 
     booted: int
     why: str

@@ -156,7 +156,7 @@ def build_signal_command(process: Process, machine: Machine, signal: str) -> str
     if same_name == [process]:
         return f"kill -{signal} $(pidof {quote_command(process.name)})"
     if sum(other.command == process.command for other in same_name) == 1:
-        # pkill takes a regular expression, so escape the special characters.
+        # pkill takes a regular expression, so escape its special characters. A dot matches itself anyway.
         pattern = re.sub(r"([\\^$*+?()\[\]{}|])", r"\\\1", process.command)
         return f"pkill -{signal} -f -x {quote_command(pattern)}"
     return f"kill -{signal} {process.pid}"

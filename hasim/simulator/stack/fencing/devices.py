@@ -253,7 +253,7 @@ def can_fence(sim: Simulation, node: str, device: FenceDevice, target: str) -> b
         return target in (device.hosts or device.aliases)
     if device.check == "dynamic-list":
         return plug in (list_device_targets(sim, node, device) or ())
-    # With the "status" check, a device qualifies if it responds.
+    # The "status" check is simplified: a device that responds qualifies, whether or not it knows the target.
     return not device.agent.find_problem(build_call(sim, node, device, target))
 
 
