@@ -6,6 +6,7 @@ import pytest
 
 from hasim.analysis import Disturbance
 from hasim.analysis.check_command import CheckOptions, run_check
+from hasim.i18n import translate
 from hasim.importers import parse_config
 
 pytestmark = pytest.mark.slow
@@ -80,21 +81,19 @@ def test_missing_ordering_is_diagnosed(monkeypatch: pytest.MonkeyPatch) -> None:
     ("text", "expected"),
     [
         (GROUP + ORDER + COLOCATION, []),
-        (GROUP + ORDER, ["fs needs drbd, but no colocation constraint keeps them together. Add one."]),
-        (
-            GROUP + COLOCATION,
-            ["fs needs drbd, but no ordering constraint starts them in that order. Add one."],
-        ),
+        (GROUP + ORDER, [translate("check.error.storage.colocation", "en", id="fs", storage="drbd")]),
+        (GROUP + COLOCATION, [translate("check.error.storage.order", "en", id="fs", storage="drbd")]),
         ("order o Mandatory: disks:promote fs:start db:start\ncolocation c inf: ( db fs ) disks:Master", []),
         (
             "order o Mandatory: disks:promote fs:start\ncolocation c inf: ( db fs ) disks:Master",
-            ["db needs fs, but no ordering constraint starts them in that order. Add one."],
+            [translate("check.error.storage.order", "en", id="db", storage="fs")],
         ),
     ],
 )
 def test_missing_storage_constraints_are_listed_in_assumptions(text: str, expected: list[str]) -> None:
     assumptions = parse_config(BASE + DRBD + text).list_assumptions()
-    assert [line for line in assumptions if line.endswith("Add one.")] == expected
+    missing = [line for line in assumptions if "no colocation constraint" in line or "no ordering constraint" in line]
+    assert missing == expected
 
 
 @pytest.mark.parametrize(("name", "count"), [("pingdd", 1), ("pingd", 0), ("ready", 0)])

@@ -16,6 +16,7 @@ from hasim.analysis.formatters.terminal import WIDTH, format_table, wrap_text
 from hasim.analysis.outage_report import build_report
 from hasim.analysis.outage_search import OutageSearch
 from hasim.cli import main
+from hasim.i18n import translate
 from hasim.importers import parse_config
 from hasim.session import Session
 
@@ -155,10 +156,9 @@ def test_inactive_service_is_diagnosed(tmp_path: Path, capsys: pytest.CaptureFix
     path.write_text(ONE_SERVICE.replace("stonith-enabled=false", "stonith-enabled=true"), encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0"]) == 2
     output = " ".join(capsys.readouterr().out.split())
-    assert "Not checked (not running before any fault): vip." in output
-    assert (
-        "Cause: vip is not running: fencing is enabled (stonith-enabled), but no fence device is configured" in output
-    )
+    assert translate("check.not_checked", "en", names="vip") in output
+    cause = translate("explain.no-fence-device", "en")
+    assert translate("situation.stopped", "en", subject="vip", causes=cause).rstrip(".") in output
     assert output.startswith("INCONCLUSIVE")
     main(["check", str(path), "--seconds", "0", "--format", "junit"])
     assert ElementTree.fromstring(capsys.readouterr().out)[0].get("failures") == "1"

@@ -10,6 +10,7 @@ from hasim.analysis.check_command import CheckOptions, run_check
 from hasim.analysis.fault_injection import inject_disturbance
 from hasim.core.scheduler import schedule
 from hasim.explain.mistakes.checks import find_config_errors
+from hasim.i18n import translate
 from hasim.importers import parse_config
 
 pytestmark = pytest.mark.slow
@@ -178,10 +179,8 @@ def test_offline_node_is_listed_in_assumptions() -> None:
     session = Session._from_header(parse_config(BASE).build_header())
     session.run("a", "systemctl stop pacemaker")
     session.settle()
-    assert (
-        "these nodes are already offline in the CIB: a"
-        in parse_config(session.run("b", "cibadmin -Q").stdout).list_assumptions()
-    )
+    assumptions = parse_config(session.run("b", "cibadmin -Q").stdout).list_assumptions()
+    assert translate("check.assumption.offline", "en", names="a") in assumptions
 
 
 def test_promotable_clone_survives_either_fence_race_outcome() -> None:

@@ -18,6 +18,7 @@ from jupyter_client.manager import start_new_kernel
 from hasim.cli import lab, main
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.shared_session import is_session_notebook
+from hasim.i18n import translate
 from hasim.importers import parse_config
 from hasim.session import Session
 from scripts.browser import find_free_port
@@ -185,7 +186,7 @@ def test_full_disk_changes_nothing_and_is_fatal_only_without_a_copy(
     before = copy.read_bytes()
     monkeypatch.setattr(os, "fsync", fail)
     assert main(["lab"]) == 0
-    assert f"cannot update {copy}: No space left on device. Your work is unchanged." in capsys.readouterr().err
+    assert translate("launch.cannot_copy", "en", file=copy, reason="No space left on device") in capsys.readouterr().err
     assert [path.read_bytes() for path in copy.parent.iterdir()] == [before]
     copy.unlink()
     assert main(["lab"]) == 73

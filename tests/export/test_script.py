@@ -17,6 +17,7 @@ from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from hasim.course.lessons.project import PROJECT, build_sample_project
 from hasim.export.script import ClusterScript, NothingToExportError, export_script
 from hasim.export.script.configuration import find_idle_primitives
+from hasim.i18n import translate
 from hasim.importers import parse_config
 from hasim.lab import export_project
 from hasim.session import Session
@@ -216,7 +217,7 @@ def test_script_has_no_secrets() -> None:
     )
     assert not re.search("hunter|practice", script.text)
     assert re.findall(r'read -rsp "(\w+)', script.text)[-2:] == ["SHARE_FAKE", "SWITCH_PASSWORD"]
-    assert script.omissions == ("/etc/shop.conf, which may contain a secret. Create it by hand.",)
+    assert script.omissions == (translate("script.omitted.secret", "en", item="/etc/shop.conf"),)
 
 
 @pytest.mark.parametrize(

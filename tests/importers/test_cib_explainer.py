@@ -9,7 +9,7 @@ import pytest
 
 from hasim import Session
 from hasim.cli import main
-from hasim.i18n import LANGUAGES
+from hasim.i18n import LANGUAGES, translate
 from hasim.importers import parse_config
 from hasim.importers.cib_explainer import CibExplainer
 from hasim.importers.scheduler_forecast import forecast_transition
@@ -66,7 +66,7 @@ def list_findings(session: Session, name: str = "") -> list[str]:
 
 
 def test_healthy_cluster_reports_no_problems() -> None:
-    assert list_findings(Session("tutorial")) == ["The recorded status shows no problem."]
+    assert list_findings(Session("tutorial")) == [translate("explanation.healthy", "en")]
 
 
 @pytest.mark.parametrize(
@@ -97,18 +97,21 @@ def test_failed_member_is_explained_for_its_group() -> None:
     )
     for name in ("", "web"):
         assert CibExplainer(failed).format_lines(name)[0].startswith("httpd will be restarted on node1: its monitor")
-    assert list_findings(session) == ["The monitor operation of httpd failed on node1 (not running)."]
+    failure = translate(
+        "explanation.failed", "en", operation="monitor", resource="httpd", node="node1", result="not running"
+    )
+    assert list_findings(session) == [failure]
 
 
 def test_fail_count_and_pending_operation_are_listed() -> None:
     session = Session("tutorial")
     session.run("node1", "crm_attribute -N node2 -l reboot -n 'fail-count-vip#monitor_10000' -v 1")
     session.settle()
-    assert list_findings(session) == ["vip has a fail count of 1 on node2."]
+    assert list_findings(session) == [translate("explanation.fail-count", "en", resource="vip", node="node2", value=1)]
     slow = Session.from_config("property stonith-enabled=false\nprimitive app ocf:pacemaker:Dummy params op_sleep=9")
     slow.run("node1", "crm resource stop app")
     slow.wait(2)
-    assert "The stop operation of app on node1 has not finished." in list_findings(slow)
+    assert translate("explanation.pending", "en", operation="stop", resource="app", node="node1") in list_findings(slow)
 
 
 @pytest.mark.parametrize(
@@ -126,7 +129,7 @@ def test_fail_count_and_pending_operation_are_listed() -> None:
 def test_file_without_status_reports_state_as_unknown(text: str) -> None:
     explainer = parse_config(f"node 1: a\nnode 2: b\nproperty stonith-enabled=false\n{text}").create_explainer()
     [line] = explainer.format_lines()
-    assert line.startswith("The file has no status section, so the state of the cluster is unknown")
+    assert line == translate("explanation.no-status.only", "en")
     cause = explainer.why("app").cause
     assert cause.startswith("app would run")
     assert not re.search("promotion score|stickiness|offline", cause)

@@ -76,7 +76,7 @@ def test_every_constraint_is_labeled(lang: str) -> None:
 def test_plot_shows_number_of_omitted_constraints() -> None:
     texts = read_texts(plot_constraints(build_large_cib()).figure)
     shown = sum(bool(re.match(r"(location|colocation|order)( |$)", text)) for text in texts)
-    assert f"{len(build_large_cib().constraints.children) - shown} more constraints are not shown." in texts
+    assert translate("constraints.omitted", "en", count=len(build_large_cib().constraints.children) - shown) in texts
 
 
 def test_transition_shows_progress() -> None:

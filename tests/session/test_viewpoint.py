@@ -6,6 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.goals.queries import get_node_state
+from hasim.i18n import translate
 from hasim.lab.panels.explanation import render_answer
 from hasim.session import UnknownNameError
 
@@ -63,7 +64,7 @@ def test_tie_prefers_node_whose_interface_is_up():
 def test_seen_from_selects_minority(session):
     cause, note, *_ = str(session.why("app", seen_from="a")).splitlines()
     assert "quorum" in cause
-    assert note == "The cluster is partitioned. This is the view from a, whose partition (a) has no quorum."
+    assert note == translate("viewpoint.inquorate", "en", node="a", members="a")
     assert {problem.subject for problem in session.diagnose(seen_from="a")} == {"app", "b", "c"}
 
 

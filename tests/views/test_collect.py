@@ -6,6 +6,7 @@ from hasim.core.cib import Cib
 from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.roles import Role
 from hasim.core.scheduler import unpack_cluster
+from hasim.i18n import translate
 from hasim.session import Session
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster_builder import build_cluster_view
@@ -46,7 +47,8 @@ def test_world_and_session_give_same_view(session: Session) -> None:
 def test_bare_servers_are_shown_as_stopped() -> None:
     session = Session("bare", dialect="1.1")
     assert [node.state for node in build_cluster_view(session).nodes] == ["stopped", "stopped"]
-    assert describe_placement(build_cluster_view(session), "en") == "The cluster is not running on node1 and node2."
+    expected = translate("placement.sentence.no_cluster", "en", nodes="node1 and node2")
+    assert describe_placement(build_cluster_view(session), "en") == expected
 
 
 def test_each_partition_reports_its_own_nodes(session: Session) -> None:

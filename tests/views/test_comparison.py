@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from hasim import Cluster, Session
+from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from tests.support import generate_seeds
 from tests.support.lesson_cards import list_cards
@@ -268,7 +269,7 @@ def test_detection_is_told_apart_from_waiting() -> None:
     comparison = session.what_if(monitor_interval="2s")
     runs = comparison.original, comparison.alternative
     old, new = (format_duration(each.downtime("httpd")["detection"].sum(), "en") for each in runs)
-    assert f"Detecting failures takes {new} instead of {old}." in comparison.explanation
+    assert translate("what_if.part.detection", "en", before=old, after=new) in comparison.explanation
     assert "wait" not in comparison.explanation
 
 

@@ -6,6 +6,7 @@ import pytest
 
 from hasim.course import get_exercise, load_task
 from hasim.course.goals.named_conditions import AGENT
+from hasim.i18n import translate
 
 pytestmark = pytest.mark.slow
 
@@ -56,7 +57,7 @@ def test_replaced_resource_is_reported() -> None:
     for line in ("pcs resource delete mail", "pcs resource create mail ocf:heartbeat:Delay startdelay=0 mondelay=0"):
         attempt.session.run("node1", line)
         attempt.session.settle()
-    assert attempt.check().hint.startswith("mail was deleted or given another agent.")
+    assert attempt.check().hint.startswith(translate("harm.resource", "en", name="mail"))
 
 
 @pytest.mark.parametrize(

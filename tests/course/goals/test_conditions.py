@@ -10,6 +10,7 @@ from hasim.course import ExerciseError
 from hasim.course.activities.factory import build_task
 from hasim.course.authoring.schema import compile_activity
 from hasim.course.goals.conditions import ConditionChecker, ConditionResult, matches_value
+from hasim.i18n import translate
 
 CONFIGURATION = """
 primitive a ocf:pacemaker:Dummy params fake=x op monitor interval=1min timeout=20 meta failure-timeout=3600
@@ -179,24 +180,28 @@ def test_step_ignores_commands_before_it_began() -> None:
 
 
 @pytest.mark.parametrize(
-    ("condition", "explanation"),
+    ("condition", "name", "key"),
     [
-        ('meta.fake="x"', "fake of a is set as a parameter, but it must be a meta-attribute."),
-        ('parameters.failure-timeout="1h"', "failure-timeout of a is set as a meta-attribute, but it must be a"),
-        ('meta.other="x"', "other of a is not set."),
+        ('meta.fake="x"', "fake", "condition.set_as_parameter"),
+        ('parameters.failure-timeout="1h"', "failure-timeout", "condition.set_as_meta"),
+        ('meta.other="x"', "other", "condition.unset"),
     ],
 )
-def test_parameter_and_meta_attribute_are_told_apart(condition: str, explanation: str) -> None:
+def test_parameter_and_meta_attribute_are_told_apart(condition: str, name: str, key: str) -> None:
     finding = evaluate(build_session("own"), f'resource = {{id="a", {condition}}}')
     assert not finding.met
-    assert explanation in finding.text
+    subject = translate("condition.of", "en", name=name, owner="a")
+    assert translate(key, "en", subject=subject) in finding.text
 
 
 @pytest.mark.parametrize(
     ("fault", "text"),
     [
-        ({"fault": "cut", "between": ["node1", "node2"]}, "Pacemaker is running on node2, but the nodes are not in"),
-        ({"fault": "power-off", "node": "node2"}, "The state of node2 is offline."),
+        ({"fault": "cut", "between": ["node1", "node2"]}, translate("condition.node_apart", "en", node="node2")),
+        (
+            {"fault": "power-off", "node": "node2"},
+            translate("condition.node_state", "en", node="node2", state="offline"),
+        ),
     ],
 )
 def test_node_in_another_cluster_is_not_called_offline(fault: dict[str, object], text: str) -> None:

@@ -6,6 +6,7 @@ import pytest
 
 from hasim.core.cib import Cib
 from hasim.course import get_exercise, grade_session
+from hasim.i18n import translate
 from tests.support.exercise_cases import define_activity, list_solution
 
 pytestmark = pytest.mark.slow
@@ -55,15 +56,12 @@ def test_different_setup_is_rejected() -> None:
     right = json.loads(head)
     for other in ({"prepared": right["prepared"][2:]}, {"prepared": []}, {"scenario": "two-servers"}):
         text = "\n".join([json.dumps(right | other), *rest])
-        assert "the session does not start from the exercise's initial state" == grade_session("a", text).remark
+        assert grade_session("a", text).remark == translate("grade.wrong-initial-state", "en")
 
 
 def test_invalid_session_is_reported() -> None:
     assert grade_session("a", "not a session").remark.startswith("cannot be loaded: ")
-    assert (
-        "the session does not belong to an exercise"
-        == grade_session("a", '{"hasim": 1, "scenario": "tutorial"}\n').remark
-    )
+    assert grade_session("a", '{"hasim": 1, "scenario": "tutorial"}\n').remark == translate("grade.no-exercise", "en")
     unknown = '{"hasim": 1, "scenario": "tutorial", "exercise": "x/y"}\n'
     assert grade_session("a", unknown).remark.startswith("unknown exercise;")
     assert grade_session("a", unknown + '{"wait": 1}\n' * 5001).remark.startswith("more than")
@@ -85,10 +83,7 @@ def test_forged_header_is_rejected(task: str, name: str) -> None:
     session = get_exercise(task).setup.create_session("en", task)
     head, *rest = session.dumps().splitlines()
     forged = json.dumps({**json.loads(head), name: FORGED[name]})
-    assert (
-        "the session does not start from the exercise's initial state"
-        == grade_session("a", "\n".join([forged, *rest])).remark
-    )
+    assert grade_session("a", "\n".join([forged, *rest])).remark == translate("grade.wrong-initial-state", "en")
 
 
 def test_solution_in_header_is_rejected() -> None:

@@ -8,6 +8,7 @@ import pytest
 
 from hasim.course.grading.autograde import SessionGrade
 from hasim.course.grading.gradebook import BOM, LearnerGrades, format_gradebook
+from hasim.i18n import translate
 
 
 def format_rows(*learners: LearnerGrades, lang: str = "en") -> list[list[str]]:
@@ -40,7 +41,7 @@ def test_first_answer_to_a_quiz_counts_and_conflicts_are_reported() -> None:
     assert format_rows(LearnerGrades("hanako", (wrong, first_right)))[1][1] == "100"
     row = format_rows(LearnerGrades("hanako", (first_right, first_wrong)))[1]
     assert row[1] == "0"
-    assert row[7] == "exam/build: several sessions earned different points (0, 100); the lowest result counts"
+    assert row[7] == translate("grade.conflict", "en", exercise="exam/build", points="0, 100")
 
 
 def test_sample_solution_is_reported_unless_an_unaided_attempt_is_as_good() -> None:

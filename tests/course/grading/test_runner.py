@@ -12,6 +12,7 @@ from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
 from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission
+from hasim.i18n import translate
 from tests.support.exercise_cases import list_solution
 
 NAME = "failover/bring-back"
@@ -69,9 +70,9 @@ def test_replay_is_stopped_at_cpu_limit(tmp_path: Path) -> None:
 
 def test_subprocess_crash_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runner, "CHILD", "import os; os._exit(9)")
-    assert grade_files(tmp_path, hanako=dump_session())["hanako"].remarks == (
-        "hanako.jsonl: cannot be graded: the grading process crashed (status 9); try again on a less busy computer",
-    )
+    (remark,) = grade_files(tmp_path, hanako=dump_session())["hanako"].remarks
+    assert remark.startswith("hanako.jsonl")
+    assert translate("grade.crashed", "en", status=9) in remark
 
 
 @pytest.mark.slow

@@ -18,6 +18,7 @@ from hasim.course.grading.roster import RosterEntry, apply_roster, parse_roster
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
+from hasim.i18n import translate
 from tests.support.exercise_cases import list_solution
 
 TASK = "failover/bring-back"
@@ -159,7 +160,8 @@ def test_link_to_work_of_classmate_is_reported(tmp_path: Path, link: str, patter
     (tmp_path / "bo" / link).symlink_to(tmp_path / "ann" / link)
     ann, bo = find_submissions([str(tmp_path / pattern)])
     assert (len(ann.sessions), bo.sessions) == (1, [])
-    assert bo.remarks == [f"{Path(link).name}: is a symbolic link, which is not followed"]
+    reason = translate("grade.link", "en")
+    assert bo.remarks == [f"{Path(link).name}: {reason}"]
 
 
 @pytest.mark.parametrize(

@@ -75,8 +75,8 @@ def test_harm_after_a_reboot_can_be_watched() -> None:
 @pytest.mark.parametrize(
     ("command", "ending"),
     [
-        ("systemctl disable pacemaker", "because pacemaker is not enabled at boot on node2."),
-        ("echo broken >> /etc/corosync/corosync.conf", "node2 is in standby or offline, at least as one node sees it."),
+        ("systemctl disable pacemaker", translate("harm.not_enabled", "en", name="pacemaker", node="node2")),
+        ("echo broken >> /etc/corosync/corosync.conf", translate("harm.online", "en", node="node2")),
     ],
 )
 def test_harm_after_a_reboot_names_a_disabled_unit(command: str, ending: str) -> None:

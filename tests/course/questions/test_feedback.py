@@ -11,7 +11,7 @@ from hasim.course.activities.task import list_observations
 from hasim.course.authoring.schema import compile_activity
 from hasim.course.questions.feedback import explain_answer
 from hasim.course.questions.question import KINDS, ClusterQuestion, describe_truth, is_correct, list_choices
-from hasim.i18n import LANGUAGES
+from hasim.i18n import LANGUAGES, translate
 from hasim.replay.sandbox import simulate
 from hasim.session import Session
 from tests.support.input_strategies import start_session
@@ -162,22 +162,18 @@ def test_no_reason_is_given_without_a_running_cluster() -> None:
     before, _ = play("kill")
     after = simulate(before, *({"fault": "power-off", "node": node} for node in before.nodes), settle=False)
     assert explain_answer(ClusterQuestion("fail_count", "httpd", "node1"), "1", before, after, "en") == ""
-    assert explain_answer(ClusterQuestion("where", "httpd"), "node1", before, after, "en") == "node1 is powered off."
+    reason = explain_answer(ClusterQuestion("where", "httpd"), "node1", before, after, "en")
+    assert reason == translate("feedback.powered_off", "en", node="node1")
 
 
-@pytest.mark.parametrize(
-    ("lang", "expected"),
-    [
-        ("en", "On node1, check the output of “. /etc/os-release; true”."),
-        ("ja", "node1 で「. /etc/os-release; true」の出力を確認してください。"),
-    ],
-)
-def test_observation_is_not_cut_inside_a_command(lang: str, expected: str) -> None:
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_observation_is_not_cut_inside_a_command(lang: str) -> None:
     probe = {"run": ". /etc/os-release; true", "on": "node1", "output": "missing"}
     goal = {"text": "t", "hint": "Some advice.", "probe": probe}
     table = {"title": "t", "text": "t", "setup": {"scenario": "tutorial"}, "solution": "true", "goals": [goal]}
     task = build_task("test/quoted", compile_activity("test/quoted", table))
     session = task.setup.create_session()
+    expected = translate("condition.output", lang, node="node1", command=probe["run"])
     assert list_observations(task, session, task.evaluate(session, lang=lang), lang) == [expected]
 
 
@@ -235,4 +231,4 @@ def test_earlier_outage_is_not_blamed_on_the_event_that_ended_it() -> None:
     _, before = play("split")
     after = simulate(before, {"wait": 5}, {"fault": "power-off", "node": "node2"})
     reason = explain_answer(ClusterQuestion("downtime"), "0", before, after, "en")
-    assert reason == "The outage had begun before the question, and only the time since then is counted."
+    assert reason == translate("feedback.already_down", "en")

@@ -6,6 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.cli import main
+from hasim.i18n import translate
 from hasim.importers import parse_config
 
 pytestmark = pytest.mark.slow
@@ -75,9 +76,8 @@ def test_attribute_of_unknown_agent_is_undetermined(rule: str) -> None:
 
 def test_unset_attribute_is_reported_as_cause_without_stub() -> None:
     session = Session.from_config(BASE + "location needs app rule -inf: not_defined ready")
-    assert session.why("app").cause == (
-        "app is not running: the constraint needs excludes node1 and node2, where the node attribute ready is not set."
-    )
+    cause = translate("explain.attribute-unset", "en", id="needs", nodes="node1 and node2", name="ready")
+    assert session.why("app").cause == translate("situation.stopped", "en", subject="app", causes=cause)
 
 
 def test_check_is_inconclusive_with_an_unknown_attribute(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import pytest
 
 from hasim import Session
-from hasim.i18n import LANGUAGES
+from hasim.i18n import LANGUAGES, translate
 from hasim.importers import parse_config
 
 NODES = "node 1: n1\nnode 2: n2\n"
@@ -174,7 +174,10 @@ def test_diagnose_lists_all_problems(lang: str) -> None:
 
 @pytest.mark.parametrize(
     ("operation", "expected"),
-    [("op monitor interval=3600", "b is monitored only every 3600 s"), ("", "b has no recurring monitor operation")],
+    [
+        ("op monitor interval=3600", translate("explain.monitor-interval", "en", resource="b", seconds=3600)),
+        ("", translate("explain.unmonitored", "en", resource="b")),
+    ],
 )
 def test_undetected_failure_is_not_explained_by_scores(operation: str, expected: str) -> None:
     session = Session.from_config(
@@ -182,4 +185,6 @@ def test_undetected_failure_is_not_explained_by_scores(operation: str, expected:
         "group both a b meta resource-stickiness=3000"
     )
     session.run("node1", "kill -9 $(cat /run/resource-agents/b.pid)")
-    assert session.why("both").cause == f"b is down on node1, but the cluster has not detected this: {expected}."
+    assert session.why("both").cause == translate(
+        "situation.undetected", "en", subject="b", nodes="node1", causes=expected
+    )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
+from hasim.i18n import translate
 from tests.support.input_strategies import start_session
 
 SETTLE: dict[str, object] = {"settle": True}
@@ -72,7 +73,8 @@ def test_resource_that_is_being_probed_is_not_said_to_start() -> None:
 def test_disabled_fencing_is_not_blamed_if_the_partition_could_not_fence() -> None:
     unplug = [{"fault": "unplug", "node": node} for node in ("node1", "node2")]
     session = play("rich 2.1", *unplug, SETTLE, {"at": "node1", "run": "systemctl start httpd"})
-    assert session.why("web", seen_from="node3").actual_state == "It is actually running on node1."
+    explanation = session.why("web", seen_from="node3")
+    assert explanation.actual_state == translate("actual_state.elsewhere", "en", nodes="node1")
 
 
 def test_node_without_an_instance_has_no_promotion_score_to_blame() -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
+from hasim.i18n import translate
 
 pytestmark = pytest.mark.slow
 
@@ -37,8 +38,8 @@ def test_failing_fencing_promises_neither_a_fencing_nor_a_stop(node: str) -> Non
 
 
 def test_missing_outlet_comes_first() -> None:
-    cause = lose_node("node2", "192.168.0.250", "node1:11;node2:12").diagnose()[0].cause
-    assert cause.startswith("The fence device pdu asks for the outlet or virtual machine 12 to fence node2")
+    first = lose_node("node2", "192.168.0.250", "node1:11;node2:12").diagnose()[0].headline[0]
+    assert (first.key, first.fields) == ("hidden_cause.no-plug", {"device": "pdu", "node": "node2", "plug": "12"})
 
 
 def test_wrong_address_of_a_fence_device_comes_first_and_once() -> None:
@@ -59,7 +60,7 @@ def test_short_stop_timeout_is_blamed_instead_of_the_probe_after_it(line: str, h
     slow = "primitive app ocf:pacemaker:Dummy params op_sleep=3 op stop interval=0 timeout=2\n"
     session = build(NO_FENCING + slow, line)
     first = session.diagnose()[0]
-    assert first.cause.startswith("The timeout of app is too short (op stop timeout=2).")
+    assert first.cause.startswith(translate("hidden_cause.timeout", "en", resource="app", text="op stop timeout=2"))
     for command in first.remedies[0].commands:
         assert session.run("node1", command).exit == 0
         session.settle()
@@ -81,7 +82,7 @@ primitive fs Filesystem params device="/dev/{group}/data" directory="/srv" fstyp
 @pytest.mark.parametrize("order", ["group data fs lvm", "order wrong Mandatory: fs lvm"])
 def test_storage_that_starts_after_its_user_is_named(order: str) -> None:
     first = build(f"{NO_FENCING}{STORAGE.format(group='vg')}{order}\n", "pcs resource cleanup").why("fs")
-    assert "fs needs the storage that lvm provides, but it is configured to start before lvm." in first.cause
+    assert translate("hidden_cause.storage-order", "en", resource="fs", text="lvm") in first.cause
     assert "make fs start after lvm" in str(first)
 
 
@@ -105,7 +106,7 @@ def test_probe_does_not_hide_the_short_monitor_timeout_that_it_inherits() -> Non
     session = build(NO_FENCING, f"crm configure {slow} op monitor interval=10s timeout=1s")
     session.wait(60)
     first = session.diagnose()[0]
-    assert first.cause.startswith("The timeout of app is too short (op monitor timeout=1s).")
+    assert first.cause.startswith(translate("hidden_cause.timeout", "en", resource="app", text="op monitor timeout=1s"))
     for command in first.remedies[0].commands:
         assert session.run("node1", command).exit == 0
     session.wait(60)

@@ -7,6 +7,7 @@ import pytest
 from hasim import Session
 from hasim.course import load_task
 from hasim.explain.remedies.changes import assess_risk, remove_constraint
+from hasim.i18n import translate
 from hasim.importers.cib_explainer import CibExplainer
 
 pytestmark = pytest.mark.slow
@@ -34,7 +35,8 @@ def diagnose(session: Session) -> str:
 @pytest.mark.parametrize("constraint", ["group both a b", "colocation apart -inf: a b"])
 def test_shared_address_comes_first(constraint: str) -> None:
     session = build(VIP.format("a") + VIP.format("b") + constraint)
-    assert session.diagnose()[0].cause.startswith("a and b use the same address, 192.168.0.210.")
+    expected = translate("check.error.duplicate", "en", other="a", id="b", address="192.168.0.210")
+    assert session.diagnose()[0].cause.startswith(expected)
     assert "outside the control" not in diagnose(session)
 
 
@@ -52,7 +54,8 @@ def test_disabled_monitor_is_not_called_missing() -> None:
 
 def test_promoted_max_of_zero_is_reported() -> None:
     session = build(STATEFUL.format("promoted-max=0"))
-    assert session.why("dbs").cause.startswith("dbs is never promoted because its promoted-max is 0.")
+    mistake = translate("check.error.promoted-max", "en", id="dbs", name="promoted-max")
+    assert session.why("dbs").cause.startswith(mistake)
     assert "promoted-max is 0" in diagnose(session)
     assert "promoted db on" in play(session, *session.why("dbs").remedies[0].commands).why("dbs").cause
 
@@ -138,7 +141,7 @@ def test_anti_colocation_with_a_role_does_not_exclude_every_instance() -> None:
 def test_fixes_for_a_file_are_marked_as_untried() -> None:
     cib = play(Session("tutorial"), "crm resource stop web").cib()
     assert cib is not None
-    assert CibExplainer(cib).format_lines("vip")[-1].startswith("These fixes have not been tried.")
+    assert CibExplainer(cib).format_lines("vip")[-1] == translate("explanation.untried", "en")
 
 
 @pytest.mark.parametrize(("hosts", "is_blamed"), [("node1:1;node2:2", False), ("node1:1", True)])
@@ -156,7 +159,7 @@ def test_disabled_fence_device_is_named_instead_of_its_delay() -> None:
     solution = ["httpd -k start", "crm configure property maintenance-mode=false", "crm resource unmanage httpd"]
     play(attempt.session, *solution, "crm resource stop switch")
     (warning,) = attempt.check().warnings
-    assert warning.startswith("Every fence device is disabled.")
+    assert warning.startswith(translate("harm.device_enabled", "en"))
 
 
 def test_unmanaged_resource_that_was_moved_by_hand_is_down_on_its_node() -> None:
@@ -165,7 +168,7 @@ def test_unmanaged_resource_that_was_moved_by_hand_is_down_on_its_node() -> None
     session.wait(10)
     cause = session.why("httpd").cause
     assert cause.startswith("httpd is down on node1")
-    assert cause.endswith("It is actually running on node2.")
+    assert cause.endswith(translate("actual_state.elsewhere", "en", nodes="node2"))
 
 
 def test_evidence_comes_from_the_blamed_node() -> None:
@@ -202,7 +205,8 @@ def test_score_on_a_node_says_that_the_node_is_unavailable() -> None:
     (note,) = session.why("web", "node1").notes
     assert "node1 went into standby because the monitor operation of httpd, which has on-fail" in note
     notes = build(WEBSITE, "ssh node2 crm cluster stop").why("vip", "node2").notes
-    assert notes == ("In addition, node2 is offline because its cluster services are not running.",)
+    cause = translate("explain.offline-software", "en", nodes="node2")
+    assert notes == (translate("explanation.also", "en", cause=cause),)
 
 
 def test_score_of_a_group_names_what_excludes_a_member() -> None:

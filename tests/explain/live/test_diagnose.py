@@ -5,6 +5,7 @@ from collections import Counter
 import pytest
 
 from hasim import Session
+from hasim.i18n import translate
 from hasim.lab.panels.explanation import render_answer
 from scripts.real_nodes.course import EDITIONS, find_lessons, read_sections
 from scripts.score_diagnoses import score_slip
@@ -31,7 +32,9 @@ def list_refused(session: Session) -> list[str]:
 def test_client_comes_before_refusals_and_other_problems() -> None:
     session = play(CREATE, "pcs resource disable app", "pcs resource disable httpd", "pcs resource enable appp")
     outage, refusal, other = session.diagnose()
-    assert outage.cause.startswith("Clients cannot open http://192.168.0.203/: node1 has the address but refuses")
+    assert outage.cause.startswith(
+        translate("symptom.connection-refused", "en", address="192.168.0.203", nodes="node1")
+    )
     assert "target-role=Stopped" in outage.cause
     assert refusal.remedies[0].commands == ("pcs resource enable app",)
     assert other.subject == "app"
@@ -111,10 +114,11 @@ def test_disabling_a_safeguard_comes_with_a_warning() -> None:
 @pytest.mark.slow
 def test_correction_does_not_overwrite_the_correct_option() -> None:
     (finding,) = play("crm_attribute -n stoith-enabled -v true").diagnose()
-    assert str(finding.remedies[0]).endswith("check stonith-enabled, which is already set to a different value")
+    names = {"wrong": "stoith-enabled", "name": "stonith-enabled"}
+    assert str(finding.remedies[0]).endswith(translate("fix.option.conflict", "en", **names))
     assert "as if stoith-enabled=true were not set" in finding.cause
     (finding,) = play("crm_attribute -n stoith-enabled -v false").diagnose()
-    assert str(finding.remedies[0]) == "remove stoith-enabled, because stonith-enabled is already set"
+    assert str(finding.remedies[0]) == translate("fix.option.remove", "en", **names)
 
 
 def test_error_message_is_quoted_unchanged() -> None:
@@ -124,14 +128,17 @@ def test_error_message_is_quoted_unchanged() -> None:
 
 def test_step_that_one_node_lacks_is_named() -> None:
     session = play("dnf install -y pcs", "node2# systemctl enable --now pcsd", scenario="bare")
-    assert "`dnf install -y pcs` ran on node1 but not on node2." in "".join(map(str, session.diagnose()))
+    expected = translate("actual_state.missing-step", "en", command="dnf install -y pcs", peer="node1", node="node2")
+    assert expected in "".join(map(str, session.diagnose()))
 
 
 @pytest.mark.slow
 def test_failure_is_reported_until_it_is_cleaned_up() -> None:
     session = play("pkill -9 httpd")
     (finding,) = session.diagnose()
-    assert finding.cause.startswith("httpd failed earlier, and the failure has not been cleaned up. httpd runs on")
+    failure, state, *_ = finding.headline
+    assert (failure.key, failure.fields) == ("hidden_cause.not-cleaned", {"resource": "httpd"})
+    assert state.describe("en").startswith("httpd runs on")
     assert play("pkill -9 httpd", "pcs resource cleanup httpd").diagnose() == []
 
 
@@ -273,7 +280,8 @@ def test_a_wrong_address_in_the_hosts_file_is_named() -> None:
     session = play('echo "192.168.1.202 node2" > /etc/hosts', "scp /etc/hosts node2:/root", scenario="bare")
     finding = session.diagnose()[0]
     assert "maps node2 to 192.168.1.202" in finding.cause
-    assert str(finding.remedies[0]) == "change the address of node2 to 192.168.0.202 in /etc/hosts on node1"
+    expected = translate("fix.join.wrong-host", "en", name="node2", address="192.168.0.202", node="node1")
+    assert str(finding.remedies[0]) == expected
 
 
 @pytest.mark.slow
@@ -285,8 +293,8 @@ def test_a_server_that_the_group_lacks_is_added_to_it(repair: str) -> None:
     session.run("node1", "crm configure primitive httpd apache op monitor interval=10s")
     session.settle()
     refusal, outage = session.diagnose()
-    assert "The group web exists, but without that member." in refusal.cause
-    assert str(outage.remedies[0]) == "add httpd to the group web"
+    assert translate("actual_state.missing-member", "en", group="web") in refusal.cause
+    assert str(outage.remedies[0]) == translate("fix.colocate.group", "en", resource="httpd", group="web")
     session.run("node1", *getattr(outage.remedies[0], repair))
     session.settle()
     assert session.diagnose() == []

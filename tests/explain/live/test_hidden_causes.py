@@ -70,7 +70,9 @@ def test_firewall_makes_web_server_unavailable() -> None:
     session = Session("tutorial")
     run(session, BLOCK_HTTP)
     session.wait(5)
-    assert session.why("web").cause.startswith("The firewall on node1 blocks 80/tcp, so clients cannot reach httpd.")
+    first = session.why("web").headline[0]
+    assert first.key == "hidden_cause.firewall"
+    assert first.fields == {"node": "node1", "port": "80/tcp", "resource": "httpd"}
     assert len(session.diagnose()) == 1
     assert list(session.downtime("web").reason) == ["unreachable"]
     search = OutageSearch(session)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
+from hasim.i18n import translate
 
 pytestmark = pytest.mark.slow
 
@@ -57,7 +58,7 @@ def test_cause_is_first_and_its_remedy_starts_resource(lines: list[str], cause: 
 
 def test_promoted_node_max_of_zero_is_named() -> None:
     explanation = build_session(f"{DB} promoted-node-max=0").why("db")
-    assert explanation.cause == "db-clone is never promoted because its promoted-node-max is 0."
+    assert explanation.cause == translate("check.error.promoted-max", "en", id="db-clone", name="promoted-node-max")
     assert explanation.remedies[0].pcs == ("pcs resource meta db-clone promoted-node-max=1",)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
+from hasim.i18n import translate
 from hasim.replay.history.node_states import NodeStateReader
 
 pytestmark = pytest.mark.slow
@@ -42,8 +43,8 @@ def list_causes(session: Session) -> list[str]:
     [
         ("db1:1;db2:2", "unable to fence node1 and node2: no fence device has that exact node name"),
         ("node1:1", "unable to fence node2: no fence device has that exact node name"),
-        ("node1:2;node2:1", "pdu is configured to switch node2 when it is asked to fence node1"),
-        ("node1:1;node2:12", "asks for the outlet or virtual machine 12 to fence node2"),
+        ("node1:2;node2:1", translate("hidden_cause.wrong-victim", "en", device="pdu", node="node1", victim="node2")),
+        ("node1:1;node2:12", translate("hidden_cause.no-plug", "en", device="pdu", node="node2", plug=12)),
     ],
 )
 def test_wrong_host_map_is_reported_before_a_node_fails(hosts: str, expected: str) -> None:
@@ -59,7 +60,7 @@ def test_working_fencing_is_not_reported() -> None:
 
 def test_agent_is_needed_on_the_surviving_node_and_fencing_is_repeated_after_its_repair() -> None:
     session = run(build(FENCED), "node2", "mv /usr/sbin/fence_apc /root/")
-    assert "unable to fence node1: the fence agent for pdu is not installed" in list_causes(session)[0]
+    assert translate("unprotected.no-agent", "en", nodes="node1", devices="pdu") in list_causes(session)[0]
     session.power("node1", on=False)
     session.wait(200)
     assert "the fence agent for pdu is not installed" in session.why("app").cause
@@ -97,8 +98,8 @@ def test_masked_pacemaker_is_the_cause_although_corosync_runs() -> None:
 def test_frozen_corosync_is_not_a_network_partition() -> None:
     session = run(build(UNFENCED), "node2", "pkill -STOP corosync")
     session.wait(40)
-    cause = session.why("node2").cause
-    assert cause.startswith("node2 is not part of the cluster: the Corosync process on node2 is suspended.")
+    cause = translate("explain.join.frozen", "en", nodes="node2")
+    assert session.why("node2").cause.startswith(translate("situation.missing", "en", subject="node2", causes=cause))
 
 
 def test_edited_quorum_settings_only_need_a_restart() -> None:
@@ -138,7 +139,7 @@ def test_sbd_keeps_pacemaker_from_starting(line: str, expected: str) -> None:
 def test_watchdog_fencing_needs_no_device() -> None:
     session = Session("two-servers", nodes=["node1", "node2", "node3"], configure=APP)
     run(session, "node1 node2 node3", "modprobe softdog; systemctl enable sbd")
-    assert list_causes(session)[0].startswith("sbd is enabled on node1, node2, and node3 but is not running")
+    assert list_causes(session)[0].startswith(translate("hidden_cause.sbd-idle", "en", nodes="node1, node2, and node3"))
     run(session, "node1 node2 node3", *RESTART)
     assert "requires stonith-watchdog-timeout" in list_causes(session)[0]
     run(session, "node1", "crm configure property stonith-watchdog-timeout=100")
@@ -156,7 +157,8 @@ def test_fatal_exit_of_pacemaker_comes_first() -> None:
 
 def test_missing_file_system_is_reported_until_it_is_created() -> None:
     session = run(build(UNFENCED), "node1", FILE_SYSTEM)
-    assert list_causes(session)[0].startswith("/dev/sdb1 on node1 and node2 has no file system.")
+    first = session.diagnose()[0].headline[0]
+    assert (first.key, first.fields) == ("storage.blank", {"device": "/dev/sdb1", "nodes": ["node1", "node2"]})
     assert list_causes(run(session, "node1", "mkfs.ext4 /dev/sdb1"))[0].startswith("/dev/sdb1 contains ext4, but")
     assert list_causes(run(session, "node1", "mkfs.xfs -f /dev/sdb1"))[0].startswith("fs is not running")
 
@@ -226,14 +228,15 @@ def test_wrong_victim_is_named_although_another_fencing_has_followed() -> None:
     session = build(APP + PDU.format("node1:1;node2:1"))
     session.fault("unplug", node="node2")
     session.wait(150)
-    assert "pdu is configured to switch node1 when it is asked to fence node2" in list_causes(session)[0]
+    expected = translate("hidden_cause.wrong-victim", "en", device="pdu", node="node2", victim="node1")
+    assert expected in list_causes(session)[0]
 
 
 def test_unplugged_node_with_the_address_explains_the_outage() -> None:
     session = Session("two-servers", nodes=["node1"], configure="property stonith-enabled=false")
     address = "pcs resource create vip IPaddr2 ip=192.168.0.210 cidr_netmask=24 --group web"
     run(session, "node1", address, "pcs resource create httpd apache --group web").fault("unplug", node="node1")
-    assert "The network cable of node1, which has the address, is unplugged." in list_causes(session)[0]
+    assert translate("situation.outage.unplugged", "en", nodes="node1") in list_causes(session)[0]
 
 
 def test_excessive_expected_votes_are_named() -> None:
@@ -283,14 +286,15 @@ def test_watchdog_reset_of_the_survivor_is_named() -> None:
     run(session, "node1 node2", "systemctl enable sbd", *RESTART).wait(60)
     run(session, "node1", "crm configure property stonith-watchdog-timeout=10").power("node1", on=False)
     session.wait(120)
-    assert list_causes(session)[0].startswith("Earlier, the watchdog reset node2 because it lost its peer")
+    event = translate("event.watchdog.alone", "en", node="node2")
+    assert list_causes(session)[0].startswith(translate("hidden_cause.earlier", "en", event=event))
 
 
 def test_sbd_with_a_disk_is_not_called_watchdog_only() -> None:
     session = run(build(APP), "node1", "sbd -d /dev/sdc create")
     prepare = "modprobe softdog; systemctl enable sbd; echo SBD_DEVICE=/dev/sdc >> /etc/sysconfig/sbd"
     run(session, "node1 node2", prepare, *RESTART).wait(60)
-    assert list_causes(session)[0].endswith("unable to fence node1 and node2: no fence device is enabled.")
+    assert list_causes(session)[0].endswith(translate("unprotected.disabled", "en", nodes="node1 and node2"))
 
 
 INSTALL = (

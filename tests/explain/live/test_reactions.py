@@ -150,7 +150,8 @@ def test_rejected_login_comes_before_the_timeout() -> None:
     parameters = 'ip=192.168.0.250 username=apc password=acp pcmk_host_map="node1:1;node2:2"'
     session.run("node1", f"crm configure primitive pdu stonith:fence_apc params {parameters}")
     session.settle()
-    assert session.why("pdu").cause.startswith("The power switch rejects the username or password")
+    first = session.why("pdu").headline[0]
+    assert (first.key, first.fields) == ("hidden_cause.login", {"device": "pdu"})
     answer = explain_caption(session, range(start, len(session.history)), "en").text
     assert "rejects the username or password" in answer
     assert "did not complete" not in answer

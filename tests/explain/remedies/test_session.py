@@ -9,7 +9,7 @@ import pytest
 
 from hasim import Session
 from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
-from hasim.i18n import LANGUAGES
+from hasim.i18n import LANGUAGES, translate
 from tests.support.untranslated_text import find_english
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
@@ -152,7 +152,7 @@ def test_satisfied_placement_has_no_remedies(start: Session) -> None:
     result = search(start, "httpd", "node1")
     assert result.is_satisfied
     assert result.remedies == ()
-    assert result.format_notes() == ["httpd is already running or about to start on node1."]
+    assert result.format_notes() == [translate("whatif.already_running", "en", resource="httpd", node="node1")]
 
 
 def test_preference_score_is_minimal(states: dict[str, Session]) -> None:

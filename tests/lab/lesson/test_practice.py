@@ -17,6 +17,7 @@ from hasim.course.learner.spaced_repetition import (
 )
 from hasim.course.lessons.selections import AFTER, BEFORE, PHASES, build_test
 from hasim.export.markdown import render_code_spans
+from hasim.i18n import translate
 from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel, get_first_answer, identify_attempt
 from hasim.lab.lesson.practice import practice
 from hasim.lab.lesson.pre_post_test import short_test
@@ -110,7 +111,7 @@ def test_short_test_withholds_feedback_until_end(lang: str, folder: Path) -> Non
         page = test.card.html
         assert page.count("✔") == (8 if phase == AFTER else 3)
         assert all(render_code_spans(quiz.explanation.render(lang)) in page for quiz in build_test(phase))
-    assert {"en": "Before the course, you answered 3 correctly.", "ja": "受講前の正解数は 3 問でした。"}[lang] in page
+    assert translate("quiz.previous_score", lang, right=3) in page
     grades = [
         grade_session("", RECORD.get_attempt(identify_attempt(quiz))) for phase in PHASES for quiz in build_test(phase)
     ]

@@ -13,6 +13,7 @@ from hasim.course import ExerciseError
 from hasim.course.lessons.compiled import get_lesson
 from hasim.course.lessons.progress import list_cards
 from hasim.course.lessons.registry import load_step
+from hasim.i18n import translate
 from hasim.lab import Board, kernel, your_turn
 from hasim.lab.lesson import follower
 from hasim.lab.lesson.step import StepPanel
@@ -479,7 +480,7 @@ def test_command_on_wrong_node_is_reported(lesson: LessonKernel) -> None:
     type_commands(lesson.board, "node1", "pkill -9 httpd")
     assert "failed on node1 (exit status 1)" in panel.card.html
     type_commands(lesson.board, "node2", "pkill -9 httpd")
-    assert "The fail count of httpd on node2 is 1." in panel.card.html
+    assert translate("condition.fail_count", "en", resource="httpd", node="node2", actual=1) in panel.card.html
 
 
 @pytest.mark.slow

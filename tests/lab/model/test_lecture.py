@@ -46,7 +46,7 @@ def test_next_and_previous_scene_apply_and_revert_inputs(board: Board) -> None:
     assert board.session.running()["httpd"] == ["node2"]
     after = board.session.world
     board.controller.lecture.next_scene()
-    assert board.controller.outcome.lines == ["(end of the script)"]
+    assert board.controller.outcome.lines == [translate("lecture.end", "en")]
     assert board.session.world is after
     board.controller.lecture.previous_scene()
     assert len(board.session.history) == 2

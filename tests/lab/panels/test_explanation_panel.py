@@ -12,7 +12,7 @@ from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.scores import compare_scores, list_primitives
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.scheduling.reason_text import get_reason_key
-from hasim.i18n import LANGUAGES
+from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board
 from hasim.lab.panels.explanation import render_answer
 from hasim.session import Session
@@ -174,7 +174,7 @@ def test_remedy_powers_on_target_node(start: Session) -> None:
     view.apply()
     assert board.session.running()["httpd"] == ["node2"]
     board.why("httpd")
-    assert "httpd is already running or about to start on node2" in strip_tags(view._page.value)
+    assert translate("whatif.already_running", "en", resource="httpd", node="node2") in strip_tags(view._page.value)
 
 
 def test_japanese_explanations_contain_no_english() -> None:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from hasim.i18n import translate
 from hasim.lab import Board
 from hasim.lab.panels.logs import LogsPanel
 from hasim.session import Session
@@ -52,7 +53,7 @@ def test_text_filter_is_case_insensitive(panel: LogsPanel, board: Board) -> None
     wanted = [line for line in lines if "transition" in line.casefold()]
     assert f"{len(wanted)} of {len(lines)} lines" in panel._shown.html
     panel._text.value = "no such words"
-    assert "No lines match." in panel._shown.html
+    assert translate("panel.logs.empty", "en") in panel._shown.html
 
 
 def test_log_files_of_powered_off_node_are_readable(panel: LogsPanel, board: Board) -> None:

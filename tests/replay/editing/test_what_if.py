@@ -12,6 +12,7 @@ import pytest
 from hasim import INFINITY, Cluster, Session
 from hasim.core.settings import get_settings
 from hasim.course.lessons import checkpoints
+from hasim.i18n import translate
 from hasim.lab import Board
 from hasim.replay.editing.alternative import get_alternative_settings, list_possible_values, read_first_values
 from hasim.replay.editing.settings import read_setting
@@ -171,7 +172,9 @@ def test_action_on_removed_node_is_marked() -> None:
     cluster.power("c", on=False)
     comparison = cluster.what_if(node_count=2)
     assert comparison.alternative.running() == {"web": ["a", "b"]}
-    assert comparison.notes == ("“power off c” was not possible: There is no c.",)
+    (note,) = comparison.notes
+    assert "power off c" in note
+    assert translate("what_if.no_node", "en", node="c") in note
 
 
 @pytest.mark.slow

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from hasim.i18n import translate
 from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import describe_outage
@@ -53,7 +54,5 @@ def test_outage_description_states_symptom_and_cause(lines: list[tuple[str, str]
 
 def test_undetected_failure_is_described() -> None:
     session = run_commands(KILLS[0], settle=False)
-    assert (
-        describe_outage(build_cluster_view(session.world), "en")
-        == "Client connections are refused. The failure has not been detected yet."
-    )
+    sentences = [translate("caption.availability.connection refused", "en"), translate("caption.undetected", "en")]
+    assert describe_outage(build_cluster_view(session.world), "en") == " ".join(sentences)
