@@ -62,7 +62,7 @@ jobs:
       - uses: pypa/gh-action-pypi-publish@release/v1
 
   image:
-    needs: tests
+    needs: build  # which rejects a tag that does not match the version
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:
