@@ -158,7 +158,11 @@ def _log_update(sim: Simulation, node: str, host: str, name: str, old: str | Non
 @on(events.DampeningExpired)
 @requires("corosync")
 def on_dampening_expired(sim: Simulation, event: ScheduledEvent[events.DampeningExpired]) -> None:
-    """Write an attribute when its dampening expires, if the node that set the timer has an attribute daemon."""
+    """Write an attribute when its dampening expires.
+
+    This is simplified: only the node that made the last change runs the timer, so nothing is written if its daemon has
+    exited. In Pacemaker, every daemon runs the timer.
+    """
     if sim.stacks[event.node].attributes is not None:
         write(sim, event.node, event.data.name)
 
