@@ -285,7 +285,7 @@ def _iter_option_values(
         yield from ((name, "name") for name in source.list_tickets())
     elif option.name in _WORDS:
         yield from ((text, "value") for text in _WORDS[option.name] if text not in known.refused_forms)
-    elif "file" in option.name or option.name.startswith("save") or option.name in ("original", "new", "patch"):
+    elif "file" in option.name or option.name.startswith("save"):
         yield from ((path, "path") for path in source.iter_paths(word))
 
 

@@ -72,7 +72,7 @@ class AwkExpressionParser(AwkTokenReader):
 
     def _parse_membership(self) -> Expression:
         left = self._parse_match()
-        while self._text == "in" and not self.no_in:
+        while self._text == "in":
             self.place += 1
             name = self._token.text
             self.place += 1

@@ -66,7 +66,6 @@ class AwkTokenReader:
     def __init__(self, tokens: list[AwkToken]) -> None:
         self.tokens = tokens
         self.place = 0
-        self.no_in = False
         self.no_greater = False
 
     @property

@@ -1,4 +1,4 @@
-"""The commands that get, set and delete parameters, meta-attributes and properties, and delete resources."""
+"""The commands that get, set and delete parameters and meta-attributes, and delete resources."""
 
 from __future__ import annotations
 
