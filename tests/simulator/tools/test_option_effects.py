@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -15,6 +16,7 @@ from docs.generators.option_specs import (
     list_option_summaries,
 )
 from hasim.replay.scenarios import build_initial_world
+from hasim.session import Session
 from hasim.simulator.linux.os_profile import PROFILES
 from hasim.simulator.linux.shell.tty import FollowRequest, Tty
 from hasim.simulator.stack import Simulation, World, settle
@@ -290,3 +292,15 @@ def test_timeout_command_is_unsupported_if_it_would_expire() -> None:
 def test_invalid_xml_is_not_an_internal_error() -> None:
     result = run_line(Simulation(world()), "node1", "crm_simulate -R -x a.txt")
     assert (result.exit, result.stderr[:30]) == (78, "crm_simulate: XML is not well-")
+
+
+@pytest.mark.parametrize(
+    ("line", "supported", "unsupported"),
+    [("crm resource help", "cleanup", "trace"), ("pcs tag --help", "create", "update")],
+)
+def test_help_marks_commands_that_are_not_simulated(line: str, supported: str, unsupported: str) -> None:
+    output = Session("tutorial").run("node1", line).stdout
+    entries = [entry.split() for entry in re.split(r"\n {4}(?=\w)", output.lower())]
+    is_marked = {words[0]: "not simulated" in " ".join(words) for words in entries}
+    assert is_marked[unsupported]
+    assert not is_marked[supported]

@@ -202,4 +202,5 @@ def _describe_command(command: PcsCommand) -> list[str]:
     head = " ".join([*(word for word in command.path[1:] if word != "*"), command.arguments])
     options = " ".join(f"[{name}]" for name in command.options if name not in ("-f", "--wait") and name not in head)
     text = wrap(f"{head} {options}".strip(), 76, initial_indent="    ", subsequent_indent="            ")
-    return text + wrap(command.help, 72, initial_indent="        ", subsequent_indent="        ")
+    summary = command.help if command.simulated else f"{command.help} Not simulated by hasim."
+    return text + wrap(summary, 72, initial_indent="        ", subsequent_indent="        ")

@@ -68,7 +68,8 @@ def format_level_help(level: CommandLevel) -> str:
     lines.append("Commands:")
     for name in sorted(level.commands):
         command = level.commands[name]
-        lines.append(f"    {name:<{_WIDTH}} {command.help.split(': ')[0]}")
+        note = "" if command.simulated else " (not simulated)"
+        lines.append(f"    {name:<{_WIDTH}} {command.help.split(': ')[0]}{note}")
     return "\n".join(lines) + "\n"
 
 
