@@ -191,16 +191,19 @@ def add_packages(folder: Path, wheels: Path, site: str) -> None:
     known: Packages = lock["packages"]
     needed = read_requirements()
     local, remote = resolve_dependencies([*KERNEL, *needed], known), find_remote_packages(known)
-    packages: Packages = {name: add_listed_package(known[name], wheels, folder) for name in sorted(local)}
-    packages |= {name: known[name] | {"file_name": f"{site}/{known[name]['file_name']}"} for name in remote}
+    unlisted = sorted(resolve_unlisted_dependencies(needed) - {*local, *remote})
     pins = parse_pins((ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8"))
-    for name in sorted(resolve_unlisted_dependencies(needed) - packages.keys()):
-        wheel = download(wheels, name, pins[name])
-        packages[name] = add_wheel(wheel, UNLISTED.get(name, []), folder)
+    versions = {name: known[name]["version"] for name in local}
+    versions |= {name: pins[name] for name in (*unlisted, FONT_PACKAGE)}
+    files = download(wheels, versions)
+    packages: Packages = {name: add_listed_package(known[name], files[name], folder) for name in sorted(local)}
+    packages |= {name: known[name] | {"file_name": f"{site}/{known[name]['file_name']}"} for name in remote}
+    for name in unlisted:
+        packages[name] = add_wheel(files[name], UNLISTED.get(name, []), folder)
     packages["hasim"] = add_wheel(build_own_wheel(wheels), sorted(needed), folder)
     # Keep the font in a subdirectory so that it is neither merged into the standard library nor prefetched.
     (folder / "fonts").mkdir()
-    font = add_wheel(download(wheels, FONT_PACKAGE, pins[FONT_PACKAGE]), [], folder / "fonts")
+    font = add_wheel(files[FONT_PACKAGE], [], folder / "fonts")
     packages[FONT_PACKAGE] = font | {"file_name": f"fonts/{font['file_name']}"}
     for package in packages.values():
         package["depends"] = [
@@ -245,9 +248,8 @@ def resolve_unlisted_dependencies(needed: Iterable[str]) -> set[str]:
     return visited
 
 
-def add_listed_package(package: dict[str, Any], wheels: Path, folder: Path) -> dict[str, Any]:
-    """Download a package listed in the lock file from the package index, and return its entry with an updated hash."""
-    wheel = download(wheels, package["name"], package["version"])
+def add_listed_package(package: dict[str, Any], wheel: Path, folder: Path) -> dict[str, Any]:
+    """Copy the wheel of a package in the lock file to `folder`, and return its entry with an updated hash."""
     shutil.copyfile(wheel, folder / wheel.name)
     return package | {"file_name": wheel.name, "sha256": compute_sha256(wheel)}
 
@@ -278,15 +280,24 @@ def parse_pins(text: str) -> dict[str, str]:
     return dict(re.findall(r"^([\w-]+)==(\S+)", text, re.MULTILINE))
 
 
-def download(wheels: Path, name: str, version: str) -> Path:
-    """Download a wheel from the package index unless it is cached."""
+def download(wheels: Path, versions: dict[str, str]) -> dict[str, Path]:
+    """Return the wheel of each package, downloading those that are not cached. `versions` maps names to versions."""
     wheels.mkdir(exist_ok=True)
-    prefix = f"{re.sub(r'[-_.]+', '_', name)}-{version}-".lower()
-    if not any(path.name.lower().startswith(prefix) for path in wheels.iterdir()):
-        platform = "manylinux_2_28_x86_64" if normalize_name(name) in OPTIONAL_EXTENSIONS else "any"
+    missing: dict[str, list[str]] = {}
+    for name, version in versions.items():
+        if not find_wheels(wheels, name, version):
+            platform = "manylinux_2_28_x86_64" if normalize_name(name) in OPTIONAL_EXTENSIONS else "any"
+            missing.setdefault(platform, []).append(f"{name}=={version}")
+    for platform, requirements in missing.items():
         options = ["-q", "--no-deps", "--only-binary=:all:", "--python-version=3.14", f"--platform={platform}"]
-        run(sys.executable, "-m", "pip", "download", *options, "-d", str(wheels), f"{name}=={version}")
-    return next(path for path in sorted(wheels.iterdir()) if path.name.lower().startswith(prefix))
+        run(sys.executable, "-m", "pip", "download", *options, "-d", str(wheels), *requirements)
+    return {name: find_wheels(wheels, name, version)[0] for name, version in versions.items()}
+
+
+def find_wheels(wheels: Path, name: str, version: str) -> list[Path]:
+    """Return the cached wheels of one version of a package."""
+    prefix = f"{re.sub(r'[-_.]+', '_', name)}-{version}-".lower()
+    return sorted(path for path in wheels.iterdir() if path.name.lower().startswith(prefix))
 
 
 def build_own_wheel(wheels: Path) -> Path:

@@ -43,14 +43,17 @@ def build(monkeypatch: pytest.MonkeyPatch) -> Any:
     """The build script module, patched with a mock index that has a pure-Python wheel for every package."""
     module = load_build_script()
 
-    def download(wheels: Path, name: str, version: str) -> Path:
+    def create_wheel(wheels: Path, name: str, version: str) -> Path:
         wheels.mkdir(exist_ok=True)
         path = wheels / f"{name.replace('-', '_')}-{version}-py3-none-any.whl"
         ZipFile(path, "w").close()
         return path
 
+    def download(wheels: Path, versions: dict[str, str]) -> dict[str, Path]:
+        return {name: create_wheel(wheels, name, version) for name, version in versions.items()}
+
     monkeypatch.setattr(module, "download", download)
-    monkeypatch.setattr(module, "build_own_wheel", lambda wheels: download(wheels, "hasim", "1"))
+    monkeypatch.setattr(module, "build_own_wheel", lambda wheels: create_wheel(wheels, "hasim", "1"))
     return module
 
 
