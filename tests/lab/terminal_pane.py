@@ -156,5 +156,4 @@ def check_command_and_edit(page: Any, *, uses_jupyterlab_components: bool) -> No
     pane.wait_for_mode("prompt")
     pane.run('echo "<$(cat /root/note)>"')
     pane.wait_for_text("<hello>")
-    check_vim_commands(page, pane)
     assert pane.root.locator(".xterm").count() == uses_jupyterlab_components

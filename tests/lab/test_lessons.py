@@ -136,8 +136,9 @@ def test_predictions_match_text(lesson: str, lessons: LessonRunner) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize("lesson", LESSONS)
+@pytest.mark.parametrize(
+    "lesson", [pytest.param(name, marks=() if name.startswith("01") else pytest.mark.exhaustive) for name in LESSONS]
+)
 def test_lesson_runs_with_the_same_results_in_crm_and_pcs(lesson: str, lessons: LessonRunner) -> None:
     """All languages have the same code. The "ja" run also compares the plots with the tools after every step.
 

@@ -139,4 +139,5 @@ def test_every_question_kind_has_messages(lang: str) -> None:
         texts += [describe_truth(question, truth, lang) for truth in truths]
         assert not [text for text in texts if "predict." in text or "{" in text]
     rows = [PredictionRow(0, 1, name, "db", "node1", "0", "0", True) for name in KINDS]
-    assert not [name for name in KINDS if f"report.{name}" in render_report(session, lang, predictions=rows)]
+    report = render_report(session, lang, predictions=rows)
+    assert not [name for name in KINDS if f"report.{name}" in report]

@@ -4,7 +4,7 @@ import pytest
 
 from scripts import browser
 from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
-from tests.lab.terminal_pane import check_command_and_edit
+from tests.lab.terminal_pane import PaneDriver, check_command_and_edit, check_vim_commands
 
 pytestmark = pytest.mark.browser
 
@@ -36,6 +36,7 @@ def test_editor_is_loaded_from_the_kernel(lab_page: LabPage) -> None:
     lab_page.open_lab()
     lab_page.open_tab("terminal")
     check_command_and_edit(lab_page.page, uses_jupyterlab_components=False)
+    check_vim_commands(lab_page.page, PaneDriver(lab_page.page))
 
 
 @pytest.mark.exhaustive

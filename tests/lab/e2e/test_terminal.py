@@ -7,7 +7,7 @@ import pytest
 from scripts import browser
 from tests.lab.e2e.test_layout import find_violations
 from tests.lab.lab_page import LabPage
-from tests.lab.terminal_pane import READ_EDITOR, PaneDriver
+from tests.lab.terminal_pane import READ_EDITOR, PaneDriver, check_vim_commands
 from tests.replay.terminal import article
 
 pytestmark = pytest.mark.browser
@@ -196,6 +196,7 @@ def test_editors_save_exit_and_reject_other_keys(lab_page: LabPage) -> None:
     lab_page.open_lab()
     lab_page.wait_for_board()
     lab_page.open_tab("terminal")
+    check_vim_commands(page, pane)
     check_nano_keys(lab_page, pane)
     pane.run("vi /root/f")
     pane.wait_for_mode("editor")
