@@ -6,6 +6,7 @@ import os
 import re
 import runpy
 import tomllib
+from functools import cache
 from importlib import import_module
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -177,11 +178,12 @@ def test_pages_do_not_link_to_notebooks_without_output() -> None:
             assert '"output_type"' in (page.parent / link).read_text(encoding="utf-8"), f"{page.name}: {link}"
 
 
-def list_anchors(page: Path) -> set[str]:
+@cache
+def list_anchors(page: Path) -> frozenset[str]:
     """Return the anchors that GitHub and MyST derive from the headings of a page."""
     tokens = MarkdownIt().parse(page.read_text(encoding="utf-8"))
     headings = [tokens[index + 1].content for index, token in enumerate(tokens) if token.type == "heading_open"]
-    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
+    return frozenset(re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings)
 
 
 @pytest.mark.slow

@@ -15,7 +15,10 @@ MAX_LINES = 5
 @pytest.mark.parametrize("question", QUESTIONS, ids=lambda each: each.symptom["en"])
 def test_answer_starts_with_actual_cause(question: FaqEntry) -> None:
     assert question.code("en").count("\n") < MAX_LINES
-    assert question.cause in question.answer("en").splitlines()[0]
+    # The next test verifies that the page quotes the actual output.
+    _, _, rest = PAGES["en"].read_text(encoding="utf-8").partition(question.code("en"))
+    _, _, answer = rest.partition("```text\n")
+    assert question.cause in answer.partition("\n")[0]
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

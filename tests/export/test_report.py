@@ -12,6 +12,7 @@ from hasim.cli import main
 from hasim.export.report import MAX_OUTPUT_LENGTH, PredictionRow, render_report
 from hasim.export.templating import render_table
 from hasim.i18n import LANGUAGES
+from hasim.plotting.rendering import RenderedPlot
 from hasim.session import Session
 
 pytestmark = pytest.mark.slow
@@ -69,6 +70,16 @@ def session() -> Session:
     return session
 
 
+@pytest.fixture(scope="module")
+def page(session: Session) -> str:
+    return render_report(session)
+
+
+@pytest.fixture
+def blank_figures(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("hasim.export.report.render_plot", lambda *_, **__: RenderedPlot(b"", "image/png", "", 1, 1))
+
+
 PREDICTIONS = [
     PredictionRow(0, 60, "where", "httpd", "", "node2", "node2", True),
     PredictionRow(0, 60, "fail_count", "httpd", "node1", "2", "3", False),
@@ -88,8 +99,7 @@ def test_report_contains_every_step(session: Session, lang: str) -> None:
     assert f'<html lang="{lang}">' in page
 
 
-def test_report_is_self_contained(session: Session) -> None:
-    page = render_report(session)
+def test_report_is_self_contained(page: str) -> None:
     outline = PageOutline(page)
     assert all(link.startswith("#") for link in outline.links)
     assert {link[1:] for link in outline.links} <= set(outline.ids)
@@ -97,15 +107,14 @@ def test_report_is_self_contained(session: Session) -> None:
     assert not re.search(r"url\(\s*['\"]?http|@import", page)
 
 
-def test_ids_are_unique_and_images_have_alt_text(session: Session) -> None:
-    outline = PageOutline(render_report(session))
+def test_ids_are_unique_and_images_have_alt_text(page: str) -> None:
+    outline = PageOutline(page)
     assert len(outline.ids) == len(set(outline.ids))
     assert outline.pictures
     assert all(outline.pictures)
 
 
-def test_placement_is_plotted_only_after_changes(session: Session) -> None:
-    page = render_report(session)
+def test_placement_is_plotted_only_after_changes(page: str) -> None:
     articles = re.findall(r'<article id="step-(\d+)"( class="changed")?>(.*?)</article>', page, re.DOTALL)
     changed = [int(number) for number, mark, _ in articles if mark]
     assert all(("<img" in body) == bool(mark) for _, mark, body in articles)
@@ -113,13 +122,13 @@ def test_placement_is_plotted_only_after_changes(session: Session) -> None:
     assert not {7, 8, 9, 12} & set(changed)  # The echo, write, crm_mon, and false steps.
 
 
-def test_user_input_is_escaped(session: Session) -> None:
-    page = render_report(session)
+def test_user_input_is_escaped(page: str) -> None:
     assert "<script" not in page
     assert "&lt;script&gt;alert(1)" in page
     assert "\x1b" not in page
 
 
+@pytest.mark.usefixtures("blank_figures")
 def test_predictions_are_escaped() -> None:
     row = PredictionRow(0, 1, "where", HOSTILE, HOSTILE, HOSTILE, HOSTILE, False)
     assert "script" not in PageOutline(render_report(Session("bare"), predictions=[row])).tags
@@ -131,20 +140,22 @@ def test_table_cells_and_attributes_are_escaped() -> None:
     assert table.count("&lt;script&gt;alert(1)&lt;/script&gt; &amp; &#34;quoted&#34;") == 4
 
 
+@pytest.mark.usefixtures("blank_figures")
 def test_long_output_is_truncated() -> None:
     session = Session("bare")
     session.write("node1", "/root/long", "x" * (MAX_OUTPUT_LENGTH + 7))
     assert "7 more characters" in render_report(session)
 
 
+@pytest.mark.usefixtures("blank_figures")
 def test_progress_is_reported_per_step(session: Session) -> None:
     seen: list[tuple[int, int]] = []
     render_report(session, progress=lambda done, of: seen.append((done, of)))
     assert seen == [(number, len(session.history)) for number in range(1, len(session.history) + 1)]
 
 
-def test_report_is_deterministic(session: Session) -> None:
-    assert render_report(session) == render_report(Session.loads(session.dumps()))
+def test_report_is_deterministic(session: Session, page: str) -> None:
+    assert page == render_report(Session.loads(session.dumps()))
 
 
 @pytest.mark.parametrize("scenario", ["bare", "two-servers"])
@@ -152,6 +163,7 @@ def test_empty_session_renders_valid_html(scenario: str) -> None:
     PageOutline(render_report(Session(scenario)))
 
 
+@pytest.mark.usefixtures("blank_figures")
 def test_command_writes_report(session: Session, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     source, target = tmp_path / "s.jsonl", tmp_path / "o.html"
     source.write_text(session.dumps(), encoding="utf-8")

@@ -18,7 +18,7 @@ MISSING = "pcs resource enable"
 
 
 @pytest.mark.parametrize(("lang", "word"), [("en", "failed"), ("ja", "失敗")])
-@pytest.mark.parametrize("command", [["why"], ["check", "--seconds", "0"]])
+@pytest.mark.parametrize("command", [["why"], ["check", "--seconds", "0", "--workers", "1"]])
 def test_failed_commands_are_listed_on_stderr(
     command: list[str], lang: str, word: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -55,7 +55,7 @@ def test_json_and_junit_include_warnings(tmp_path: Path, capsys: pytest.CaptureF
     old.write_text(SCRIPT, encoding="utf-8")
     new.write_text(f"{SCRIPT}{MISSING} absent\n", encoding="utf-8")
     for path, count in (new, 1), (old, 0):
-        words = ["check", str(path), "--seconds", "0", "--format"]
+        words = ["check", str(path), "--seconds", "0", "--workers", "1", "--format"]
         main([*words, "json"])
         output = json.loads(capsys.readouterr().out)["remarks"]
         assert sum(f"{MISSING} absent" in line for line in output) == count

@@ -1,5 +1,6 @@
 """Tests that the plots show each state with the word, color and shape of `hasim.views.states`."""
 
+from functools import cache
 from itertools import combinations
 
 import pytest
@@ -20,6 +21,11 @@ NODES = ["node1", "node2", "node3", "node4"]
 
 
 def create_session() -> Session:
+    return _build_origin().fork()
+
+
+@cache
+def _build_origin() -> Session:
     session = Session("tutorial", nodes=NODES)
     session.run("node1", "crm configure property no-quorum-policy=stop")
     session.configure(fencing=True)

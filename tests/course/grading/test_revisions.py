@@ -20,6 +20,7 @@ from hasim.course.questions.quiz import Question
 from hasim.data import load_toml
 from scripts.save_attempts import find_missing, read_attempts, solve_activity
 from tests.support.exercise_cases import define_activity, revise_activity
+from tests.support.sandbox_cache import cache_sandbox_steps
 
 SAVED = read_attempts()
 MOVE: dict[str, Any] = {
@@ -136,6 +137,7 @@ def play_for_part_of_points(name: str) -> str:
         ),
     ],
 )
+@cache_sandbox_steps()
 def test_no_edit_of_header_raises_grade(name: str) -> None:
     define_activity("mine/move", **MOVE | {"solution": [MOVE["solution"], "true"]})  # The attempt solves this draft.
     revise_activity("mine/move", goals=[MOVE["goals"], {"node": {"name": "node2", "state": "standby"}}])
@@ -143,13 +145,16 @@ def test_no_edit_of_header_raises_grade(name: str) -> None:
     header, honest = json.loads(text.partition("\n")[0]), grade_session("", text)
     assert (honest.status, honest.done) == (GradeStatus.GRADED, False)
     forged = {"done": True, "points": 100, "max_points": 1000, "goals": [], "prepared": SOLVED, "seed": 2, "exam": 2}
+    forgeries = {}  # Several edits give the same file.
     for key, value in (header | forged).items():
         shortened = value[:-1] if isinstance(value, str | list) else None
         # Grading a long attempt is slow, so malformed values are tried only where its header is special.
         is_special = key in ("seed", "exam") or name in ("mine/move", "failover/one-more")
         malformed = ("", "9.0", 0, True, [], {"done": True}) if is_special else ()
         for edit in (None, shortened, value, *malformed):
-            assert grade_session("", edit_header(text, **{key: edit})).points <= honest.points, (key, edit)
+            forgeries[edit_header(text, **{key: edit})] = key, edit
+    for forgery, change in forgeries.items():
+        assert grade_session("", forgery).points <= honest.points, change
 
 
 @pytest.mark.exhaustive

@@ -169,12 +169,12 @@ def test_unknown_resource_or_node_raises(start: Session) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("lang", LANGUAGES)
-def test_all_texts_are_translated(states: dict[str, Session], lang: str) -> None:
+def test_all_texts_are_translated(states: dict[str, Session]) -> None:
     for session, node in product(states.values(), ["node1", "node2"]):
         result = search(session, "vip", node)
-        texts = result.format_notes(lang)
-        texts += [part.describe(lang) for remedy in result.remedies for part in (*remedy.changes, *remedy.effects)]
-        assert all(texts)
-        if lang == "ja":
-            assert [text for text in texts if find_english(text)] == []
+        parts = [part for remedy in result.remedies for part in (*remedy.changes, *remedy.effects)]
+        for lang in LANGUAGES:
+            texts = [*result.format_notes(lang), *(part.describe(lang) for part in parts)]
+            assert all(texts), lang
+            if lang == "ja":
+                assert [text for text in texts if find_english(text)] == []

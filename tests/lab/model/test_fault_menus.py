@@ -1,5 +1,7 @@
 """Tests for the menu items that reboot, freeze, kill, and confirm fencing, from the click to the explanation."""
 
+from functools import cache
+
 import pytest
 
 from hasim.i18n import LANGUAGES
@@ -21,9 +23,14 @@ MAX_PROJECTOR_ITEMS = 13
 
 
 def create_board(*, fencing: bool, nodes: int = 2) -> Board:
+    return Board(_build_origin(fencing=fencing, nodes=nodes).fork(), autosave=False)
+
+
+@cache
+def _build_origin(*, fencing: bool, nodes: int) -> Session:
     session = Session("tutorial", nodes=[f"node{number + 1}" for number in range(nodes)])
     session.configure(fencing=fencing, no_quorum_policy="stop")
-    return Board(session, autosave=False)
+    return session
 
 
 def get_items(board: Board, selection: str) -> dict[str, MenuItem]:

@@ -152,8 +152,9 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     session.partition(["node1"])
     assert "or downtime. Each of the two nodes keeps quorum" in str(session.what_if(no_quorum_policy="stop"))
     assert session.what_if(node_count=3).explanation.startswith("no-quorum-policy=ignore defeats the added node,")
-    assert session.what_if(node_count=3, no_quorum_policy="stop").alternative.running()["httpd"] == ["node2"]
-    assert "still overlap" in session.what_if(node_count=3, no_quorum_policy="stop").explanation
+    with_quorum = session.what_if(node_count=3, no_quorum_policy="stop")
+    assert with_quorum.alternative.running()["httpd"] == ["node2"]
+    assert "still overlap" in with_quorum.explanation
     fenced = session.what_if(fencing=True)
     assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
     assert "pcmk_delay_base" in fenced.explanation

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import cache
+
 import pytest
 
 from hasim.session import Session
@@ -17,6 +19,11 @@ CUT = ({"fault": "cut", "between": ["node1", "node2"]}, {"settle": True})
 
 def create_session() -> Session:
     """Return the tutorial with a power switch and fencing enabled."""
+    return _build_origin().fork()
+
+
+@cache
+def _build_origin() -> Session:
     session = Session("tutorial")
     for line in (SWITCH, ENABLE_FENCING):
         animate(session, *run_and_settle(line))
