@@ -15,8 +15,8 @@ from docs.update import PAGES
 from hasim.cli import COMMANDS, main
 
 USAGE_STATUS = 64
-FIRST_PAGES = ("README", "getting-started", "getting-started-ja", "python", "use-the-board")
-"""The pages that a learner reads first. The examples of the others run with ``--exhaustive``."""
+FIRST_PAGES = ("README", "getting-started", "python", "use-the-board")
+"""The English pages that a learner reads first. The examples of the others run with ``--exhaustive``."""
 BLOCKS = {page: find_blocks(page.read_text(encoding="utf-8")) for page in PAGES}
 
 

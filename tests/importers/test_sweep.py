@@ -23,7 +23,7 @@ from tests.support.scheduler_oracle import run_simulated
 
 pytestmark = pytest.mark.conformance
 CASES = sorted(list_known_cases() & set(list_cases()))
-BATCHES = 12
+BATCHES = 24
 PROBLEM = re.compile(r"\* (Recover|Fence) |FAILED|UNCLEAN")
 
 NOT_SIMULATED = {"bundle-nested-colocation"}

@@ -269,6 +269,7 @@ def test_events_without_action_do_not_crowd_board() -> None:
     assert read_labels(ax, "last-action")[0] == "… kill"
 
 
+@pytest.mark.exhaustive(sample=5)
 @pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "ja"])
 @pytest.mark.parametrize("name", ["settled", "outage", "split", "sixteen"])

@@ -26,7 +26,7 @@ def assert_outage_is_shown(card: Card) -> None:
         assert page.outages, (card.name, only)
 
 
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("demo", DEMOS)
 def test_scene_shows_its_outage(demo: str) -> None:
     for scene in list_scenes(demo):

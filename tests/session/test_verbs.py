@@ -35,6 +35,7 @@ def get_failcounts(session: Session) -> dict[str, dict[str, int]]:
     return view.failcounts
 
 
+@pytest.mark.exhaustive(sample=4)
 @pytest.mark.parametrize("tools", ["crm", "pcs"])
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
 def test_actions_apply_to_groups_and_promotable_clones(dialect: str, tools: str) -> None:

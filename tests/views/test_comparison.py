@@ -34,7 +34,7 @@ def format_downtime(session: Session, resource: str) -> str:
     return format_duration(session.downtime(resource)["seconds"].sum(), "en")
 
 
-@pytest.mark.exhaustive(sample=8)
+@pytest.mark.exhaustive(sample=4)
 @pytest.mark.parametrize("seed", generate_seeds(45))
 def test_text_agrees_with_placement_and_downtime(seed: int) -> None:
     settings = [*SETTINGS, {"fencing": True}, {"no_quorum_policy": "ignore"}]

@@ -110,6 +110,7 @@ def test_fake_fencing_and_service_changes_are_rejected() -> None:
     )
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("number", range(2, 5))
 def test_generic_solutions_fail_fencing_and_maintenance_tasks(number: int) -> None:
     device = "crm configure primitive f stonith:fence_apc params ip=192.168.0.250 username=apc password=apc"

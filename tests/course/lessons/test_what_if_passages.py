@@ -103,6 +103,7 @@ def test_db_needs_more_stickiness_than_mail(tools: str) -> None:
         assert (running["db"] == ["node1"]) == (value >= 100)
 
 
+@pytest.mark.exhaustive(sample=1)
 @EACH_EDITION
 def test_fencing_recovers_blocked_resource(tools: str) -> None:
     comparison = compare(replay_to_passage("06-failure-handling", tools), fencing=True)

@@ -50,7 +50,7 @@ def check_verdict(question: ClusterQuestion, answer: str, before: Session, after
     return reason
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", range(RANDOM_SESSIONS))
 def test_every_fact_in_random_verdict_is_true(seed: int) -> None:
     reasons = [check_verdict(*case) for case in ask_randomly(seed)]

@@ -9,6 +9,7 @@ from hasim.session import Session
 pytestmark = pytest.mark.slow
 
 
+@pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize("dialect", ["1.1", "2.1"])
 @pytest.mark.parametrize("made", ["crm resource ban web node2", "crm resource move web node1 force"])
 @pytest.mark.parametrize("tools", ["crm", "pcs"])

@@ -107,6 +107,7 @@ def list_buttons(items: RemovableList) -> dict[str, Any]:
     return {item.children[0].value: item.children[1] for item in items.widget.children}
 
 
+@pytest.mark.exhaustive(sample=5)
 @pytest.mark.slow
 @pytest.mark.parametrize("tools", ["crm", "pcs"])
 @pytest.mark.parametrize(

@@ -58,6 +58,7 @@ OWN_SOLUTIONS: dict[str, Callable[[Board], object]] = {
 }
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("lesson", ["en", "en-pcs"], indirect=True)
 def test_own_solutions_complete_every_step_without_notice(lesson: LessonKernel) -> None:

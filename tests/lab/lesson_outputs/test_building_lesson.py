@@ -59,6 +59,7 @@ def test_states_match_article(tools: str) -> None:
     assert states == STATES
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
 def test_cells_print_fail_counts_and_stopped_resources(edition: str, lessons: LessonRunner) -> None:
@@ -72,6 +73,7 @@ def test_cells_print_fail_counts_and_stopped_resources(edition: str, lessons: Le
         assert parse_status(get_cell_output(notebook, cell)) == STATES[cause]
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
 def test_forced_move_leaves_two_constraints(edition: str, lessons: LessonRunner) -> None:

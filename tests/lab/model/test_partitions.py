@@ -22,7 +22,10 @@ def create_board(nodes: str = "abcde") -> Board:
     return Board(cluster, autosave=False)
 
 
-@pytest.mark.parametrize(("nodes", "count"), [("abc", 4), ("abcd", 14), ("abcde", 51), ("abcdef", 5)])
+@pytest.mark.parametrize(
+    ("nodes", "count"),
+    [("abc", 4), ("abcd", 14), pytest.param("abcde", 51, marks=pytest.mark.exhaustive), ("abcdef", 5)],
+)
 def test_menu_reaches_every_partition_of_up_to_five_nodes(nodes: str, count: int) -> None:
     board = Board(Session("two-servers", nodes=list(nodes)), autosave=False)
     items = list_menu_items(board.controller, Selection.parse("network"))

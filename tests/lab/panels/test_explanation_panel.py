@@ -141,6 +141,7 @@ def test_assigned_node_is_listed_first(failed_over: Session) -> None:
     assert [head.split(":")[0] for head in heads] == ["vip on node2", "vip on node1"]
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_remedy_can_be_applied_in_place_or_on_branch(failed_over: Session, lang: str) -> None:
     board = Board(failed_over.fork("test"), lang=lang, autosave=False)

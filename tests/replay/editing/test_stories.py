@@ -32,7 +32,7 @@ def test_what_if_equals_doing_it_by_hand(seed: int) -> None:
         assert agree(repeated, by_hand), (story, setting, repeated, by_hand)
 
 
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", generate_seeds(15))
 def test_fencing_changes_no_downtime_unless_node_is_lost(seed: int) -> None:
     story = make_story(seed, without=("reboot", "partition", "wait"))

@@ -144,6 +144,7 @@ def test_invariants_hold_with_two_nodes(seed: int, dialect: Dialect) -> None:
     walk(seed, 40, tutorial(dialect))
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", generate_seeds(2))
 def test_invariants_hold_with_four_nodes(seed: int) -> None:
     walk(seed, 40, tutorial(nodes=["node1", "node2", "node3", "node4"]))

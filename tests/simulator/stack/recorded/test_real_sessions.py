@@ -42,7 +42,7 @@ def test_recordings_exist() -> None:
     assert len(FILES) > 20
 
 
-@pytest.mark.exhaustive(sample=10)
+@pytest.mark.exhaustive(sample=5)
 @pytest.mark.slow
 @pytest.mark.parametrize("file", FILES, ids=lambda path: path.name.partition(".")[0])
 def test_session_states_match_real_nodes(file: Path) -> None:
