@@ -6,26 +6,26 @@ This is safe because the simulation is deterministic, which the state machine te
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
 import pytest
 
-from hasim.replay import replay
+from hasim.replay import replay, sandbox
 from hasim.replay.log.inputs import SessionInput
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 
 _world_cache: dict[str, World] = {}
 _setup_cache: dict[str, tuple[Step, ...]] = {}
-_step_cache: dict[tuple[int, str], tuple[World, Step]] = {}
+_step_cache: dict[tuple[int, str, bool], tuple[World, Step]] = {}
 _play, _start_world, _prepare = replay.run_step, replay.build_initial_world, replay.run_setup_steps
 
 
 def run_step_cached(world: World, entry: SessionInput) -> Step:
     """Return a memoized step. The cache keeps a reference to the world so that the world's ID is not reused."""
-    key = id(world), repr(entry.action)
+    key = id(world), repr(entry.action), entry.is_instant
     if key not in _step_cache:
         _step_cache[key] = world, _play(world, entry)
     return replace(_step_cache[key][1], input=entry)
@@ -52,3 +52,20 @@ def _memoize(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(replay, "run_step", run_step_cached)
     monkeypatch.setattr(replay, "build_initial_world", build_world_cached)
     monkeypatch.setattr(replay, "run_setup_steps", run_setup_cached)
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _release_steps() -> Iterator[None]:
+    """Free the steps of a module, which would slow every later garbage collection."""
+    yield
+    _step_cache.clear()
+
+
+@pytest.fixture
+def memoized_trials(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Also memoize the steps of a `Sandbox`, for a test that evaluates one cluster once per answer or language."""
+
+    def run_step(world: World, entry: SessionInput, observer: sandbox.Observer | None) -> Step:
+        return run_step_cached(world, entry) if observer is None else _play(world, entry, observer)
+
+    monkeypatch.setattr(sandbox, "run_step", run_step)

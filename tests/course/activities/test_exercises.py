@@ -10,7 +10,6 @@ from hasim.course.goals.queries import find_tied_nodes
 from hasim.i18n import LANGUAGES
 from hasim.session import Session
 from tests.support.exercise_cases import SETTLE, Inputs, list_other_solutions
-from tests.support.sandbox_cache import cache_sandbox_steps
 
 TASKS = [exercise for exercise in load_exercises().values() if isinstance(exercise, Task)]
 QUIZZES = [exercise for exercise in load_exercises().values() if isinstance(exercise, Question)]
@@ -95,7 +94,7 @@ def test_broken_cluster_can_be_evaluated(task: Task, disaster: str) -> None:
 @pytest.mark.exhaustive(sample=6)
 @pytest.mark.slow
 @pytest.mark.parametrize("task", [task for task in TASKS if not task.incident], ids=ids)
-@cache_sandbox_steps()
+@pytest.mark.usefixtures("memoized_trials")
 def test_each_misconception_is_detected(task: Task) -> None:
     mistakes = {mistake.name: mistake for mistake in task.misconceptions}
     assert len(mistakes) >= 2
@@ -109,7 +108,7 @@ def test_each_misconception_is_detected(task: Task) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
-@cache_sandbox_steps()
+@pytest.mark.usefixtures("memoized_trials")
 def test_quiz_accepts_correct_and_tied_answers(quiz: Question) -> None:
     before = quiz.setup.create_session()
     after = quiz.apply_inputs(before)
@@ -160,7 +159,7 @@ def test_quiz_setup_matches_its_text(name: str) -> None:
 @pytest.mark.exhaustive(sample=7)
 @pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
-@cache_sandbox_steps()
+@pytest.mark.usefixtures("memoized_trials")
 def test_each_distractor_is_detected(quiz: Question) -> None:
     before = quiz.setup.create_session()
     answers = {distractor.name: distractor.answer for distractor in quiz.misconceptions}

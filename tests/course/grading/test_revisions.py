@@ -20,7 +20,6 @@ from hasim.course.questions.quiz import Question
 from hasim.data import load_toml
 from scripts.save_attempts import find_missing, read_attempts, solve_activity
 from tests.support.exercise_cases import define_activity, revise_activity
-from tests.support.sandbox_cache import cache_sandbox_steps
 
 SAVED = read_attempts()
 MOVE: dict[str, Any] = {
@@ -137,7 +136,7 @@ def play_for_part_of_points(name: str) -> str:
         ),
     ],
 )
-@cache_sandbox_steps()
+@pytest.mark.usefixtures("memoized_trials")
 def test_no_edit_of_header_raises_grade(name: str) -> None:
     define_activity("mine/move", **MOVE | {"solution": [MOVE["solution"], "true"]})  # The attempt solves this draft.
     revise_activity("mine/move", goals=[MOVE["goals"], {"node": {"name": "node2", "state": "standby"}}])
