@@ -46,7 +46,7 @@ export const widgetsPlugin: JupyterFrontEndPlugin<void> = {
   autoStart: true,
   requires: [IJupyterWidgetRegistry],
   activate(_, registry: IJupyterWidgetRegistry) {
-    registry.registerWidget({ name: "hasim", version: "1.0.0", exports: { HasimModel, HasimView } });
+    registry.registerWidget({ name: "_hasim", version: "1.0.0", exports: { HasimModel, HasimView } });
     for (const wrapper of [JupyterLuminoWidget, JupyterLuminoPanelWidget]) ignoreMessagesToRemovedViews(wrapper);
   },
 };

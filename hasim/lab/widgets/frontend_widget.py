@@ -13,6 +13,8 @@ from hasim.lab.private_api import read_anywidget_traits
 
 STATIC: Final = Path(__file__).parents[1] / "static"
 """The folder with the views for pages without the extension, built by ``npm run build``."""
+_MODULE: Final = "_hasim"
+"""An export with widget state loads the npm package of this name. The underscore keeps anyone from publishing one."""
 _NO_VIEW_TRAITS: Final = {
     "_model_name": "DOMWidgetModel",
     "_model_module": "@jupyter-widgets/base",
@@ -36,10 +38,10 @@ class FrontendWidget(widgets.DOMWidget):  # type: ignore[misc]
     """The name of the view in ``frontend/src/widgets/index.ts``."""
 
     _model_name = traitlets.Unicode("HasimModel").tag(sync=True)
-    _model_module = traitlets.Unicode("hasim").tag(sync=True)
+    _model_module = traitlets.Unicode(_MODULE).tag(sync=True)
     _model_module_version = traitlets.Unicode("1.0.0").tag(sync=True)
     _view_name = traitlets.Unicode("HasimView").tag(sync=True)
-    _view_module = traitlets.Unicode("hasim").tag(sync=True)
+    _view_module = traitlets.Unicode(_MODULE).tag(sync=True)
     _view_module_version = traitlets.Unicode("1.0.0").tag(sync=True)
     _hasim_view = traitlets.Unicode().tag(sync=True)
     _anywidget_id = traitlets.Unicode("hasim-widgets").tag(sync=True)

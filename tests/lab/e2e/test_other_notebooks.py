@@ -24,7 +24,7 @@ def test_notebook_is_left_alone_until_it_uses_hasim(lab_page: LabPage) -> None:
     page.keyboard.type(browser.BOARD)
     page.keyboard.press("Shift+Enter")
     page.wait_for_selector(f".hasim-dock {browser.PLOT}")
-    assert browser.evaluate_in_kernel(page, "board.view.cluster_widget._model_module") == "hasim"
+    assert browser.evaluate_in_kernel(page, "board.view.cluster_widget._model_module") == "_hasim"
     assert page.evaluate(NOTEBOOK_SCROLL) > 0
     page.keyboard.type("autosaved")
     lab_page.read_saved("autosaved")
