@@ -64,6 +64,15 @@ def is_running(session: Session, service: str) -> bool:
     return bool(nodes) and (element.tag == "clone" or all(len(names) == 1 for names in holders))
 
 
+def is_duplicated(session: Session, service: str) -> bool:
+    """Return whether a member of a service that is not a clone runs on several machines."""
+    cib, running = get_current_cib(session.world), session.running()
+    assert cib is not None
+    [element] = (child for child in cib.resources.children if child.id == service)
+    members = [child.id for child in element.walk() if child.tag == "primitive"]
+    return element.tag != "clone" and any(len(running[name]) > 1 for name in members)
+
+
 def assert_strips_are_true(session: Session, address: str = "") -> None:
     """Check the strip of each primitive. `address` defaults to the one that the diagram shows."""
     timeline, client = session.replay.timeline(), build_cluster_view(session).client
@@ -76,7 +85,9 @@ def assert_strips_are_true(session: Session, address: str = "") -> None:
     down = {row.resource for row in timeline.outages if row.end is None}
     for service, status in strips.items():
         if service in configuration.services:
-            assert (status in ("served", "address")) == is_running(session, service), service
+            is_up = is_running(session, service)
+            assert (status in ("served", "address", "conflict")) == is_up, service
+            assert (status == "conflict") == (is_up and is_duplicated(session, service)), service
             assert (status == "down") == (service in down), service
         elif client is None:
             assert status != "served"
