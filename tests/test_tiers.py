@@ -1,15 +1,16 @@
 """Tests for the selection of test modules by tier."""
 
-from tests.support.tiers import DEFAULT, TIERS, list_possible_tiers
+from tests.support.tiers import DEFAULT, list_possible_tiers
 
 
-def test_module_without_tier_is_always_imported() -> None:
+def test_module_without_tier_is_imported_for_the_tiers_of_its_tests() -> None:
     source = "pytestmark = pytest.mark.exhaustive\n\n\n@pytest.mark.slow\ndef test(): ..."
-    assert set(list_possible_tiers(source)) == {DEFAULT, *TIERS}
+    assert set(list_possible_tiers(source)) == {DEFAULT, "slow"}
 
 
 def test_slow_module_is_imported_for_tiers_that_take_precedence() -> None:
-    assert set(list_possible_tiers("pytestmark = [\n    pytest.mark.slow,\n]")) == set(TIERS)
+    source = "pytestmark = [\n    pytest.mark.slow,\n]\n\n\n@pytest.mark.browser\ndef test(): ..."
+    assert set(list_possible_tiers(source)) == {"browser", "slow"}
 
 
 def test_browser_module_is_imported_only_for_its_tier() -> None:

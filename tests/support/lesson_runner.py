@@ -1,5 +1,6 @@
 """Execute lesson notebooks and read their cell outputs."""
 
+import gc
 import os
 from pathlib import Path
 
@@ -61,8 +62,10 @@ def _execute(edition: str, lesson: str, folder: Path) -> nbformat.NotebookNode:
     first, last = map(nbformat.v4.new_code_cell, EDITIONS[edition])
     if edition == "en" and not lesson.startswith(SAMPLED_FIGURES):
         first.source = SKIP_FIGURES
+    first.source = f"import gc; gc.set_threshold{gc.get_threshold()}\n{first.source}"  # as in this process
     notebook.cells = [first, *notebook.cells, last]
     client = NotebookClient(notebook, timeout=600, kernel_name="python3", allow_errors=True)
+    client.shutdown_kernel = "immediate"  # An orderly exit only frees memory, which is slow.
     # Disable prediction prompts, which need a user.
     return client.execute(cwd=str(folder), env=os.environ | {"HASIM_PREDICT": "off"})
 

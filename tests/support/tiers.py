@@ -3,7 +3,7 @@
 A tier groups the tests that have the same requirements. Within each tier, tests with the ``exhaustive`` marker run only
 with ``--exhaustive``. ``exhaustive(sample=N)`` exempts N evenly spaced cases of each parametrized test.
 
-A module whose ``pytestmark`` excludes it from the selected tiers is not imported.
+A module is not imported if its source shows that it has no test in the selected tiers.
 """
 
 from __future__ import annotations
@@ -71,7 +71,8 @@ def list_possible_tiers(source: str) -> list[str]:
     markers = re.findall(r"pytest\.mark\.(\w+)", assignment[0]) if assignment else []
     tiers = []
     for name in TIERS:
-        tiers.append(name)  # The marker of a single test may take precedence over that of its module.
+        if f"mark.{name}" in source:  # The marker of a single test may take precedence over that of its module.
+            tiers.append(name)
         if name in markers:
             return tiers
     return [*tiers, DEFAULT]
@@ -97,11 +98,16 @@ def find_exhaustive(items: list[pytest.Item]) -> Iterator[pytest.Item]:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    for path, tier in {(item.path, get_tier(item)) for item in items}:
+        if tier not in list_possible_tiers(path.read_text(encoding="utf-8")):
+            raise pytest.UsageError(f"{path} must spell out pytest.mark.{tier}, or that tier would omit its tests")
     selected = get_selected_tiers(config)
     deselected = {item for item in items if get_tier(item) not in selected}
     if not support.EXHAUSTIVE:
         deselected.update(find_exhaustive(items))
     items[:] = [item for item in items if item not in deselected]
+    # Adjacent browser tests share Chromium and Jupyter. They go first because short tests are easier to balance.
+    items.sort(key=lambda item: get_tier(item) != "browser")
     config.hook.pytest_deselected(items=list(deselected))
 
 
