@@ -76,6 +76,7 @@ def test_saved_findings_can_be_replayed(config_path: str, tmp_path: Path, capsys
     assert Session.load(str(cut)).running() == {"vip": ["a", "b"]}
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_output_fits_terminal(config_path: str, lang: str, capsys: pytest.CaptureFixture[str]) -> None:
     main(["check", config_path, "--seconds", "0", "--lang", lang])
@@ -178,6 +179,7 @@ def test_inactive_service_gets_verified_remedy(tmp_path: Path, capsys: pytest.Ca
     assert "Fix (tested): colocate files with volumes" in output
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("error", [KeyboardInterrupt, TimeoutError])
 def test_findings_are_reported_when_diagnosis_times_out(error: type[BaseException]) -> None:
     """The worker never responds, and the wait is interrupted or times out."""

@@ -150,6 +150,7 @@ def test_pending_timer_is_not_a_livelock(world: World) -> None:
     assert detector.detect(sim)
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("text", ["", FENCED_WITHOUT_QUORUM])
 def test_disabled_logs_do_not_change_state(text: str) -> None:

@@ -31,6 +31,7 @@ UNFENCED = "\n".join(
 )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_similar_faults_share_diagnosis_but_not_baseline_key() -> None:
     search = OutageSearch(Session._from_header(parse_config(UNFENCED).build_header()))

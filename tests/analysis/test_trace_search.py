@@ -79,6 +79,7 @@ def search_exhaustively(search: TraceSearch, max_depth: int) -> Iterator[tuple[t
             yield path, worlds[path][0]
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("text", "same"), [(TINY, []), (SPARES, ["b", "c"])])
 def test_search_matches_brute_force(text: str, same: list[str]) -> None:
     """Worlds that differ only by a swap of symmetric nodes count as equal."""

@@ -59,6 +59,7 @@ def test_missing_dask_error_names_required_extra(
     assert "'dask' extra" in capsys.readouterr().err
 
 
+@pytest.mark.exhaustive
 @pytest.mark.packaging
 def test_dask_scheduler_produces_same_report(
     command: list[str], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]

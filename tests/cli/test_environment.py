@@ -69,6 +69,7 @@ def run_with_encoding(line: str, encoding: str, monkeypatch: pytest.MonkeyPatch)
     return status, out.buffer.getvalue()
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("line", LINES)
 def test_exit_status_is_independent_of_output_encoding(line: str, monkeypatch: pytest.MonkeyPatch) -> None:

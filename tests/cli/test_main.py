@@ -203,6 +203,7 @@ def test_play_json_prints_one_object_per_input(capsys: pytest.CaptureFixture[str
     assert {"node1": "online", "node2": "online"} == wait["nodes"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_grade_writes_one_row_per_learner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     task = get_exercise("failover/bring-back")

@@ -86,6 +86,7 @@ PREDICTIONS = [
 ]
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_report_contains_every_step(session: Session, lang: str) -> None:
     page = render_report(session, lang, predictions=PREDICTIONS)

@@ -258,6 +258,7 @@ def test_servers_without_a_cluster_are_rejected() -> None:
         export_script(Session("bare", os="el9").world, "pcs", "en")
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     ("state", "notice"),
     [("running", "last saved"), ("stopped", "no running cluster"), ("damaged", "10-final-project.ipynb` is missing")],

@@ -208,7 +208,7 @@ def test_forecast_moves_resources_off_dead_node() -> None:
 
 
 @pytest.mark.conformance
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.skipif(not CASES, reason="Pacemaker's suite is absent")
 @pytest.mark.parametrize("first", range(len(MIN_LIVE_COUNTS)))
 def test_all_cts_configs_are_imported(first: int) -> None:

@@ -14,6 +14,7 @@ pytestmark = pytest.mark.slow
 LENGTH = 100_000
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("unit", ["a", "1", " ", "A1"])
 def test_long_description_and_parameter_are_imported(unit: str) -> None:
     text = f"x{unit * (LENGTH // len(unit))}x"

@@ -105,7 +105,7 @@ def format_transcript(notebook: NotebookNode) -> str:
     return text
 
 
-SAMPLED_PCS_LESSONS = ("01", "02", "03", "05", "06", "08", "10")
+SAMPLED_PCS_LESSONS = ("01", "03", "10")
 SNAPSHOT_CASES = [
     pytest.param(
         lesson,

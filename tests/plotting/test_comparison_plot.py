@@ -83,6 +83,7 @@ def test_impossible_action_is_marked_in_every_time_plot() -> None:
     assert "kill httpd (not possible)" in svg.attrib["aria-label"]
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("kills", "nodes", "lang"), [(0, 3, "en"), (3, 5, "ja"), (8, 5, "en"), (10, 2, "ja")])
 def test_small_figures_are_legible(kills: int, nodes: int, lang: str) -> None:
     comparison = kill_httpd(kills, lang).what_if(migration_threshold=1, node_count=nodes, monitor_interval=30)

@@ -14,6 +14,7 @@ def count_images(cell: nbformat.NotebookNode) -> int:
     return sum("image/png" in output.get("data", {}) for output in cell.get("outputs", ()))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_each_plot_displays_exactly_one_image(tmp_path: Path) -> None:
     calls = ["from hasim import Session\ns = Session()\ns.kill('httpd')\ns.plot()", "figure = s.plot()"]

@@ -86,6 +86,7 @@ def create_view(nodes: int, resources: int) -> ClusterView:
     )
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SAMPLE_NAMES)
 def test_plot_matches_running_resources(name: str) -> None:
@@ -176,6 +177,7 @@ def test_three_nodes_stand_on_one_side_with_notes_that_name_resources() -> None:
     assert {"with, after", "not with"} <= set(read_texts(ax.figure))
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("size", [(2.4, 2.1), (3, 2.9), (5, 4)])
 @pytest.mark.parametrize("lang", LANGUAGES)

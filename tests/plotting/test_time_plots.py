@@ -269,7 +269,7 @@ def test_events_without_action_do_not_crowd_board() -> None:
     assert read_labels(ax, "last-action")[0] == "… kill"
 
 
-@pytest.mark.exhaustive(sample=5)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "ja"])
 @pytest.mark.parametrize("name", ["settled", "outage", "split", "sixteen"])
@@ -382,6 +382,7 @@ def test_reused_figure_keeps_nothing_of_earlier_session() -> None:
     assert render("settled") == expected
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("seconds", "lang", "tick", "duration"),
@@ -417,6 +418,7 @@ def test_standby_ends_when_its_failure_expires(dialect: str) -> None:
         assert ("standby" in probe.run("node1", "crm_mon -1").stdout) == (time < end)
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["failcounts", "history"])
 def test_long_history_is_summarized_until_zoomed(kind: str) -> None:

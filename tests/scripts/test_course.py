@@ -36,7 +36,7 @@ def copy_recording(folder: Path, last_state: dict[str, object] = STATE, status: 
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("path", RECORDINGS, ids=lambda path: path.name)
 def test_course_differs_from_real_nodes_only_where_reported(path: Path) -> None:
     lines = enumerate(read_recording(path), 1)

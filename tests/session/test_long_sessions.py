@@ -95,7 +95,7 @@ def ban_temporarily(session: Session) -> None:
     session.wait(5 * HOUR_SECONDS)
 
 
-@pytest.mark.exhaustive(sample=4)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("dialect", ["1.1", "2.1", "3.0"])
 @pytest.mark.parametrize("play", [fail_twice, lose_dc, ban_temporarily])

@@ -76,7 +76,7 @@ def test_every_setting_takes_effect(tools: str, dialect: str, resource: str | No
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("tools", "dialect"), EDITIONS)
 def test_everything_that_was_added_can_be_removed(tools: str, dialect: str) -> None:
     session = Session("tutorial", dialect=dialect)

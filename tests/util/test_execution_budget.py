@@ -62,6 +62,7 @@ SLOW_PATTERNS = [
 ]
 
 
+@pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize("line", ENDLESS)
 def test_runaway_command_is_interrupted(line: str) -> None:
     sim = in_folder({})

@@ -96,7 +96,7 @@ def assert_strips_are_true(session: Session, address: str = "") -> None:
             assert not (client.served and configuration.website in down)
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("lesson", [each.name for each in LESSONS if get_builtin_path(each.name, "crm").exists()])
 def test_strip_after_each_input_of_lesson(lesson: str) -> None:
     for cell in parse_cells(get_builtin_path(lesson, "crm").read_text(encoding="utf-8")):
@@ -108,7 +108,7 @@ def test_strip_after_each_input_of_lesson(lesson: str) -> None:
             assert_strips_are_true(session)
 
 
-@pytest.mark.exhaustive(sample=4)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", range(60))
 def test_strip_of_random_cluster(seed: int) -> None:
     random = Random(seed)

@@ -34,7 +34,7 @@ def format_downtime(session: Session, resource: str) -> str:
     return format_duration(session.downtime(resource)["seconds"].sum(), "en")
 
 
-@pytest.mark.exhaustive(sample=4)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", generate_seeds(45))
 def test_text_agrees_with_placement_and_downtime(seed: int) -> None:
     settings = [*SETTINGS, {"fencing": True}, {"no_quorum_policy": "ignore"}]
@@ -184,6 +184,7 @@ def test_second_failed_start_is_named() -> None:
     assert "2 attempts to start httpd on node1 fail" in alternative
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("loser", "winner"), [("node1", "node2"), ("node2", "node1")])
 def test_delay_on_device_that_is_created_later_decides_fence_race(loser: str, winner: str) -> None:
     session = Session("tutorial")

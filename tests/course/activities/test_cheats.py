@@ -60,6 +60,7 @@ def test_replaced_resource_is_reported() -> None:
     assert attempt.check().hint.startswith(translate("harm.resource", "en", name="mail"))
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     "script",
     [

@@ -91,7 +91,7 @@ def test_broken_cluster_can_be_evaluated(task: Task, disaster: str) -> None:
     assert task.evaluate(session).done is False
 
 
-@pytest.mark.exhaustive(sample=6)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("task", [task for task in TASKS if not task.incident], ids=ids)
 @pytest.mark.usefixtures("memoized_trials")
@@ -156,7 +156,7 @@ def test_quiz_setup_matches_its_text(name: str) -> None:
     assert INITIAL_PLACEMENTS[name] == {resource: running[resource] for resource in INITIAL_PLACEMENTS[name]}
 
 
-@pytest.mark.exhaustive(sample=7)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("quiz", QUIZZES, ids=ids)
 @pytest.mark.usefixtures("memoized_trials")

@@ -44,7 +44,7 @@ def meets_goals(incident: TaskAttempt, session: Session) -> bool:
     return all(goal.is_met(session) for goal in task.goals) and bool(task.evaluate(session))
 
 
-@pytest.mark.exhaustive(sample=6)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS, ids="seed{:02}".format)
 @pytest.mark.parametrize("name", IDS)
@@ -57,7 +57,7 @@ def test_solution_passes_and_generic_attempts_fail(name: str, seed: int) -> None
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=4)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("name", IDS)
 def test_alternatives_pass_and_partial_repairs_fail(name: str) -> None:
     incident = open_incident(name, 0)

@@ -49,7 +49,7 @@ def replay_until(cell_id: str) -> Session:
     return session
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("step", "commands", "is_solved"), CASES.values(), ids=CASES)
 def test_step_checks_the_result(step: str, commands: list[str], is_solved: bool) -> None:
     session = replay_until(step)

@@ -141,6 +141,7 @@ def test_error_has_its_line_and_cause(
     assert cause in error.partition(f"hasim: mine.md:{line}: ")[2], error
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_student_copy_has_no_solutions_and_the_same_revisions() -> None:
     assert build(LESSON, "--student", ".") == 64

@@ -65,6 +65,7 @@ def test_class_command_prints_progress_table(tmp_path: Path, capsys: pytest.Capt
     assert main(["class"]) == 64
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no FIFOs or devices")
 @pytest.mark.parametrize("command", ["class", "grade"])

@@ -86,6 +86,7 @@ def test_submission_cannot_inject_into_or_inflate_page(tmp_path: Path, lang: str
     assert len(page) < 30_000
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_each_learner_gets_feedback_in_own_language(tmp_path: Path) -> None:
     attack, quiz = "echo '`<script>`<img src=x>'", get_exercise("failover/one-more")

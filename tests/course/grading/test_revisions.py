@@ -125,17 +125,9 @@ def play_for_part_of_points(name: str) -> str:
     return session.dumps()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "name",
-    [
-        "failover/one-more",
-        *(
-            pytest.param(name, marks=pytest.mark.exhaustive)
-            for name in ("mine/move", "exam/build", "incidents/no-failover")
-        ),
-    ],
-)
+@pytest.mark.parametrize("name", ["failover/one-more", "mine/move", "exam/build", "incidents/no-failover"])
 @pytest.mark.usefixtures("memoized_trials")
 def test_no_edit_of_header_raises_grade(name: str) -> None:
     define_activity("mine/move", **MOVE | {"solution": [MOVE["solution"], "true"]})  # The attempt solves this draft.

@@ -59,6 +59,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
     assert "too large to simulate" in learners["greedy"].remarks[0]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="not applicable: Windows has no CPU time limits")
 def test_replay_is_stopped_at_cpu_limit(tmp_path: Path) -> None:
@@ -99,6 +100,7 @@ def test_remaining_sessions_are_skipped_after_repeated_timeouts(
     assert [remark.split()[1] for remark in remarks] == ["grading"] * 3 + ["not"] * 2
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_submitting_every_quiz_answer_scores_zero(tmp_path: Path) -> None:
     quiz = get_exercise("failover/one-more")

@@ -392,7 +392,7 @@ class Learner(RuleBasedStateMachine):
         return position if self.plans[index] == LONG_STEP and halfway.state == self.now.state else None
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("plans", LESSONS)
 def test_lesson_follows_learner(plans: tuple[CellPlan, ...]) -> None:
     run_state_machine_as_test(lambda: Learner(plans), settings=settings(make_settings(40), stateful_step_count=3))

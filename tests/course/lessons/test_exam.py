@@ -85,6 +85,7 @@ def test_dummy_resources_are_rejected() -> None:
     assert not is_solved(PRACTICE_EXAM, "exam/build", *lines)
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("number", NUMBERS)
 def test_reboots_without_preparation_do_not_solve_maintenance_task(number: int) -> None:
     scenario = choose_values("maintain", number)

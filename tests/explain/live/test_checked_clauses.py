@@ -99,6 +99,7 @@ def test_stale_attribute_is_not_called_a_lost_connection() -> None:
     assert "although 192.168.0.1 can be reached now" in session.why("vip").cause
 
 
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(
     "request_",
     [

@@ -119,7 +119,7 @@ class IncidentReplay:
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=9)
+@pytest.mark.exhaustive(sample=3)
 @pytest.mark.parametrize("path", sorted((DATA / "incidents").glob("*.expect")), ids=lambda path: path.stem)
 def test_incident_matches_expectations(path: Path) -> None:
     incident = IncidentReplay(path)

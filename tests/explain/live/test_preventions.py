@@ -89,6 +89,7 @@ def test_fence_race_gets_a_delay(dialect: str, name: str) -> None:
     assert find_fence_race(fixed.world) is None
 
 
+@pytest.mark.exhaustive(sample=1)
 @each_tool
 @pytest.mark.parametrize("option", [" --group stack", ""])
 def test_database_is_started_after_its_address(option: str, tools: str) -> None:

@@ -162,7 +162,7 @@ MISTAKES = {
 }
 
 
-@pytest.mark.exhaustive(sample=8)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("name", MISTAKES)
 def test_cause_comes_first_and_remedies_end_the_outage(name: str) -> None:
     base, steps, pattern, has_command = MISTAKES[name]

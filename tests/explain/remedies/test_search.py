@@ -9,6 +9,7 @@ from hasim.explain.remedies import find_remedies
 from tests.support.scheduler_inputs import NOW, cib, collective, primitive
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_search_is_bounded_on_large_cluster() -> None:
     nodes = [f"n{number}" for number in range(32)]

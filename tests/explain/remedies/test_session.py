@@ -114,7 +114,7 @@ def apply_remedy(session: Session, remedy: Remedy, *, low: bool) -> Session:
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=10)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(("state", "node"), list(product(STATES, ["node1", "node2"])))
 def test_commands_place_resource_on_node(states: dict[str, Session], state: str, node: str) -> None:
     session = states[state]

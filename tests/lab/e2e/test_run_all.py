@@ -35,12 +35,11 @@ SCROLL_TO_TEXT = """async (text) => {
 }"""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("lesson", "figure_count", "tabs"),
     [
-        pytest.param(
-            "01-failover", 5, {"bring-back": "Exercise 1", "%%predict": "Lesson"}, marks=pytest.mark.exhaustive
-        ),
+        ("01-failover", 5, {"bring-back": "Exercise 1", "%%predict": "Lesson"}),
         (
             "07-quorum",
             5,

@@ -208,7 +208,7 @@ DISTURBED_EDITIONS = dict(zip(RECORDED, cycle(["en", "ja-pcs"])))
 """The edition in which each lesson is disturbed. Returning to a checkpoint does not depend on the edition."""
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
 @pytest.mark.parametrize("name", RECORDED)
 def test_every_cell_has_its_recorded_effect_after_a_disturbance(name: str, edition: str) -> None:

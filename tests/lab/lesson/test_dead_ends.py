@@ -60,7 +60,7 @@ def find_step(source: str) -> str:
     return match[1] if match else ""
 
 
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("notebook", "name", "answer"), list(iter_flawed_answers()))
 def test_flawed_answer_leads_to_no_dead_end(notebook: str, name: str, answer: Any) -> None:
     cells = read_code_cells("en", notebook)

@@ -77,7 +77,7 @@ def get_screen(board: Board) -> tuple[str, str, str]:
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("name", ALL)
 def test_answers_are_not_projected_and_back_restores_each_scene(name: str) -> None:
     board, screens = demo(name, lang="en"), []
@@ -120,7 +120,7 @@ def test_reference_lists_every_key_and_has_working_example() -> None:
         verify_demo(table, ["crm"])
 
 
-@pytest.mark.exhaustive(sample=12)
+@pytest.mark.exhaustive(sample=4)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ALL)
 def test_lecture_matches_expected_placement_and_output(name: str) -> None:

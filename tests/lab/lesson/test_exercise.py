@@ -24,6 +24,7 @@ from tests.support.exercise_cases import list_solution, revise_activity, typed
 pytestmark = pytest.mark.slow
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
 def test_task_shows_goals_and_hint(lang: str, hint: str) -> None:
     panel = exercise("failover/bring-back", lang=lang)
@@ -59,7 +60,7 @@ def test_show_me_earns_nothing_and_is_reported(folder: Path) -> None:
 
 
 @pytest.mark.parametrize("name", list_incident_ids())
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 def test_board_does_not_reveal_setup(name: str) -> None:
     board = incident(name, seed=0, lang="en").board
     session = board.session
@@ -154,6 +155,7 @@ def cell(name: str, lang: str = "en") -> ExercisePanel:
     return exercise(name, lang=lang)
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     ("lang", "notice"), [("en", "previous work has been restored"), ("ja", "前回の作業内容を復元")]
 )
@@ -370,6 +372,7 @@ def test_playing_a_quiz_does_not_log_a_jump_in_the_history() -> None:
     assert not panel.board.controller.outcome.lines
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("lang", "reason"), [("en", "removes constraints, not fail counts"), ("ja", "制約だけで")])
 def test_correct_answer_is_explained_and_opens_what_if(lang: str, reason: str) -> None:
     panel = exercise("failover/one-more", lang=lang)
@@ -396,6 +399,7 @@ def test_what_if_is_available_after_a_pass_except_in_a_test(hints: bool) -> None
     assert not panel.board.controller.what_if_open
 
 
+@pytest.mark.exhaustive
 def test_adopted_alternative_affects_neither_the_grade_nor_the_next_attempt(folder: Path) -> None:
     panel = cell("failover/bring-back")
     for entry in list_solution("failover/bring-back"):
@@ -409,6 +413,7 @@ def test_adopted_alternative_affects_neither_the_grade_nor_the_next_attempt(fold
     assert panel.exercise.setup.is_origin_of(panel.session)
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("name", ["clones/rejoin", "links/one-left"])
 def test_removed_exercise_still_opens_in_a_saved_notebook(name: str) -> None:
     panel = exercise(name, lang="en")

@@ -191,6 +191,7 @@ def test_notebook_keeps_its_promises(name: str) -> None:
     run_state_machine_as_test(lambda: NotebookLearner(name), settings=options)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_scrolling_after_a_kernel_restart_keeps_the_cluster() -> None:
     learner = NotebookLearner("01-failover")

@@ -86,6 +86,7 @@ def test_investigation_has_power_time_and_undo() -> None:
         assert (panel.session.world.machines[node.value].power == "off") == is_off
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("tools", ["crm", "pcs"])
 def test_hints_come_in_stages(tools: str, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_TOOLS", tools)
@@ -128,6 +129,7 @@ def test_watch_is_offered_only_after_repair() -> None:
     assert panel.board.controller.investigating
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("is_restoring", [False, True])
 def test_rerun_resumes_variant_and_hints(is_restoring: bool, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(DOCK, "resuming", is_restoring)

@@ -71,6 +71,7 @@ def test_start_with_a_quorum_device_is_told_from_other_imported_clusters() -> No
     assert (panel.start.value, panel.node_count.disabled) == (None, False)
 
 
+@pytest.mark.exhaustive(sample=3)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", get_settings())
 def test_setting_is_changed_with_a_command_and_undone(name: str) -> None:
@@ -107,7 +108,7 @@ def list_buttons(items: RemovableList) -> dict[str, Any]:
     return {item.children[0].value: item.children[1] for item in items.widget.children}
 
 
-@pytest.mark.exhaustive(sample=5)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("tools", ["crm", "pcs"])
 @pytest.mark.parametrize(
@@ -150,6 +151,7 @@ def test_group_member_is_removed_with_the_usual_command(command: str) -> None:
     assert panel.board.session.resources["web"].members == ("httpd",)
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("start", ["web", "empty"])
 def test_node_count_keeps_the_work_and_undo_restores_the_controls(start: str) -> None:

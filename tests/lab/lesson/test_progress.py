@@ -60,7 +60,7 @@ def test_every_edition_has_the_counted_cards(lesson: Lesson) -> None:
         assert find_cards(read_code_cells(str(edition), lesson.name)) == list(list_cards(lesson)) != []
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.parametrize(("number", "solves_last"), [(1, True), (15, True), (30, False)])
 def test_half_finished_notebook_has_the_same_progress_everywhere(

@@ -126,7 +126,7 @@ def test_passed_acceptance_test_has_the_same_table_after_a_restart(tmp_path: Pat
         assert open_acceptance_test(lesson).card.html == html
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("flaw", "advice", "cure"),
     [

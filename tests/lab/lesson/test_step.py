@@ -58,7 +58,7 @@ OWN_SOLUTIONS: dict[str, Callable[[Board], object]] = {
 }
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.parametrize("lesson", ["en", "en-pcs"], indirect=True)
 def test_own_solutions_complete_every_step_without_notice(lesson: LessonKernel) -> None:
@@ -178,6 +178,7 @@ def test_step_stays_open_when_previous_cell_runs_again(lesson: LessonKernel) -> 
     assert "Done" in panel.card.html
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("earlier", ["kill-1", "kill-2", "kill-3"])
 def test_earlier_cell_pauses_step_and_keeps_attempt(lesson: LessonKernel, earlier: str) -> None:
@@ -204,6 +205,7 @@ def test_new_attempt_resumes_paused_step(lesson: LessonKernel) -> None:
     assert NOTICE not in lesson.run("kill-3")
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("cell_id", "act", "blocker"),
@@ -377,6 +379,7 @@ OWN_FENCING = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 def test_fencing_lesson_keeps_own_configuration_and_scrollback() -> None:
     with open_kernel(read_code_cells("en", "08-fencing")) as lesson:
@@ -575,6 +578,7 @@ def open_question(lesson: LessonKernel, cell_id: str) -> tuple[predict.Predictio
     return display.call_args.args[0], output
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("kills", [3, 4])
 def test_kills_before_first_cell_are_credited(kills: int) -> None:

@@ -25,6 +25,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert "Started node2" in get_cell_output(notebook, "test-start")
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
 def test_status_shows_blocked_resource_and_reason_for_standby(lessons: LessonRunner, edition: str) -> None:

@@ -27,6 +27,7 @@ def test_placement_matches_text(lessons: LessonRunner) -> None:
     assert "db runs on node1; app runs on node2; mail runs on node2" in get_check_output(notebook, "remove")
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
 def test_scores_match_text(lessons: LessonRunner, edition: str) -> None:
     output = get_cell_output(lessons.run(edition, LESSON), "simulate")

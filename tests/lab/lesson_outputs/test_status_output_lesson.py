@@ -38,6 +38,7 @@ def test_output_matches_text(lessons: LessonRunner) -> None:
     assert "node1 -> node2" not in other_log
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("edition", ["en", "ja-pcs"])
 def test_outage_lasts_about_one_monitor_interval(edition: str, lessons: LessonRunner) -> None:

@@ -32,6 +32,7 @@ def click_why(board: Board) -> str:
     return unescape(board.view.panels.open("why")._answer.value.partition("<details")[0])
 
 
+@pytest.mark.exhaustive(sample=5)
 @pytest.mark.parametrize(
     ("lines", "expected"),
     [
@@ -68,6 +69,7 @@ def test_return_after_an_expiry_names_the_failure_timeout() -> None:
     assert "what_if:failure_timeout" in answer
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     ("policy", "expected"), [("stop", "pcmk_delay_base made node2 wait"), ("ignore", "fencing each other")]
 )

@@ -117,7 +117,7 @@ def test_answer_is_about_the_caption_and_its_trigger_is_needed(lesson: str) -> N
     check_cards(list_cards(lesson))
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("demo", DEMOS)
 def test_answers_in_demos(demo: str) -> None:
     check_cards(list_scenes(demo))

@@ -51,6 +51,7 @@ def click(board: Board, selection: str, key: str) -> tuple[str, str]:
     return build_headline(before, session.history[start:], "en"), explain_caption(session, steps, "en").text
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     ("selection", "key", "cause"),
     [
@@ -97,6 +98,7 @@ def test_only_a_web_server_can_be_made_to_fail_its_stop() -> None:
     assert "fail-stop" not in get_items(create_board(fencing=False), "resource:vip@node1")
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("tools", "command"), [("crm", "stonith_admin --confirm"), ("pcs", "pcs stonith confirm")])
 def test_failed_fencing_is_reached_and_resolved_by_clicking(tools: str, command: str) -> None:
     board = create_board(fencing=True)
@@ -118,6 +120,7 @@ def test_failed_fencing_is_reached_and_resolved_by_clicking(tools: str, command:
     assert board.session.world is waiting
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("selection", "key"), [("node:node1", "freeze"), ("resource:httpd@node1", "fail-stop")])
 def test_false_confirmation_is_warned_about_and_blamed(selection: str, key: str) -> None:
     board = create_board(fencing=True)

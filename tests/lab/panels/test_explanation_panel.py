@@ -197,6 +197,7 @@ def test_every_scheduler_reason_has_message_key() -> None:
             assert not action.reason or get_reason_key(action.reason), action.reason
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     ("tools", "line"), [("crm", "crm resource cleanup httpd"), ("pcs", "pcs resource cleanup httpd")]
 )

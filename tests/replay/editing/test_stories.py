@@ -18,7 +18,7 @@ TRIGGERS = {
 """The prefixes of the triggers that each kind of action can have."""
 
 
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", generate_seeds(42))
 def test_what_if_equals_doing_it_by_hand(seed: int) -> None:
     story, setting = make_story(seed), SETTINGS[seed % len(SETTINGS)]
@@ -43,7 +43,7 @@ def test_fencing_changes_no_downtime_unless_node_is_lost(seed: int) -> None:
             assert fenced[name][1] == pytest.approx(seconds, abs=TOLERANCE_SECONDS), story
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", generate_seeds(8))
 def test_saved_cluster_continues_alike_with_either_loader(seed: int) -> None:
     cluster, _ = play(make_story(seed))
@@ -55,7 +55,7 @@ def test_saved_cluster_continues_alike_with_either_loader(seed: int) -> None:
     assert cluster.downtime("mail").seconds.sum() == pytest.approx(5, abs=0.3)
 
 
-@pytest.mark.exhaustive(sample=5)
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("seed", generate_seeds(30))
 def test_why_names_the_last_event_that_moved_a_resource(seed: int) -> None:
     kind = list(TRIGGERS)[seed % len(TRIGGERS)]

@@ -133,6 +133,7 @@ def test_random_session_is_reproduced_and_matches_configuration_by_hand(seed: in
     assert read_state(session.what_if(**settings).alternative) == read_state(by_hand), settings
 
 
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "command",

@@ -137,7 +137,7 @@ def assert_invariants(world: World, settled: bool | None, *, mended: bool) -> No
         assert schedule(cib, int(world.now)).graph.synapses == ()
 
 
-@pytest.mark.exhaustive(sample=4)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("dialect", list(Dialect))
 @pytest.mark.parametrize("seed", generate_seeds(4))
 def test_invariants_hold_with_two_nodes(seed: int, dialect: Dialect) -> None:

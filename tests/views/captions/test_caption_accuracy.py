@@ -69,7 +69,7 @@ def _events(session: Session) -> list[Disturbance]:
     return [*iter_major_faults(world), *iter_minor_faults(world), *iter_admin_actions(world, [*find_running(world)])]
 
 
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["tutorial 2.1", "four 2.1", "rich 2.1", "fenced 2.1"])
 def test_captions_are_accurate_after_every_fault(name: str) -> None:
     origin = start_session(name)

@@ -82,7 +82,7 @@ def test_every_claim_in_lesson_is_true(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=3)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", range(RANDOM_SESSIONS))
 def test_every_claim_in_random_session_is_true(seed: int) -> None:
     for before, steps in play_randomly(seed):

@@ -23,7 +23,7 @@ DEMOS = {name: table for lesson in LESSONS for name, table in lesson.demos.items
 ACTION_KEYS = {"run", "write", "wait", "settle", "fault"}
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("name", DEMOS)
 def test_narration_is_valid_for_every_demo_scene(name: str) -> None:
     session, rows = build_demo(DEMOS[name], "en", "crm")

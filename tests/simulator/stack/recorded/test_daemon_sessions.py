@@ -49,6 +49,7 @@ def read_warnings(log: str) -> set[str]:
     return {re.sub(r"(?<!node)\d+|\bS_\w+| at \w{3} \d\d .*", "", message).strip() for message in messages}
 
 
+@pytest.mark.exhaustive(sample=5)
 @pytest.mark.slow
 @pytest.mark.parametrize("recording", sorted(FOLDER.glob("*.session.jsonl")), ids=get_name)
 def test_session_matches_real_nodes(recording: Path) -> None:

@@ -17,7 +17,7 @@ RECORDINGS = [path for name in FOLDERS for path in sorted((ROOT / "tests" / "dat
 
 
 @pytest.mark.slow
-@pytest.mark.exhaustive(sample=16)
+@pytest.mark.exhaustive(sample=5)
 @pytest.mark.parametrize("recording", RECORDINGS, ids=lambda path: path.name.partition(".")[0])
 def test_session_matches_real_nodes(recording: Path) -> None:
     assert list(find_differences(recording)) == []

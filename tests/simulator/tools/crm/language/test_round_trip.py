@@ -60,7 +60,7 @@ def test_generated_configuration_round_trips(schema, seed):
 
 
 @pytest.mark.conformance
-@pytest.mark.exhaustive(sample=1)
+@pytest.mark.exhaustive
 @pytest.mark.unpublished
 @pytest.mark.skipif(not RECORDED, reason="no recorded CIBs")
 @pytest.mark.parametrize("first", range(4))
