@@ -304,3 +304,9 @@ def test_help_marks_commands_that_are_not_simulated(line: str, supported: str, u
     is_marked = {words[0]: "not simulated" in " ".join(words) for words in entries}
     assert is_marked[unsupported]
     assert not is_marked[supported]
+
+
+def test_unsupported_option_is_named_without_a_cib_element() -> None:
+    error = Session("tutorial").run("node1", "crm_resource --digests -r httpd").stderr
+    assert "--digests" in error
+    assert "<" not in error

@@ -125,7 +125,7 @@ def parse_args(options: Sequence[Option], arguments: Sequence[str], *, abbreviat
     unsupported = {option.name for option in options if not option.simulated}
     for name, _ in parsed.given:
         if name in unsupported:
-            raise Unsupported(f"the option {'-' if len(name) == 1 else '--'}{name}", "command", name)
+            raise Unsupported(f"the option {'-' if len(name) == 1 else '--'}{name}")
     return parsed
 
 

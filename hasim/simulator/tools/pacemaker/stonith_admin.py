@@ -126,7 +126,7 @@ def _query_agent(context: ProgramContext, parsed: ParsedArgs, missing: str, say:
     if not agent:
         return context.fail(f"Please specify an agent to query using -a,--agent [value]\n{TOOL.usage}", _USAGE)
     if agent in _get_fence_agents():
-        raise Unsupported(f"the metadata of the fence agent {agent}", "command", "agent")
+        raise Unsupported(f"the metadata of the fence agent {agent}")
     say(missing)
     return _NO_DEVICE
 
@@ -207,7 +207,7 @@ def _parse_time(parsed: ParsedArgs, name: str, default: str) -> int:
         return -1
     number = parse_duration(text)
     if number is None:
-        raise Unsupported(f"the time {text!r}", "command", name)
+        raise Unsupported(f"the time {text!r}")
     return number
 
 

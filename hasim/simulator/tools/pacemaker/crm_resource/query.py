@@ -231,6 +231,6 @@ def show_metadata(run: Invocation) -> int:
         run.out(text.removesuffix("\n"))
         return 0
     if text is None and (standard != "ocf" or specification in list_agent_names()):
-        raise Unsupported(f"the metadata of the agent {specification}", "command", "show-metadata")
+        raise Unsupported(f"the metadata of the agent {specification}")
     failed = f"Metadata query for {specification} failed: No such device or address"
     raise ToolError(f"crm_resource: {failed}{ending}", NO_OBJECT)

@@ -94,7 +94,7 @@ def _make_call_from_options(run: Invocation) -> _AgentCall:
     elif isinstance(run.context, NodeContext):
         known = standard in _CLUSTER_ONLY_CLASSES or _is_installed(run.context.machine, standard, provider, type_)
     else:
-        raise Unsupported(f"{standard}:{provider}:{type_} without a machine to run it on", "command", "agent")
+        raise Unsupported(f"{standard}:{provider}:{type_} without a machine to run it on")
     if not known:
         description = f"{type_} is not a known stonith agent" if standard == "stonith" else ""
         raise ToolError(
@@ -149,12 +149,12 @@ def _call_agent(run: Invocation, agent: _AgentCall, action: str) -> ActionResult
     old = run.dialect.uses_legacy_messages
     if agent.standard in _CLUSTER_ONLY_CLASSES:
         if old:
-            raise Unsupported(f"running {agent.name} manually", "command", action)
+            raise Unsupported(f"running {agent.name} manually")
         return ActionResult(
             _UNIMPLEMENTED, f"Manual execution of the {agent.standard} standard is unsupported", 0, _ERROR
         )
     if not isinstance(run.context, NodeContext):
-        raise Unsupported(f"{agent.name} without a machine to run it on", "command", action)
+        raise Unsupported(f"{agent.name} without a machine to run it on")
     if not _is_installed(run.context.machine, agent.standard, agent.provider, agent.type):
         description = f"/etc/init.d/{agent.type}" if agent.standard == "lsb" else agent.type
         return ActionResult(_NOT_INSTALLED, f"{description}: No such file or directory", 0, _MISSING)
@@ -165,7 +165,7 @@ def _run(context: NodeContext, agent: _AgentCall, action: str) -> ActionResult:
     sim, node = context.sim, context.node
     kind = find_installed_agent(context.machine, agent.standard, agent.provider, agent.type, sim.stub_agents)
     if kind is None or (action == "validate-all" and not kind.can_validate):
-        raise Unsupported(f"the action {action} of {agent.name}", "command", action)
+        raise Unsupported(f"the action {action} of {agent.name}")
     names = agent.resource or "test", agent.standard, agent.provider, agent.type
     request = OperationRequest(*names, action, 0, agent.timeout, "", 0, agent.parameters, agent.meta)
     call = AgentCall(sim, node, request, started_at=sim.time, by_hand=True)
