@@ -18,11 +18,11 @@ from hasim.replay.log.board_actions import resolve_input
 from hasim.replay.log.inputs import (
     CLOCK_KEY,
     JOINED_KEY,
+    NEXT_EVENT_KEY,
     InputAction,
     RunAction,
     SessionInput,
     SettleAction,
-    WaitAction,
     WriteAction,
     format_session_file,
     parse_input,
@@ -400,7 +400,7 @@ class Replay:
             if due is None or due > end:
                 return None
             sim.step()
-        return self.apply(WaitAction((sim.time - self.world.time) / 1000))
+        return self.apply({"wait": (sim.time - self.world.time) / 1000, NEXT_EVENT_KEY: True})
 
     def apply(self, action: InputAction | Mapping[str, Any]) -> Step:
         r"""Apply one input and add it to the history, discarding any undone inputs.

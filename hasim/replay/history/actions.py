@@ -9,7 +9,16 @@ from typing import Any, Final, NamedTuple
 from hasim.core.settings import get_settings
 from hasim.replay.history.effects import Effect, list_effects
 from hasim.replay.history.state_sampling import StateSampler
-from hasim.replay.log.inputs import CALL_KEY, SKIPPED_KEY, FaultAction, RunAction, SessionInput, WriteAction
+from hasim.replay.log.inputs import (
+    CALL_KEY,
+    NEXT_EVENT_KEY,
+    SKIPPED_KEY,
+    FaultAction,
+    RunAction,
+    SessionInput,
+    WaitAction,
+    WriteAction,
+)
 from hasim.replay.log.partitions import is_link_fault, read_sides
 from hasim.replay.log.steps import Step
 from hasim.simulator.linux.programs.registry import list_programs
@@ -72,6 +81,29 @@ class HistoryAction(NamedTuple):
     targets: tuple[str, ...] = ()
     is_skipped: bool = False
     steps: range = range(0)
+
+
+class WaitInterval(NamedTuple):
+    """A period, in simulated seconds, that the user chose to wait."""
+
+    start: float
+    end: float
+
+
+def list_waits(before: World, step: Step, sampler: StateSampler) -> list[WaitInterval]:
+    """Return the periods of a step that the user chose to wait, with a call, a click, or a typed ``sleep``."""
+    recorded = step.input
+    if recorded.is_initial or recorded.is_tick or recorded.is_pause:
+        return []
+    if SKIPPED_KEY in recorded.metadata or NEXT_EVENT_KEY in recorded.metadata:
+        return []
+    waits = []
+    if isinstance(recorded.action, WaitAction):
+        waits.append(WaitInterval(before.time / 1000, step.world.time / 1000))
+    for program in sampler.list_programs(before, step):
+        if program.name == "sleep":
+            waits.append(WaitInterval(program.start, program.end))
+    return [wait for wait in waits if wait.start < wait.end]
 
 
 def find_action_steps(history: Sequence[Step], start: int) -> range:

@@ -6,10 +6,11 @@ report. Each step is replayed when its samples are first needed.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from operator import is_
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from hasim.core.cib import Cib, Element
 from hasim.core.resource import Bundle, Clone
@@ -113,6 +114,16 @@ class _Inspection(NamedTuple):
     machine: Machine
     activity: ServingPrimitives
     running: frozenset[str]
+
+
+class ProgramRun(NamedTuple):
+    """A program that a command line ran, with its times in seconds. Its arguments may contain passwords."""
+
+    node: str
+    name: str
+    arguments: Sequence[str]
+    start: float
+    end: float
 
 
 class StateSampler:
@@ -257,6 +268,12 @@ class StateSampler:
         start: StateSample | None = step._derived["start"]
         return start or self.sample(before)
 
+    def list_programs(self, before: World, step: Step) -> Sequence[ProgramRun]:
+        """Return the programs that the command line of a step ran, without those that they ran in turn."""
+        self.sample_step(before, step)
+        programs: Sequence[ProgramRun] = step._derived["programs"]
+        return programs
+
     def run_step(self, before: World, session_input: SessionInput) -> Step:
         """Apply an input and sample it in the same pass, so that `sample_step` need not replay it."""
         sim = _SampledWorld(before, self, session_input)
@@ -268,6 +285,7 @@ class StateSampler:
 
     def _finish(self, sim: _SampledWorld, step: Step) -> tuple[list[StateSample], bool]:
         """Return the result of `sample_step`, whose last sample is the state after the step."""
+        step._derived["programs"] = sim.programs
         sim.detect_intervention()
         self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.
         last = self.sample(step.world)
@@ -442,6 +460,10 @@ def _list_members(resource: Element) -> list[str]:
     return members
 
 
+_WRAPPERS: Final = frozenset({"bash", "env", "nohup", "sh", "ssh", "su", "sudo", "timeout", "xargs"})
+"""The programs that only run another command of the user."""
+
+
 class _SampledWorld(Simulation):
     """A simulation that takes a sample whenever its clock is about to advance."""
 
@@ -450,6 +472,9 @@ class _SampledWorld(Simulation):
         super().__init__(world)
         self.samples: list[StateSample] = []
         self.has_intervened = False
+        self.programs: list[ProgramRun] = []
+        self._depth = 0
+        """The number of programs and event handlers that are running."""
         self._sampler = sampler
         self._baseline: tuple[object, StateSample] | None = None
         """The state after the last event, for as long as a command has not been seen to change anything."""
@@ -476,10 +501,27 @@ class _SampledWorld(Simulation):
 
     def step(self) -> bool:
         self.detect_intervention()
-        stepped = super().step()
+        self._depth += 1
+        try:
+            stepped = super().step()
+        finally:
+            self._depth -= 1
         if self._baseline is not None:
             self._baseline, self._machines_before = self._capture(), dict(self.machines)
         return stepped
+
+    @contextmanager
+    def observe_program(self, node: str, arguments: Sequence[str]) -> Iterator[None]:
+        if self._depth or arguments[0] in _WRAPPERS:
+            yield
+            return
+        start = self.time / 1000
+        self._depth += 1
+        try:
+            yield
+        finally:
+            self._depth -= 1
+            self.programs.append(ProgramRun(node, arguments[0], arguments[1:], start, self.time / 1000))
 
     def detect_intervention(self) -> None:
         """Detect changes between two events, which are caused by the command rather than by the cluster."""

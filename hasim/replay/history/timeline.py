@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from itertools import chain, groupby
 from typing import Final, NamedTuple, TypeVar
 
-from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps
+from hasim.replay.history.actions import HistoryAction, WaitInterval, describe_action, find_action_steps, list_waits
 from hasim.replay.history.episodes import Episode, list_episodes
 from hasim.replay.history.outage_phases import PHASES, OutagePhases, split_outage
 from hasim.replay.history.state_sampling import SampledConfiguration, StateSample, StateSampler
@@ -126,6 +126,8 @@ class Timeline:
         The resource that `service_spans` describes, or `WEBSITE`.
     placement, fail_counts, thresholds, outages, actions, node_states, fencings : tuple
         The rows, ordered by time.
+    waits : tuple of WaitInterval
+        The waits that the user chose. Those that follow each other without an action in between are joined.
     episodes : tuple of Episode
         All episodes of the session, even if the rows cover only a recent part. Their times are in milliseconds.
     initial_placement : frozenset of tuple of str
@@ -158,6 +160,7 @@ class Timeline:
     thresholds: tuple[ThresholdInterval, ...] = ()
     outages: tuple[OutageInterval, ...] = ()
     actions: tuple[HistoryAction, ...] = ()
+    waits: tuple[WaitInterval, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
     episodes: tuple[Episode, ...] = field(default=(), compare=False)
@@ -284,6 +287,7 @@ class _StepTrace(NamedTuple):
     fail_counts: Sequence[FailCountChange] = ()
     fencings: Sequence[FenceEvent] = ()
     action: HistoryAction | None = None
+    waits: Sequence[WaitInterval] = ()
     described: Step | None = None
     """The last step that `action` describes."""
 
@@ -352,7 +356,8 @@ class TimelineBuilder:
                 last_step = history[positions[-1]]
                 if traces[index].described is not last_step:  # A partition may have gained a link fault.
                     action = describe_action(world, history, positions, self._sampler)
-                    traces[index] = traces[index]._replace(action=action, described=last_step)
+                    waits = list_waits(world, step, self._sampler)
+                    traces[index] = traces[index]._replace(action=action, waits=waits, described=last_step)
             world = step.world
         return traces[: len(steps) + 1]
 
@@ -422,6 +427,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),
         outage_reasons=_find_rows(OutageInterval, samples, _list_outages),
         actions=tuple(trace.action for trace in traces[1:] if trace.action),
+        waits=_join_waits(traces[1:]),
         node_states=_find_rows(NodeStateInterval, samples, lambda sample: sample.node_states),
         fencings=tuple(chain.from_iterable(trace.fencings for trace in traces)),
         main_resource=WEBSITE if has_website or not ranked else ranked[0],
@@ -442,6 +448,18 @@ def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], l
     configurations = list(by_identity.values())
     backdated = _backdate_website(changed, latest=configurations[0])
     return list(_exclude_first_starts(backdated, traces[0].started)), configurations
+
+
+def _join_waits(traces: Sequence[_StepTrace]) -> tuple[WaitInterval, ...]:
+    """Return the waits of the traces, joining those that neither time nor an action separates."""
+    action_times = {trace.action.time for trace in traces if trace.action}
+    joined: list[WaitInterval] = []
+    for wait in chain.from_iterable(trace.waits for trace in traces):
+        if joined and joined[-1].end == wait.start and wait.start not in action_times:
+            joined[-1] = WaitInterval(joined[-1].start, wait.end)
+        else:
+            joined.append(wait)
+    return tuple(joined)
 
 
 def _join_names(groups: Iterable[Iterable[str]]) -> tuple[str, ...]:

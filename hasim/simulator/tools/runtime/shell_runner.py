@@ -404,11 +404,13 @@ class MachineHost:
             return self._run_script(text, arguments, streams, environment, state)
         if real == MODEL_RUNNER:
             return run_model(self, arguments[1:], streams, environment)
-        program = registry.lookup(real.rpartition("/")[2])
+        name = real.rpartition("/")[2]
+        program = registry.lookup(name)
         if program is None:
             raise UnsupportedSyntaxError(f"the program {path}")
         stdin = streams.stdin.read() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
-        return self.run_program(program, arguments, stdin, streams, environment, state)
+        with self.sim.observe_program(self.node, [name, *arguments[1:]]):
+            return self.run_program(program, arguments, stdin, streams, environment, state)
 
     def run_program(
         self,
