@@ -25,7 +25,7 @@ LANGUAGE_KEY: Final = "hasim_language"
 PREVIEW_NOTE: Final = re.compile(r'<blockquote class="hasim-preview-note">.*\n*')
 """The line that tells the reader of a preview how to run the notebook. hasim's style sheet hides it."""
 _PAGE: Final = re.compile(r"\{page ([\w-]+)\}")
-_HEADING: Final = re.compile(r"(?:\A|\n\n)(##+ .*)(?:\n\n|\Z)")
+_HEADING: Final = re.compile(r"(?:##+ .*(?:\n\n|\Z))+")
 _KANA: Final = re.compile("[\u3040-\u30ff]")
 METADATA: Final = {
     "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
@@ -86,7 +86,7 @@ def _keep_previews(cells: Sequence[Any], previous: str) -> None:
 
 
 def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
-    """Fold the text after each prediction, and the next text up to its heading, which often reveals the result too."""
+    """Fold the answer after each prediction, and the next text, which often reveals the result too."""
     kinds = ""  # One letter for each cell so far: "p" for a prediction, "c" for other code, and "m" for Markdown.
     for cell in cells:
         kinds += "p" if classify_cell(cell.source) == "question" else cell.cell_type[0]
@@ -94,18 +94,24 @@ def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
             cell.source = _fold(cell.source, lang, "hasim-explanation")
         elif re.search("pc?mcc?m$", kinds) and not cell.source.startswith("#"):
             # The next text, one or two code cells later.
-            follow_up, heading, section = cell.source.partition("\n\n#")
-            cell.source = _fold(follow_up, lang, "hasim-follow-up") + heading + section
+            cell.source = _fold(cell.source, lang, "hasim-follow-up")
 
 
 def _fold(text: str, lang: str, css_class: str) -> str:
-    """Wrap Markdown in an element that every notebook viewer shows collapsed, and that an answer unfolds.
+    """Wrap the answer in a text in an element that every notebook viewer shows collapsed.
 
-    Headings stay outside, so that a reader sees the outline of the lesson.
+    The answer ends at the next heading. If the text starts a section, the answer is only its first paragraph.
     """
+    heading = ""
+    boundary = "\n\n##"
+    if match := _HEADING.match(text):
+        heading, text = match[0], text[match.end() :]
+        boundary = "\n\n"
+    answer, separator, rest = text.partition(boundary)
+    if not answer:
+        return heading + text
     opening = f'<details class="{css_class}"><summary>{translate("predict.folded", lang)}</summary>'
-    parts = filter(None, _HEADING.split(text))
-    return "\n\n".join(part if _HEADING.match(part) else f"{opening}\n\n{part}\n\n</details>" for part in parts)
+    return f"{heading}{opening}\n\n{answer}\n\n</details>{separator}{rest}"
 
 
 def _add_preview_note(cells: Sequence[Any], lesson: Lesson, edition: Edition) -> None:
