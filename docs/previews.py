@@ -24,6 +24,7 @@ from hasim.lab.widgets.static_copy import WIDGET_MIME_TYPE
 
 MAX_OVERVIEWS = 5
 """The number of cells in a lesson that keep their figure of the placement and the fail counts."""
+RESULT_START = '<figure class="hasim-result"'
 ANSI_ESCAPE = re.compile(r"\x1b\[[\d;]*m")
 TEXTS = {
     "en": {
@@ -141,7 +142,7 @@ def _render_outputs(outputs: list[Any], lang: str, has_overview: bool = False) -
         # The only download is the solution of the final project.
         if WIDGET_MIME_TYPE in data or PLACEHOLDER_MIME_TYPE in data or " download=" in html:
             continue
-        if html.startswith('<figure class="hasim-result"'):
+        if html.startswith(RESULT_START):
             if caption := _read_caption(output):
                 yield f"<p><b>{TEXTS[lang]['result']}</b> {caption}</p>"
             if has_overview and "image/png" in data:
@@ -156,7 +157,9 @@ def _render_outputs(outputs: list[Any], lang: str, has_overview: bool = False) -
 
 
 def _read_caption(output: Any) -> str:
-    match = re.search("<figcaption.*?>(.*?)</figcaption>", output.get("data", {}).get("text/html", ""))
+    """Return the caption of a cell's result, or "" for any other output, such as the picture of the Board."""
+    html = output.get("data", {}).get("text/html", "")
+    match = re.match(f"{RESULT_START}.*?<figcaption.*?>(.*?)</figcaption>", html)
     return match[1] if match else ""
 
 

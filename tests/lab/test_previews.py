@@ -22,7 +22,8 @@ def read_cells(lang: str, name: str) -> list[Any]:
 
 
 def read_text(outputs: list[Any]) -> str:
-    return re.sub("<p><img .*?></p>", "", "".join(map(previews.render_preview, outputs)), flags=re.DOTALL)
+    """Return the HTML of the outputs, with a placeholder for each picture."""
+    return re.sub("<p><img .*?></p>", "[picture]", "".join(map(previews.render_preview, outputs)), flags=re.DOTALL)
 
 
 def remove_folds(html: str) -> str:
@@ -39,12 +40,26 @@ def test_preview_shows_headings_and_tasks_but_no_answers(lang: str, name: str) -
         kind = cell.metadata.get("hasim", {}).get("kind")
         text = read_text(cell.get("outputs", []))
         assert remove_folds(cell.source).count("## ") == cell.source.count("## ")
+        assert not re.search(r"(?m)^## .*\n\n\Z", remove_folds(cell.source)), "a whole section is folded"
+        assert cell.source.count('<details class="hasim-') <= 1
         if kind in ("step", "question", "exercise"):
             assert remove_folds(text), cell.id
         if kind == "question":
             assert remove_folds(text).count("<p>") == 1 < text.count("<p>")
         if kind == "exercise" or f"{name}.ipynb" == PROJECT_FILE:
             assert "[root@" not in text
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+@pytest.mark.parametrize("name", PREVIEWED)
+def test_first_and_last_visible_results_have_a_picture(lang: str, name: str) -> None:
+    results = []
+    for cell in read_cells(lang, name):
+        text = read_text(cell.get("outputs", []))
+        if f"<b>{previews.TEXTS[lang]['result']}</b>" in text and cell.metadata["hasim"]["kind"] != "question":
+            results.append(text)
+    for text in results[:1] + results[-1:]:
+        assert "[picture]" in text
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -62,7 +77,7 @@ def test_learner_copy_has_no_preview(tmp_path: Path) -> None:
 @pytest.mark.parametrize("lang", ["en", pytest.param("ja", marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("name", PREVIEWED)
 def test_preview_is_up_to_date(lang: str, name: str, lessons: LessonRunner, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(previews, "_select_key_moments", lambda _: set())  # The runner skips most figures.
+    monkeypatch.setattr(previews, "_read_plot", lambda _: previews.Plot("", "", 1))  # Most figures are left empty.
     file = f"{name}.ipynb"
     current = previews.build_previews(lessons.run(lang, file), lang, is_graded=file == PROJECT_FILE)
     for cell in read_cells(lang, name):
