@@ -47,7 +47,16 @@ from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.log.admin_node import choose_viewpoint
 from hasim.replay.log.board_actions import get_movable, get_resource, is_placed
 from hasim.replay.log.fault_arguments import build_fault, build_partition_faults
-from hasim.replay.log.inputs import CLUSTER_KEY, DEFAULTS_KEY, INITIAL_KEY, FaultAction, RunAction, SettleAction
+from hasim.replay.log.inputs import (
+    CALL_KEY,
+    CLUSTER_KEY,
+    DEFAULTS_KEY,
+    INITIAL_KEY,
+    FaultAction,
+    RunAction,
+    SessionInput,
+    SettleAction,
+)
 from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay, ReplayAccessor, ReplayMismatch
 from hasim.replay.serialization import ReplayError
@@ -508,8 +517,10 @@ class Session(Replay):
             ids = [each.id for each in constraints if {*each.resources, each.node} - {None} == {name, other}]
         wanted = ids[0] if ids else (name, other)
         check_name("constraint", wanted, [each.id for each in constraints], self.lang)
+        removed = next(each for each in constraints if each.id == wanted)
+        resource = next(iter(removed.resources), None)
         with self._edit() as editor:
-            editor.begin({"verb": "delete", "target": None})
+            editor.begin({"verb": "delete-constraint", "target": resource, "node": removed.node})
             editor.commit(configuration.remove_constraints(editor.cib, ids))
 
     @document_settings
@@ -835,8 +846,10 @@ class Session(Replay):
             raise VerbError(translate("session.name_list", self.lang, value=groups))
         partitions = configuration.complete_partitions(groups, self.nodes, self.lang)
         with self._record(settle) as draft:
+            metadata = {CALL_KEY: {"verb": "partition", "target": None}}
             for fault in build_partition_faults(self.world, partitions):
-                draft.apply(fault)
+                draft.apply(SessionInput(fault, metadata).to_json())
+                metadata = {}  # Simultaneous link faults are one action without a mark.
 
     def heal(self, *, settle: bool = True) -> None:
         """Repair every cut between nodes. Nodes that are powered off or unplugged stay so.

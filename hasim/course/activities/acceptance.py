@@ -56,7 +56,7 @@ class AcceptanceCase:
         history = simulate(start, self.trial.inputs[0], settle=False).history
         action = describe_action(start.world, history, range(len(start.history), len(history)), StateSampler())
         # A trial that was not survived must be shown exactly as it was graded.
-        if self.trial.is_survived and action and action.verb == "kill" and action.targets:
+        if self.trial.is_survived and action and action.is_kill and action.verb != "freeze" and action.targets:
             with suppress(SessionError):  # The target is not a resource.
                 ConfigEditor(session, {}).pause({"verb": "pause", "target": action.targets[0], "node": None})
         return session

@@ -170,9 +170,10 @@ def _iter_stop_failure_items(controller: BoardController, resource: str, node: s
         return
     if server.stopped:
         label = translate("menu.resume", lang, name=resource)
-        yield MenuItem("resume", label, partial(controller.resume, node, server.name))
+        yield MenuItem("resume", label, partial(controller.resume, node, server.name, resource))
     else:
-        yield MenuItem("fail-stop", translate("menu.fail_stop", lang), partial(controller.freeze, node, server.name))
+        label = translate("menu.fail_stop", lang)
+        yield MenuItem("fail-stop", label, partial(controller.freeze, node, server.name, resource))
 
 
 def _iter_move_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:

@@ -21,7 +21,7 @@ from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.replay.editing.config_editor import pause_before_kill
 from hasim.replay.log.board_actions import FREEZE_SBD_COMMAND, choose_installed_tools
-from hasim.replay.log.inputs import CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
+from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
 from hasim.replay.log.partitions import find_partition_changes
 from hasim.session import CommandResult, Session, SessionError, Step
 from hasim.simulator.stack import Simulation
@@ -121,23 +121,25 @@ class BoardController(ObservableBoardState):
 
     def freeze_sbd(self, node: str) -> None:
         """Stop sbd with SIGSTOP so that the watchdog expires. systemd would restart a killed sbd."""
-        self._apply(lambda: self.session.run(node, FREEZE_SBD_COMMAND))
+        self._run_click(node, FREEZE_SBD_COMMAND, "freeze_sbd", node)
 
-    def freeze(self, node: str, program: str) -> None:
-        """Make the processes of a program hang, by sending them SIGSTOP."""
-        self._apply(lambda: self.session.run(node, f"pkill -STOP -x {program}"))
+    def freeze(self, node: str, program: str, resource: str | None = None) -> None:
+        """Make the processes of a program hang, by sending them SIGSTOP. They may belong to a `resource`."""
+        targets = [resource] if resource else [program, node]
+        self._run_click(node, f"pkill -STOP -x {program}", "freeze", *targets)
 
-    def resume(self, node: str, program: str) -> None:
-        """Let the frozen processes of a program continue."""
-        self._apply(lambda: self.session.run(node, f"pkill -CONT -x {program}"))
+    def resume(self, node: str, program: str, resource: str | None = None) -> None:
+        """Let the frozen processes of a program continue. They may belong to a `resource`."""
+        targets = [resource] if resource else [program, node]
+        self._run_click(node, f"pkill -CONT -x {program}", "resume", *targets)
 
     def kill_corosync(self, node: str) -> None:
         """Make Corosync crash, by sending it SIGKILL."""
-        self._apply(lambda: self.session.run(node, "kill -9 $(pidof corosync)"))
+        self._run_click(node, "kill -9 $(pidof corosync)", "kill_corosync", node)
 
     def reboot(self, node: str) -> None:
         """Shut a node down cleanly, and let it boot again."""
-        self._apply(lambda: self.session.run(node, "reboot"))
+        self._run_click(node, "reboot", "reboot", node)
 
     def confirm_fenced(self, node: str, peer: str) -> None:
         """Tell the partition of `peer` that a node is off. The cluster does not check this."""
@@ -146,7 +148,12 @@ class BoardController(ObservableBoardState):
         if tools == CRM:  # crmsh does not confirm a node that is still a member, as it is after a failed stop.
             tools = LOW
         line = get_verb("node.clearstate").format(tools, {"target": node}, str(world.dialect))
-        self._apply(lambda: self.session.run(peer, line))
+        self._run_click(peer, line, "confirm-fenced", node)
+
+    def _run_click(self, at: str, line: str, verb: str, target: str, node: str | None = None) -> None:
+        """Run the command of a menu item on the node `at`, and record the verb and the targets of its label."""
+        call = {"verb": verb, "target": target, "node": node}
+        self._apply(lambda: self.session.apply({"at": at, "run": line, CALL_KEY: call}))
 
     def power(self, node: str, on: bool) -> None:
         """Call `Session.power` and show the result."""

@@ -17,11 +17,12 @@ from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.user_actions import create_run_action, create_write_action
+from hasim.lab.model.user_actions import UserAction, create_write_action
 from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled
 from hasim.lab.widgets.cluster_builder import ClusterBuilder
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
+from hasim.replay.log.inputs import CALL_KEY
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW
 from hasim.views.palette import THEME
@@ -224,6 +225,7 @@ class ConfigurationPanel:
         if trial is None or not trial.accepted:
             return
         save = create_write_action(trial.node, trial.path, trial.text, self._lang)
-        self._controller.run_actions(save, create_run_action(trial.node, trial.command))
+        load = UserAction({"at": trial.node, "run": trial.command, CALL_KEY: True})
+        self._controller.run_actions(save, load)
         if self._node and trial.after == read_configuration(self._controller.session, self._node, xml=False):
             self._reload()  # The text has been applied, so it is no longer an edit.

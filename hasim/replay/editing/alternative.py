@@ -472,6 +472,7 @@ class AlternativeBuilder(Generic[ReplayT]):
                 skipped_record = {
                     "name": action.verb,
                     "targets": list(action.targets),
+                    "is_kill": action.is_kill,
                     "input": inputs[0],
                     "more": inputs[1:],
                 }
@@ -633,7 +634,7 @@ class AlternativeBuilder(Generic[ReplayT]):
 
 def _is_resource_kill(before: World, action: HistoryAction) -> bool:
     """Return whether an action killed or froze resources, as opposed to a daemon of the cluster."""
-    if action.verb not in ("kill", "freeze") or not action.targets:
+    if not action.is_kill or not action.targets:
         return False
     return set(action.targets) <= read_resources(before).keys()
 

@@ -1,14 +1,17 @@
-"""What the user did. A click or a method call says so itself, and a typed command is classified by its effect."""
+"""What the user did.
+
+A click or a method call says so itself. A typed command gets a verb if its program and its effect agree on one, and is
+otherwise named by its program and subcommand.
+"""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from hasim.core.settings import get_settings
 from hasim.replay.history.effects import Effect, list_effects
-from hasim.replay.history.state_sampling import StateSampler
+from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import (
     CALL_KEY,
     NEXT_EVENT_KEY,
@@ -21,21 +24,17 @@ from hasim.replay.log.inputs import (
 )
 from hasim.replay.log.partitions import is_link_fault, read_sides
 from hasim.replay.log.steps import Step
-from hasim.simulator.linux.programs.registry import list_programs
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.tools.subcommands import format_command_name
 
 _CALL_VERBS: Final = frozenset({
     "kill", "cleanup", "move", "unmove", "standby", "online",
-    "create", "configure", "group", "location", "colocation", "order", "delete",
+    "create", "configure", "group", "location", "colocation", "order", "delete", "delete-constraint",
+    "kill_corosync", "freeze_sbd", "freeze", "resume", "reboot", "confirm-fenced",
 })  # fmt: skip
 _EFFECT_VERBS: Final = {
-    "machine.off": "power-off",
-    "machine.restarted": "reboot",
-    "software.started": "start",
-    "software.stopped": "stop",
-    "software.restarted": "restart",
     "added": "create",
     "removed": "delete",
     "node.standby.on": "standby",
@@ -49,14 +48,38 @@ _EFFECT_VERBS: Final = {
     "role.started": "start",
     "unmanaged.enabled": "unmanage",
     "managed": "manage",
-    "killed.resource": "kill",
-    "packages": "install",
-    "service.started": "start",
-    "service.stopped": "stop",
 }
-"""The verb for each kind of effect. Of several effects, the first in this table names the command."""
+"""The verb for each change of the CIB. Of several effects, the first in this table names the command."""
+_COMMAND_VERBS: Final = {
+    "halt": "power-off",
+    "poweroff": "power-off",
+    "systemctl halt": "power-off",
+    "systemctl poweroff": "power-off",
+    "systemctl reboot": "reboot",
+    "crm node clearstate": "confirm-fenced",
+    "pcs stonith confirm": "confirm-fenced",
+    "stonith_admin --confirm": "confirm-fenced",
+    "stonith_admin -C": "confirm-fenced",
+    "crm resource cleanup": "cleanup",
+    "pcs resource cleanup": "cleanup",
+    "crm resource refresh": "refresh",
+    "pcs resource refresh": "refresh",
+    "pcs resource move": "move",
+}
+"""The commands that always mean the same. None takes a password."""
+_SIGNAL_COMMANDS: Final = frozenset({"kill", "killall", "pkill", "systemctl kill"})
+_KILL_COMMANDS: Final = _SIGNAL_COMMANDS | {"rm", "ip address", "ip addr", "ip a"}
+"""The commands that are called a kill if they take down a resource."""
+_EDITORS: Final = frozenset({"cat", "echo", "nano", "printf", "sudoedit", "tee", "vi", "vim"})
+_CLUSTER_TOOLS: Final = frozenset({
+    "attrd_updater", "cibadmin", "crm", "crm_attribute", "crm_failcount", "crm_master", "crm_node", "crm_resource",
+    "crm_shadow", "crm_standby", "crm_ticket", "pcs", "stonith_admin",
+})  # fmt: skip
+"""The programs whose effect is not limited to the node on which they run."""
+_MACHINE_EFFECTS: Final = ("interface", "killed", "machine", "packages", "quorum", "service", "software")
+_MAX_COMMAND_CHARACTERS: Final = 20
+"""The length above which a label omits the second word of a subcommand."""
 _CONSTRAINT_ENDS: Final = ("rsc", "with-rsc", "first", "then", "node")
-_DAEMON_DIRECTORIES: Final = ("/var/log/", "/var/lib/", "/var/run/", "/run/")
 
 
 class HistoryAction(NamedTuple):
@@ -67,13 +90,15 @@ class HistoryAction(NamedTuple):
     time : float
         Simulated seconds.
     verb : str
-        A fault kind, or a short word such as "kill", "partition", "configure", "edit", or "run".
+        A fault kind, a short word such as "kill" or "configure", or a command such as "systemctl disable".
     targets : tuple of str
         The resources, nodes, programs, or options concerned. Other arguments could be passwords, and are left out.
     is_skipped : bool
         Whether the action was repeated from another session, and was not possible in this one.
     steps : range
         The positions in the session's history of the steps that carried it out.
+    is_kill : bool
+        Whether the action killed or froze its targets, whatever its verb.
     """
 
     time: float
@@ -81,6 +106,7 @@ class HistoryAction(NamedTuple):
     targets: tuple[str, ...] = ()
     is_skipped: bool = False
     steps: range = range(0)
+    is_kill: bool = False
 
 
 class WaitInterval(NamedTuple):
@@ -109,7 +135,8 @@ def list_waits(before: World, step: Step, sampler: StateSampler) -> list[WaitInt
 def find_action_steps(history: Sequence[Step], start: int) -> range:
     """Return the positions of the steps of one call, or of simultaneous link faults, that begin at `start`."""
     for end in range(start + 1, len(history)):
-        is_same_partition = is_link_fault(history[start]) and is_link_fault(history[end])
+        are_link_faults = is_link_fault(history[start]) and is_link_fault(history[end])
+        is_same_partition = are_link_faults and not history[end].input.call
         if not is_same_partition and history[end].input.metadata.get(CALL_KEY) is not True:
             return range(start, end)
     return range(start, len(history))
@@ -121,18 +148,25 @@ def describe_action(
     """Return the action that some steps carried out, or None if they only waited, looked, or built the cluster.
 
     A fault, a written file, and a successful call name themselves. Any other command is an action only if it changed
-    something, and is then named by what it changed.
+    something.
     """
     step, time = history[steps.start], before.time / 1000
     action = step.input.action
     if step.input.is_initial or step.input.is_instant:
         return None
     if skipped := read_skipped(step.input):
-        return HistoryAction(time, skipped["name"], tuple(map(str, skipped["targets"])), is_skipped=True, steps=steps)
+        names = tuple(map(str, skipped["targets"]))
+        is_kill = skipped["name"] in ("kill", "freeze") or skipped.get("is_kill") is True
+        return HistoryAction(time, skipped["name"], names, is_skipped=True, steps=steps, is_kill=is_kill)
     has_succeeded = not step.result.exit
+    victims: list[str] = []
     if isinstance(action, FaultAction):
-        verb, *targets = _name_fault(action, history[steps[-1]].world, is_single=len(steps) == 1)
+        is_single = len(steps) == 1 and not step.input.call
+        verb, *targets = _name_fault(action, history[steps[-1]].world, is_single=is_single)
     elif isinstance(action, WriteAction) and has_succeeded:
+        # The configuration panel saves a file only in order to load it.
+        if len(steps) > 1 and (loading := describe_action(step.world, history, steps[1:], sampler)):
+            return loading._replace(steps=steps)
         verb, targets = "edit", []
     elif not isinstance(action, RunAction):
         return None
@@ -142,8 +176,10 @@ def describe_action(
         _, has_intervened = sampler.sample_step(before, step)
         if not has_intervened:
             return None
-        verb, *targets = _name_command(before, step, action, sampler)
-    return HistoryAction(time, verb, tuple(targets), steps=steps)
+        victims = _list_victims(before, step, sampler)
+        verb, *targets = _name_command(before, step, victims, sampler)
+    is_kill = verb in ("kill", "freeze") or (bool(victims) and targets == victims)
+    return HistoryAction(time, verb, tuple(targets), steps=steps, is_kill=is_kill)
 
 
 def read_skipped(session_input: SessionInput) -> Mapping[str, Any]:
@@ -164,6 +200,20 @@ def _list_constraint_ends(world: World, id: str) -> list[str]:
     return [name for key in _CONSTRAINT_ENDS if (name := constraint.get(key))]
 
 
+def _list_victims(before: World, step: Step, sampler: StateSampler) -> list[str]:
+    """Return up to three resources that a command took down without the cluster's knowledge."""
+    start = sampler.sample_start(before, step)
+    samples, _ = sampler.sample_step(before, step)
+    # Killing a volume also takes down its file system, and the order does not tell which one was meant.
+    gone = [(name, node) for name, node in start.roles if (name, node) not in samples[0].roles]
+    names = [name for name, node in gone if step.world.machines[node].on]
+    if not names:  # The kill may have followed a pause.
+        (effects,) = list_effects(before, [step])
+        names = [effect.resources[0] for effect in effects if effect.kind == "killed.resource"]
+    # A fence device has no process, and disappears only together with Pacemaker.
+    return [name for name in dict.fromkeys(names) if name not in start.catalog.fence_devices][:3]
+
+
 # Each of the following functions returns a verb, followed by its targets.
 
 
@@ -178,6 +228,8 @@ def _name_fault(fault: FaultAction, after: World, *, is_single: bool) -> Sequenc
     if len(sides) == 1:  # The network is intact again.
         return ["heal-all"]
     smallest = min(sides, key=len)
+    if len(after.nodes) == 2:  # Neither node is more isolated than the other.
+        return "partition", *after.nodes
     if len(sides) == 2 and len(smallest) == 1:
         return "partition", *smallest
     sizes = sorted(len(side) for side in sides)
@@ -189,6 +241,10 @@ def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
     verb, target = call["verb"], call["target"]
     if verb == "kill" and target:
         return verb, target
+    if verb == "kill_corosync" and target:
+        return "kill", "corosync", target
+    if verb == "freeze_sbd" and target:
+        return "freeze", "sbd", target
     if verb == "configure" and target is None:
         # Settings without a resource are named by the Pacemaker option of the first one.
         options = [setting.option for name, setting in get_settings().items() if name in call["settings"]]
@@ -199,40 +255,50 @@ def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
     return verb, *names
 
 
-def _name_command(before: World, step: Step, command: RunAction, sampler: StateSampler) -> Sequence[str]:
-    """Name a typed command by its most important effect, or else by its program.
-
-    In order of importance: a kill or a signal, an effect with its own verb, a change of the configuration, an event
-    that only the records show, and an edited file.
-    """
-    after = step.world
-    if named := _name_disruption(before, step, sampler):
+def _name_command(before: World, step: Step, victims: Sequence[str], sampler: StateSampler) -> Sequence[str]:
+    """Name a typed line by a kill, by its effect on the cluster, or else by the last program that changed something."""
+    programs = [program for program in sampler.list_programs(before, step) if program.has_intervened]
+    commands = [format_command_name(program.name, program.arguments, before.dialect) for program in programs]
+    resources = sampler.sample_start(before, step).catalog.members
+    if _SIGNAL_COMMANDS.intersection(commands) and (named := _name_signal(before, step, victims, resources)):
         return named
+    if victims and _KILL_COMMANDS.intersection(commands):
+        return "kill", *victims
+    if named := _name_node_loss(step):
+        return named
+    if all(command in _EDITORS for command in commands):  # The shell itself only writes files.
+        return "edit", *victims
+    program, command = programs[-1], commands[-1]
     (effects,) = list_effects(before, [step])
-    if named := _name_effects(effects) or _name_configuration(effects, after) or _name_records(step):
+    if command in _COMMAND_VERBS:
+        return _COMMAND_VERBS[command], *_list_operands(program, [*resources, *before.machines])
+    if named := _name_cluster_control(command, effects):
         return named
-    for name, machine in before.machines.items():
-        if not machine.files.has_same_entries(after.machines[name].files, *_DAEMON_DIRECTORIES):
-            return ["edit"]
-    programs = set(list_programs()) - {"sleep", "ssh", "sudo"}
-    used = [word for word in re.split(r"[\s;&|]", command.line) if word in programs]
-    return "run", *used[:1]
+    if any(each.name in _CLUSTER_TOOLS for each in programs):
+        named = _name_effects(effects) or _name_configuration(effects, before, step.world) or _name_cleanup(step)
+        if named:
+            return named
+    if len(command) > _MAX_COMMAND_CHARACTERS:
+        command = " ".join(command.split()[:2])
+    if victims or program.name in _CLUSTER_TOOLS:
+        return command, *victims
+    return command, program.node
 
 
-def _name_disruption(before: World, step: Step, sampler: StateSampler) -> Sequence[str]:
-    """Name a command that took down resources or sent a signal to a process."""
-    start = sampler.sample_start(before, step)
-    samples, _ = sampler.sample_step(before, step)
-    # Killing a volume also takes down its file system, and the order does not tell which one was meant.
-    gone = [(name, node) for name, node in start.roles if (name, node) not in samples[0].roles]
-    killed = list(dict.fromkeys(name for name, node in gone if step.world.machines[node].on))
+def _list_operands(program: ProgramRun, names: Collection[str]) -> list[str]:
+    """Return the `names` that a cluster tool was given, or the node of any other program."""
+    if program.name not in _CLUSTER_TOOLS:
+        return [program.node]
+    values = [argument.removeprefix("node=") for argument in program.arguments]
+    return [value for value in values if value in names]
+
+
+def _name_signal(before: World, step: Step, victims: Sequence[str], resources: Collection[str]) -> Sequence[str]:
+    """Name a signal by its process, unless it killed resources, which are better known by their own names."""
     signal = _find_signal(before, step)
-    is_freeze = signal is not None and signal.verb == "freeze"
-    if killed and not is_freeze:
-        return "kill", *killed[:3]
-    if signal is None:
+    if signal is None or (victims and signal.verb == "kill" and not signal.is_cluster_daemon):
         return ()
-    if signal.process in start.catalog.members:  # The process has the name of a resource.
+    if signal.process in resources:
         return signal.verb, signal.process
     return signal.verb, signal.process, signal.node
 
@@ -241,13 +307,14 @@ class _Signal(NamedTuple):
     verb: str
     process: str
     node: str
+    is_cluster_daemon: bool = False
 
 
 def _find_signal(before: World, step: Step) -> _Signal | None:
     """Return the signal with which a daemon was killed, or a process was frozen or resumed."""
     for record in step.records:
         if isinstance(record, records.KillRecord):
-            return _Signal("kill", record.process, record.node)
+            return _Signal("kill", record.process, record.node, is_cluster_daemon=record.pid is None)
     for node, machine in before.machines.items():
         for pid, old in machine.processes.by_pid.items():
             new = step.world.machines[node].processes.by_pid.get(pid, old)
@@ -256,41 +323,47 @@ def _find_signal(before: World, step: Step) -> _Signal | None:
     return None
 
 
+def _name_cluster_control(command: str, effects: Sequence[Effect]) -> Sequence[str]:
+    """Name a command that was meant to start, stop, or restart the cluster software, and did so."""
+    verb = command.split()[-1]
+    kinds = ("software.started", "software.stopped", "software.restarted")
+    nodes = [effect.nodes[0] for effect in effects if effect.kind in kinds]
+    if not nodes or verb not in ("start", "stop", "restart"):
+        return ()
+    if len(nodes) > 1:
+        return verb, "cluster"
+    return verb, "cluster", nodes[0]
+
+
 def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
     """Name the first effect that `_EFFECT_VERBS` lists.
 
-    Its targets are the cluster, a service, or up to two resources. Nodes are named where they matter, or if there is no
-    other target.
+    Its targets are up to two resources. Nodes are named where they matter, or if there is no other target.
     """
     for kind, verb in _EFFECT_VERBS.items():
         matching = [effect for effect in effects if effect.kind == kind]
         if not matching:
             continue
         effect = matching[0]
-        if kind.startswith("software."):
-            if len(matching) > 1:  # It concerns several nodes, so none is named.
-                return verb, "cluster"
-            return verb, "cluster", effect.nodes[0]
-        if kind.startswith("service."):
-            return verb, effect.values["service"], *effect.nodes
         if verb in ("move", "ban"):
             return verb, *effect.resources, *effect.nodes
         return verb, *(effect.resources[:2] or effect.nodes)
     return ()
 
 
-def _name_configuration(effects: Sequence[Effect], after: World) -> Sequence[str]:
-    """Name the first effect that concerns a constraint or an option."""
+def _name_configuration(effects: Sequence[Effect], before: World, after: World) -> Sequence[str]:
+    """Name a new constraint, which may have replaced another, or else the first change of the configuration."""
     for effect in effects:
         if effect.kind == "constraint.added":
             return effect.values["kind"], *_list_constraint_ends(after, effect.values["id"])
+    for effect in effects:
         if effect.kind == "constraint.removed":
-            return ["delete"]
+            return "delete-constraint", *_list_constraint_ends(before, effect.values["id"])
         if effect.kind == "maintenance.on":
             return "configure", "maintenance-mode=true"
         if effect.kind == "maintenance.off":
             return "configure", "maintenance-mode=false"
-        if not effect.kind.startswith(("interface.", "quorum.")):
+        if effect.kind.partition(".")[0] not in _MACHINE_EFFECTS:
             resource = next(iter(effect.resources), "")
             if subject := effect.values.get("id") or resource or effect.values.get("name"):
                 return "configure", subject
@@ -298,8 +371,8 @@ def _name_configuration(effects: Sequence[Effect], after: World) -> Sequence[str
     return ()
 
 
-def _name_records(step: Step) -> Sequence[str]:
-    """Name a crash, a manual fencing, or a cleanup, which only the records of a step show."""
+def _name_node_loss(step: Step) -> Sequence[str]:
+    """Name a crash or a manual fencing, which only the records of a step show."""
     for record in step.records:
         match record:
             case records.FaultRecord(fault="crash"):
@@ -308,8 +381,14 @@ def _name_records(step: Step) -> Sequence[str]:
                 return "fence", record.target
             case records.AttributeRecord(name="terminate", value="true"):  # crmsh has the scheduler fence the node.
                 return "fence", record.node
-            case records.FailCountRecord(cause="cleanup"):
-                return "cleanup", record.resource.partition(":")[0]
+    return ()
+
+
+def _name_cleanup(step: Step) -> Sequence[str]:
+    """Name a cleanup with a low-level tool, or in an interactive crm shell."""
+    for record in step.records:
+        if isinstance(record, records.FailCountRecord) and record.cause == "cleanup":
+            return "cleanup", record.resource.partition(":")[0]
     if any(isinstance(record, records.CleanupRecord) for record in step.records):
         return ["cleanup"]
     return ()

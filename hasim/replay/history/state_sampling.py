@@ -124,6 +124,8 @@ class ProgramRun(NamedTuple):
     arguments: Sequence[str]
     start: float
     end: float
+    has_intervened: bool
+    """Whether it changed anything."""
 
 
 class StateSampler:
@@ -460,7 +462,9 @@ def _list_members(resource: Element) -> list[str]:
     return members
 
 
-_WRAPPERS: Final = frozenset({"bash", "env", "nohup", "sh", "ssh", "su", "sudo", "timeout", "xargs"})
+_WRAPPERS: Final = frozenset(
+    {"bash", "env", "nohup", "runuser", "sh", "ssh", "sshpass", "su", "sudo", "timeout", "xargs"}
+)
 """The programs that only run another command of the user."""
 
 
@@ -477,7 +481,7 @@ class _SampledWorld(Simulation):
         """The number of programs and event handlers that are running."""
         self._sampler = sampler
         self._baseline: tuple[object, StateSample] | None = None
-        """The state after the last event, for as long as a command has not been seen to change anything."""
+        """The state after the last event, for as long as a program has not been seen to change anything."""
         self.start_sample: StateSample | None = None
         if isinstance(session_input.action, RunAction):
             self._baseline = self._capture()
@@ -507,21 +511,29 @@ class _SampledWorld(Simulation):
         finally:
             self._depth -= 1
         if self._baseline is not None:
-            self._baseline, self._machines_before = self._capture(), dict(self.machines)
+            self._reset_baseline()
         return stepped
+
+    def _reset_baseline(self) -> None:
+        self._baseline, self._machines_before = self._capture(), dict(self.machines)
 
     @contextmanager
     def observe_program(self, node: str, arguments: Sequence[str]) -> Iterator[None]:
-        if self._depth or arguments[0] in _WRAPPERS:
+        if self._depth or self.start_sample is None or arguments[0] in _WRAPPERS:
             yield
             return
         start = self.time / 1000
+        self.detect_intervention()
+        if self._baseline is None:  # Watch each program, even if an earlier one has changed something.
+            self._reset_baseline()
         self._depth += 1
         try:
             yield
         finally:
             self._depth -= 1
-            self.programs.append(ProgramRun(node, arguments[0], arguments[1:], start, self.time / 1000))
+            self.detect_intervention()
+            has_intervened = self._baseline is None
+            self.programs.append(ProgramRun(node, arguments[0], arguments[1:], start, self.time / 1000, has_intervened))
 
     def detect_intervention(self) -> None:
         """Detect changes between two events, which are caused by the command rather than by the cluster."""

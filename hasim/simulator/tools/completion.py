@@ -28,7 +28,7 @@ from hasim.simulator.tools.pcs.command_registry import (
     list_next_words,
     list_nouns,
 )
-from hasim.simulator.tools.pcs.options import list_options
+from hasim.simulator.tools.pcs.options import list_options, strip_options
 from hasim.simulator.tools.pcs.releases import PcsRelease
 from hasim.simulator.tools.runtime.shell_runner import PATH
 
@@ -207,7 +207,7 @@ def _complete_crm_argument(
 def _complete_pcs(words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
     """Complete the subcommand of a pcs command line or, after a full command, its options and object names."""
     release = PcsRelease.from_dialect(source.world.dialect)
-    plain = _strip_options(words, release)
+    plain = strip_options(words, release)
     for text, help in list_next_words(plain, release).items():
         yield Completion(text, "command", help)
     command, rest = find_command(plain, release)
@@ -220,20 +220,6 @@ def _complete_pcs(words: list[str], word: str, source: NodeCompletionSource) -> 
         yield from (Completion(path, "path") for path in source.iter_paths(word))
     elif rest or not list_next_words(plain, release) or word:
         yield from _complete_names(source)
-
-
-def _strip_options(words: list[str], release: PcsRelease) -> list[str]:
-    """Return the words of a pcs line without its options and their values."""
-    values = {
-        f"-{option.short}" if option.short else f"--{option.long}"
-        for option in list_options(release)
-        if option.takes is OptionArity.VALUE
-    }
-    return [
-        argument
-        for place, argument in enumerate(words)
-        if not argument.startswith("-") and not (place and words[place - 1] in values)
-    ]
 
 
 def _complete_tool(known: ToolSpec, words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
@@ -298,7 +284,7 @@ def get_help_at(line: str, cursor: int, source: NodeCompletionSource) -> str:
         return _get_crm_help([*words[1:], *([word] if words and word else [])], source)
     if name == "pcs":
         release = PcsRelease.from_dialect(source.world.dialect)
-        plain = _strip_options([*words[1:], *([word] if words and word else [])], release)
+        plain = strip_options([*words[1:], *([word] if words and word else [])], release)
         has_noun = plain and plain[0] in list_nouns(release)
         return (format_usage(plain, release) if has_noun else format_main_usage(release)).strip("\n")
     known = get_tool(name)

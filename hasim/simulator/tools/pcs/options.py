@@ -98,3 +98,17 @@ def _is_negative_number(word: str) -> bool:
     except ValueError:
         return False
     return True
+
+
+def strip_options(words: list[str], release: PcsRelease) -> list[str]:
+    """Return the words of a pcs line without its options and their values."""
+    values = {
+        f"-{option.short}" if option.short else f"--{option.long}"
+        for option in list_options(release)
+        if option.takes is OptionArity.VALUE
+    }
+    return [
+        argument
+        for place, argument in enumerate(words)
+        if not argument.startswith("-") and not (place and words[place - 1] in values)
+    ]

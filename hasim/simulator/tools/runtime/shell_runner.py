@@ -400,16 +400,16 @@ class MachineHost:
         """Run the file at `path` as a shell script. If the file is empty, run the registered program with its name."""
         real = self.tree.resolve(path)
         text = self.tree.read(real)
-        if text:
-            return self._run_script(text, arguments, streams, environment, state)
-        if real == MODEL_RUNNER:
-            return run_model(self, arguments[1:], streams, environment)
         name = real.rpartition("/")[2]
-        program = registry.lookup(name)
-        if program is None:
-            raise UnsupportedSyntaxError(f"the program {path}")
-        stdin = streams.stdin.read() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
         with self.sim.observe_program(self.node, [name, *arguments[1:]]):
+            if text:
+                return self._run_script(text, arguments, streams, environment, state)
+            if real == MODEL_RUNNER:
+                return run_model(self, arguments[1:], streams, environment)
+            program = registry.lookup(name)
+            if program is None:
+                raise UnsupportedSyntaxError(f"the program {path}")
+            stdin = streams.stdin.read() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
             return self.run_program(program, arguments, stdin, streams, environment, state)
 
     def run_program(
