@@ -1,6 +1,6 @@
 """Measure the CPU time from a click on the Board until its plots are ready, in a short and in a long session.
 
-python benchmarks/plots.py [--against CHECKOUT]
+python benchmarks/plots.py [--against CHECKOUT] [--three-services]
 
 With --against, another checkout of hasim is measured in alternating processes. The time of a click includes the
 simulation, because it shares its samples with the timeline.
@@ -25,6 +25,7 @@ ROOT = Path(__file__).resolve().parents[1]
 INPUT_COUNTS = (10, 1000)
 CLICKS = 12
 RUNS = 3
+SERVICES = ("web", "db", "mail")
 REQUEST = {"width": 640, "height": 245, "dark": False, "only": "", "version": 0}
 """The size of the plots on a laptop."""
 
@@ -33,15 +34,16 @@ def main() -> None:
     """Measure each checkout in its own processes, and print the medians."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--against", type=Path, help="another checkout to compare with")
+    parser.add_argument("--three-services", action="store_true", help="kill three services in turn instead of one")
     parser.add_argument("--measure", type=Path, help=argparse.SUPPRESS)
     args = parser.parse_args()
     if args.measure:
         sys.path.insert(0, str(args.measure))
-        print(json.dumps({count: measure_session(count) for count in INPUT_COUNTS}))
+        print(json.dumps({count: measure_session(count, args.three_services) for count in INPUT_COUNTS}))
         return
     runs = defaultdict(list)
     for checkout in [ROOT, *filter(None, [args.against])] * RUNS:
-        command = [sys.executable, __file__, "--measure", str(checkout)]
+        command = [sys.executable, __file__, "--measure", str(checkout), *sys.argv[1:]]
         runs[checkout].append(json.loads(subprocess.run(command, capture_output=True, check=True).stdout))
     for checkout, results in runs.items():
         print(checkout)
@@ -51,13 +53,20 @@ def main() -> None:
             print(f"  {part:16} {short:4.0f} and {long:4.0f} ms after {counts} inputs ({long / short:.2f} times)")
 
 
-def measure_session(inputs: int) -> dict[str, list[float]]:
+def measure_session(inputs: int, has_three_services: bool) -> dict[str, list[float]]:
     """Return the milliseconds of clicks that follow `inputs` inputs, each of which is also undone once."""
-    from hasim import Session
+    from hasim import Cluster, Session
     from hasim.lab import Board
 
-    board = Board(Session("tutorial"), autosave=False)
-    clicks = cycle(list_clicks(board))
+    if has_three_services:
+        cluster = Cluster(["node1", "node2"], migration_threshold=2)
+        for name in SERVICES:
+            cluster.add_resource(name)
+        board = Board(cluster, autosave=False)
+        clicks = cycle([partial(verb, name) for verb in (board.kill, board.kill, board.cleanup) for name in SERVICES])
+    else:
+        board = Board(Session("tutorial"), autosave=False)
+        clicks = cycle(list_clicks(board))
     draw = partial(board.view.plots.create_reply, REQUEST)
     while len(board.session.history) < inputs:
         next(clicks)()

@@ -179,13 +179,17 @@ class Scene:
         self.marks.append(label)
         self._taken.append(label.rect)
 
+    def is_free(self, label: Label, *, margin: float = 0) -> bool:
+        """Return whether a label is inside the scene, and `margin` away from other labels on both sides."""
+        x, y, width, height = label.rect
+        is_inside = abs(2 * x - self._width) + width <= self._width + 0.3
+        is_inside = is_inside and abs(2 * y - self._height) + height <= self._height
+        return is_inside and not any(map(Rect(x, y, width + 2 * margin, height).overlaps, self._taken))
+
     def place(self, candidates: Iterable[Label], *, margin: float = 0) -> bool:
         """Add the first label that has free space, with `margin` on both sides, and return whether there was one."""
         for label in candidates:
-            x, y, width, height = label.rect
-            is_inside = abs(2 * x - self._width) + width <= self._width + 0.3
-            is_inside = is_inside and abs(2 * y - self._height) + height <= self._height
-            if is_inside and not any(map(Rect(x, y, width + 2 * margin, height).overlaps, self._taken)):
+            if self.is_free(label, margin=margin):
                 self.add(label)
                 return True
         return False

@@ -14,11 +14,13 @@ from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.views.timeline_series import ClientSeries, format_reason
 
 
-def list_outage_details(timeline: Timeline, client: ClientSeries, scale: TimeScale, lang: str) -> list[OutageDetails]:
-    """Describe the outages that are visible on a scale."""
+def list_outage_details(
+    timeline: Timeline, client: ClientSeries, scale: TimeScale, heights: tuple[float, float], lang: str
+) -> list[OutageDetails]:
+    """Describe the outages that are visible on a scale. `heights` are the top and bottom of their strip."""
     outages = []
-    for period in client.status.list_periods():
-        if period.value != "down" or period.end < scale.start or period.start > scale.end:
+    for period in client.list_outages():
+        if period.end < scale.start or period.start > scale.end:
             continue
         start, end = max(period.start, timeline.start), min(period.end, timeline.end)
         split = timeline.split_outage(client.service, start, end)
@@ -28,6 +30,8 @@ def list_outage_details(timeline: Timeline, client: ClientSeries, scale: TimeSca
             start=start,
             left=float(scale.locate(period.start) / scale.width),
             right=float(scale.locate(period.end) / scale.width),
+            top=float(heights[0]),
+            bottom=float(heights[1]),
             title=translate(title_key, lang, duration=format_duration(end - start, lang)),
             trigger=describe_triggers(split.triggers, lang),
             responses=_describe_responses(client, start, end, lang),

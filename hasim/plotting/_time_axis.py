@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import groupby, pairwise
+from itertools import groupby, pairwise, zip_longest
 from math import inf, log1p
 from typing import Final, NamedTuple
 
@@ -39,10 +39,11 @@ from hasim.plotting._axes import (
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks, list_state_marks
 from hasim.plotting._time_scale import Span, TimeScale
 from hasim.replay.history.actions import HistoryAction
-from hasim.replay.history.timeline import Timeline
+from hasim.replay.history.timeline import Timeline, WaitInterval
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.views.states import SERVICE_STATES, StateStyle
+from hasim.views.timeline_blocks import accumulate_downtime
 from hasim.views.timeline_series import (
     ClientSeries,
     format_action,
@@ -59,7 +60,7 @@ MAX_PRESENT_EM: Final = 12
 NAME_GAP_EM: Final = 0.5
 SKIPPED_SIGN: Final = "✕"
 _ACTION_GAP_EM, _MAX_TARGET_EM, _MAX_LAST_TARGET_EM, _SWATCH_EM = 0.9, 7.5, 14, 1.1
-_MAX_NAME_EM: Final = 6.5
+MAX_NAME_EM: Final = 6.5
 _MIN_SECONDS: Final = 20
 _LEAD_IN_FRACTION: Final = 0.06
 _LONG_HISTORY_SECONDS: Final = 7 * UNIT_SECONDS["days"]
@@ -111,7 +112,7 @@ def measure_label(text: str, *, bold: bool = False) -> float:
 
 def shorten_node_names(nodes: Iterable[str]) -> dict[str, str]:
     """Return the label of each node."""
-    return shorten_names(nodes, _MAX_NAME_EM, SMALL_FONT_SCALE)
+    return shorten_names(nodes, MAX_NAME_EM, SMALL_FONT_SCALE)
 
 
 class TimeChart:
@@ -122,6 +123,8 @@ class TimeChart:
 
     labels_every_action = False
     """Whether each action has its own label, which is abbreviated if necessary."""
+    has_several_services = False
+    """Whether the chart is about several services, so that a verb without its target would be ambiguous."""
 
     def __init__(self, ax: Axes, timeline: Timeline, lang: str, indent: float | None = None) -> None:
         self.ax, self.timeline, self.lang, self.indent = ax, timeline, lang, indent
@@ -136,7 +139,7 @@ class TimeChart:
         transform = Affine2D().scale(1 / self.width, -1 / self.height).translate(0, 1) + self.ax.transAxes
         artists = draw_marks(self.ax, moments, transform)
         for artist in artists:
-            artist.set_in_layout(artist.get_gid() == "name")
+            artist.set_in_layout(isinstance(artist, Text) and artist.get_position()[0] == -NAME_GAP_EM)
         return artists
 
     def get_linear_scale(self) -> TimeScale:
@@ -205,27 +208,26 @@ class TimeChart:
 
     # The client
 
-    def list_client_spans(self, client: ClientSeries, *, is_named: bool) -> Iterator[Span]:
-        """Yield the room that the strip needs."""
+    def list_strip_spans(self, client: ClientSeries, label: str) -> Iterator[Span]:
+        """Yield the room for the bars of a strip, and for the `label` of the current one."""
+        for start, end, _ in client.list_outages():
+            seconds = end - max(start, self.timeline.start)
+            yield Span(start, end, 0.5 + 0.55 * log1p(seconds) if end < inf else 0, is_outage=True)
         periods = client.status.list_periods()
-        outages = [period for period in periods if period.value == "down"]
-        reason = measure_label(format_reason(client.reason.current, self.lang))
-        for outage, following in zip(outages, [*outages[1:], None], strict=False):
-            if outage.end < inf:
-                width = measure_label(format_outage(outage, self.timeline.start, self.lang)) + 0.9
-                seconds = outage.end - max(outage.start, self.timeline.start)
-                yield Span(outage.start, outage.end, 0.5 + 0.55 * log1p(seconds), is_outage=True)
-                if following and following.end < inf:
-                    yield Span(outage.start, following.start, width)
-                else:  # The reason for the current outage shares the row of the durations.
-                    yield Span(outage.start, inf, width + reason)
-            else:
-                yield Span(outage.start, inf, 0, is_outage=True)
         yield from (Span(start, end, 0.3) for start, end, _ in periods)
-        status = measure_label(self._label_status(client, is_named=is_named)[-1])
-        yield Span(periods[-1].start, inf, status + 2 * PADDING_EM)
+        yield Span(periods[-1].start, inf, measure_label(label) + 2 * PADDING_EM)
 
-    def _label_status(self, client: ClientSeries, *, is_named: bool) -> list[str]:
+    def list_duration_spans(self, client: ClientSeries) -> Iterator[Span]:
+        """Yield the room for the length of each finished outage."""
+        finished = [outage for outage in client.list_outages() if outage.end < inf]
+        for outage, following in zip_longest(finished, finished[1:]):
+            width = measure_label(format_outage(outage, self.timeline.start, self.lang)) + 0.9
+            if following:
+                yield Span(outage.start, following.start, width)
+            else:  # The reason for the current outage shares the row of the durations.
+                yield Span(outage.start, inf, width + measure_label(format_reason(client.reason.current, self.lang)))
+
+    def label_status(self, client: ClientSeries, *, is_named: bool) -> list[str]:
         """Return the labels of the current status, from long to short."""
         text = SERVICE_STATES[client.current_state].format_word(self.lang)
         if not client.status.current:
@@ -241,29 +243,34 @@ class TimeChart:
     ) -> None:
         """Add the strip below `rows` rows of durations. With `is_named`, its label names the service."""
         heights = top + rows * LINE_HEIGHT, top + rows * LINE_HEIGHT + STRIP_HEIGHT_EM
-        above = [heights[0] - (row + 0.5) * LINE_HEIGHT - 0.05 for row in range(rows)]
         name = translate("plot.client", self.lang)
         scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, name, align="right", gid="name"))
+        current = self.add_strip(scene, scale, client, heights, rows)
+        texts = self.label_status(client, is_named=is_named) + self.label_status(client, is_named=False)
+        color = self.background if client.status.current == "down" else None
+        self.label_bar(scene, current, texts, color, gid="status")
+
+    def add_strip(
+        self, scene: Scene, scale: TimeScale, client: ClientSeries, heights: tuple[float, float], rows: int
+    ) -> Rect | None:
+        """Add the bars of a strip and `rows` rows of durations. Return the space for the label of the current bar."""
         brief = self._find_brief_outages(scale, client)
-        for period in reversed(client.status.list_periods()):
-            style, is_down, is_current = (
-                SERVICE_STATES[period.value or "none"],
-                period.value == "down",
-                period.end == inf,
-            )
-            prefix = "current-" if is_current else ""
-            gid = f"{prefix}client:{period.value}"
+        current = None
+        for start, end, status in reversed(client.status.list_periods()):
+            style = SERVICE_STATES[status or "none"]
+            prefix = "current-" if end == inf else ""
             fill, zorder = self.pale_fills[style.tone], 2.0
-            if is_down:
-                fill, zorder = (self.brief_outage_fill, 2.05) if period.start in brief else (self.palette.error, 2.1)
-            has_outline = period.value == "conflict"
-            rect = self.add_bar(scene, scale, period[:2], heights, fill, gid, zorder, style, has_outline=has_outline)
-            if is_current:
-                texts = self._label_status(client, is_named=is_named) + self._label_status(client, is_named=False)
-                self.label_bar(scene, rect, texts, self.background if is_down else None, gid="status")
-            elif period.value and not is_down:
+            if status == "down":
+                fill, zorder = (self.brief_outage_fill, 2.05) if start in brief else (self.palette.error, 2.1)
+            rect = self.add_bar(scene, scale, (start, end), heights, fill, f"{prefix}client:{status}", zorder, style)
+            if end == inf:
+                current = rect
+            elif status not in ("", "down") and not self.has_several_services:
                 self.label_bar(scene, rect, [style.format_word(self.lang)], self.palette.muted)
-        self._label_outages(scene, scale, client, above)
+        if rows:
+            above = [heights[0] - (row + 0.5) * LINE_HEIGHT - 0.05 for row in range(rows)]
+            self._label_outages(scene, scale, client, above)
+        return current
 
     def _find_brief_outages(self, scale: TimeScale, client: ClientSeries) -> set[float]:
         """Return the starts of the outages that are drawn pale, because seconds and hours are equally thin bars."""
@@ -274,12 +281,8 @@ class TimeChart:
 
     def _label_outages(self, scene: Scene, scale: TimeScale, client: ClientSeries, rows: Sequence[float]) -> None:
         """Write the reason for the current outage and the duration of each finished one above the strip."""
-        error, periods = self.palette.error, client.status.list_periods()
-        outages = [
-            each
-            for each in periods
-            if each.value == "down" and each.end >= scale.start and each.start <= scale.times[-1]
-        ]
+        error = self.palette.error
+        outages = [each for each in client.list_outages() if each.end >= scale.start and each.start <= scale.times[-1]]
         if outages and outages[-1].end == inf:
             del outages[-1]
             reason = format_reason(client.reason.current, self.lang)
@@ -304,13 +307,11 @@ class TimeChart:
 
     def format_downtime(self, scale: TimeScale, client: ClientSeries) -> list[KeyEntry]:
         """Return the total downtime of the session as an entry of the key, if there was any."""
-        start, end = self.timeline.start, self.timeline.end
-        outages = [period for period in client.status.list_periods() if period.value == "down"]
-        seconds = sum(min(period.end, end) - max(period.start, start) for period in outages)
+        seconds = accumulate_downtime(self.timeline, client).current
         key = "plot.downtime.open" if client.status.current == "down" else "plot.downtime"
         service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
         text = translate(key, self.lang, service=service, duration=format_duration(seconds, self.lang))
-        entries = [KeyEntry(text, self.palette.error, gid="downtime")] if outages else []
+        entries = [KeyEntry(text, self.palette.error, gid="downtime")] if client.list_outages() else []
         if self._find_brief_outages(scale, client):
             entries.append(KeyEntry(translate("plot.brief_outage", self.lang), self.brief_outage_fill))
         return entries
@@ -327,11 +328,9 @@ class TimeChart:
         runs: list[list[HistoryAction]] = []
         for previous, action in pairwise([HistoryAction(-inf, ""), *actions]):
             is_same = (previous.verb, previous.is_skipped) == (action.verb, action.is_skipped)
-            if (
-                self.labels_every_action
-                or not is_same
-                or (previous.targets != action.targets and action is actions[-1])
-            ):
+            if self.has_several_services or action is actions[-1]:
+                is_same = is_same and previous.targets == action.targets
+            if self.labels_every_action or not is_same:
                 is_shared = False
             elif scale and scale.is_linear:
                 distance = scale.locate(action.time) - scale.locate(previous.time)
@@ -423,7 +422,10 @@ class TimeChart:
                 left = min(left, self.width - measure_label(verb) - 0.01)
             elif self.labels_every_action:
                 verb = truncate_text(verb, limits[0] - left, SMALL_FONT_SCALE)
-            free_row = next((row for row, limit in enumerate(limits) if left + measure_label(verb) <= limit), None)
+            texts = [verb]
+            if self.has_several_services and scale.is_linear and label.targets:
+                texts.insert(0, f"{verb} {label.targets[-1]}")
+            free_row = _find_free_row(texts, left, limits)
             if free_row is None:
                 continue
             room = limits[free_row] - left
@@ -463,6 +465,36 @@ class TimeChart:
         for y in rows[:1]:
             scene.add(Label(0, y, text, align="left", gid="action-label"))
 
+    def _label_wait(self, wait: WaitInterval) -> tuple[str, str]:
+        return translate("plot.wait", self.lang), format_duration(wait.end - wait.start, self.lang)
+
+    def list_wait_spans(self, waits: Sequence[WaitInterval], action_spans: Sequence[Span]) -> Iterator[Span]:
+        """Yield the room for the label of each wait, which follows that of the previous action."""
+        for wait in waits:
+            width = max(map(measure_label, self._label_wait(wait))) + 2 * PADDING_EM
+            yield Span(wait.start, wait.end, width, is_period=False)
+            for span in action_spans:
+                if span.start <= wait.start < span.end:
+                    yield span._replace(end=wait.end, width=span.width + width)
+
+    def add_waits(self, scene: Scene, scale: TimeScale, waits: Sequence[WaitInterval], top: float, rows: int) -> None:
+        """Underline the periods in which the user waited, if the rows of the actions have room for a label."""
+        ys = [top + 0.3 + (row + 0.5) * LINE_HEIGHT for row in range(rows)]
+        for wait in waits:
+            left, right = scale.locate(wait.start), scale.locate(wait.end)
+            verb, duration = self._label_wait(wait)
+            layouts = [{y: f"{verb} {duration}"} for y in ys]
+            if rows > 1:
+                layouts.insert(1, {ys[0]: verb, ys[1]: duration})
+            for layout in layouts:
+                style = Label(right - PADDING_EM, 0, "", self.palette.accent, "right", gid="wait")
+                labels = [style._replace(y=y, text=text) for y, text in layout.items()]
+                if all(label.rect.width < right - left and scene.is_free(label, margin=0.2) for label in labels):
+                    for label in labels:
+                        scene.add(label)
+                    scene.marks.append(Rule((left, top + 0.2), (right, top + 0.2), self.palette.accent, gid="wait"))
+                    break
+
     def add_present(self, scene: Scene, scale: TimeScale, heights: tuple[float, float]) -> None:
         """End a linear axis at the current time, and label the margin that shows the current state."""
         if not scale.is_linear:
@@ -500,6 +532,15 @@ class TimeChart:
                 color = entry.color or self.palette.muted
                 scene.add(Label(x - measure_label(entry.text), y, entry.text, color, "left", gid=entry.gid))
                 x += 0.8
+
+
+def _find_free_row(texts: Sequence[str], left: float, limits: Sequence[float]) -> int | None:
+    """Return the first row with room between `left` and its limit for the first of the texts that fits anywhere."""
+    for text in texts:
+        for row, limit in enumerate(limits):
+            if left + measure_label(text) <= limit:
+                return row
+    return None
 
 
 def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> None:

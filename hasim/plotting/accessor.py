@@ -93,8 +93,8 @@ class PlotAccessor:
             Whether to label the edges and to show the key of the timeline.
         lang : {"en", "ja"}, optional
             The language of the labels. Defaults to the session's language.
-        resource : str, optional
-            The resource that the timeline follows. By default, it is the one that the last action concerned.
+        resource : str or list of str, optional
+            The resources that the timeline shows. By default, it shows every service that failed or was down.
         **kwargs
             Further arguments of the method that `kind` selects, such as `ax`.
 
@@ -122,7 +122,7 @@ class PlotAccessor:
             title=title,
             lang=lang,
             legend=legend,
-            resource=self._check_resource(resource),
+            resources=self._check_resources(resource),
         )
 
     def placement(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
@@ -156,20 +156,22 @@ class PlotAccessor:
             view = replace(view, resources=tuple(item for item in view.resources if item.id in names))
         return self._draw("placement", view, ax, **kwargs)
 
-    def failcounts(self, ax: Axes | None = None, *, resource: str | None = None, **kwargs: Any) -> Axes:
-        """Plot the timeline of one resource, with a lane for each node.
+    def failcounts(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
+        """Plot the timeline, with a block for each service that failed or was down.
 
-        A lane shows when the resource ran on that node, its fail count there against the migration threshold, and the
-        state of the node. The strip above the lanes shows whether clients were served, and the labels below them are
-        the actions. The margin after the last tick shows the current state.
+        A block has a strip that shows when the service was down, and a lane for each of its nodes. A lane shows when
+        the resource ran on that node, its fail count there against the migration threshold, and the state of the node.
+        The labels below the blocks are the actions, and the margin after the last tick shows the current state.
+
+        A new figure grows with the number of lanes. A smaller Axes drops idle lanes, then reduces blocks to their
+        strips, and then omits blocks. A note counts the omitted services and fail counts.
 
         Parameters
         ----------
         ax : matplotlib.axes.Axes, optional
             The Axes to draw on. By default, a new figure is created.
-        resource : str, optional
-            The primitive to follow. For a group or clone, it is the member that has failures, or else the server. By
-            default, it is the primitive that the last action concerned.
+        resource : str or list of str, optional
+            Show only these resources. Members of the same group share a block, whose strip is that of the group.
         **kwargs
             The common keywords of `PlotAccessor`. Use ``xlim`` to enlarge a period.
 
@@ -185,7 +187,7 @@ class PlotAccessor:
         ValueError
             If the resource was never configured.
         """
-        return self._draw("failcounts", self._session, ax, resource=self._check_resource(resource), **kwargs)
+        return self._draw("failcounts", self._session, ax, resources=self._check_resources(resource), **kwargs)
 
     def history(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot where each primitive actually ran over time.
@@ -265,19 +267,18 @@ class PlotAccessor:
         """
         return self._draw("scores", self._session, ax, primitives=self._find_primitives(resource), **kwargs)
 
-    def _check_resource(self, resource: _Names) -> str | None:
-        if resource is not None:
-            if not isinstance(resource, str):
-                raise TypeError("the timeline follows one resource; to compare several, plot each on its own Axes")
-            check_name("resource", resource, self._session.replay.timeline().resources, self._session.lang)
-        return resource
-
-    def _find_primitives(self, resource: _Names) -> set[str] | None:
+    def _check_resources(self, resource: _Names) -> list[str] | None:
         if resource is None:
             return None
         names = [resource] if isinstance(resource, str) else list(resource)
         for name in names:
             check_name("resource", name, self._session.replay.timeline().resources, self._session.lang)
+        return names
+
+    def _find_primitives(self, resource: _Names) -> set[str] | None:
+        names = self._check_resources(resource)
+        if names is None:
+            return None
         current = build_cluster_view(self._session).resources
         return {*names, *(item.id for item in current if not set(names).isdisjoint(item.parents))}
 

@@ -7,29 +7,38 @@ delays after an action therefore have equal widths. Lengths are multiples of the
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections import defaultdict
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import accumulate, pairwise
 from math import inf
-from typing import Final, Protocol
+from typing import Final, NamedTuple, Protocol
 
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim.i18n import translate
 from hasim.plotting._axes import create_figure, get_font_size, resolve_figsize, select_fonts, wrap_text
+from hasim.plotting._block_chart import BlockChart, measure_names
+from hasim.plotting._block_selection import MIN_LANE_EM, count_failures, count_lanes, select_blocks, select_lanes
 from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Rule, Scene
 from hasim.plotting._time_axis import KeyEntry, measure_label
 from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, fit_time
-from hasim.plotting.failcounts import LaneChart, LaneState, measure_names
+from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
-from hasim.views.timeline_series import ClientSeries, StepSeries, build_resource_series
+from hasim.views.timeline_blocks import (
+    ServiceBlock,
+    accumulate_downtime,
+    build_blocks,
+    crop_actions,
+    list_affected_services,
+)
+from hasim.views.timeline_series import ClientSeries, StepSeries
 
 MAX_ACTIONS: Final = 10
 _DEFAULT_WIDTH_EM, _MARGIN_EM, _TEXT_LINE_EM, _MAX_OUTAGE_EM = 50, 0.4, 1.3, 7
-_MIN_LANE_EM, _THIN_LANE_EM, _ROOMY_LANE_EM, _DEFAULT_LANE_EM, _MAX_LANE_EM = 1.4, 1.7, 2.9, 3.4, 4.5
+_THIN_LANE_EM, _ROOMY_LANE_EM, _DEFAULT_LANE_EM, _MAX_LANE_EM = 1.7, 2.9, 3.4, 4.5
 _WRAP_SHARE: Final = 0.95
 """Font hinting can make a line a few percent wider than measured."""
 _TIE_SECONDS: Final = 1e-5
@@ -59,29 +68,50 @@ class ComparisonLike(Protocol):
         """The title of each session."""
 
 
-class _AlignedChart(LaneChart):
+class _Column(NamedTuple):
+    """An action of the original session: its time in one of the sessions, its verb, and where it is drawn."""
+
+    time: float
+    verb: str
+    anchor: float
+
+
+def _align_actions(actions: Sequence[HistoryAction], columns: Sequence[_Column]) -> tuple[HistoryAction, ...]:
+    """Move each action to its anchor. Among simultaneous ones the verb decides, as one may have been overridden."""
+    aligned = []
+    for action in actions:
+        simultaneous = [column for column in columns if column.time == action.time]
+        matching = [column for column in simultaneous if column.verb == action.verb] or simultaneous
+        if matching:
+            action = action._replace(time=matching[0].anchor)
+            columns = columns[columns.index(matching[0]) + 1 :]
+        aligned.append(action)
+    return tuple(aligned)
+
+
+class _AlignedChart(BlockChart):
     """One of the timelines. `anchors` are its start and the times of the visible actions, in seconds."""
 
     labels_every_action = True
 
-    def __init__(self, ax: Axes, timeline: Timeline, comparison: ComparisonLike, side: int, indent: float) -> None:
-        times = [pair[side] for pair in dict.fromkeys(comparison.action_times[-MAX_ACTIONS:])]
-        anchors = [time - _TIE_SECONDS * times[index + 1 :].count(time) for index, time in enumerate(times)]
-        start = anchors[0] if len(comparison.action_times) > MAX_ACTIONS else -inf
-        series = build_resource_series(timeline, comparison.primitive)
-        client = _restrict_outages(series.client, timeline, comparison.resource)
-        series = series._replace(client=client).crop(start, timeline.end)
-        unused = defaultdict(list)
-        for time, anchor in zip(times, anchors, strict=True):
-            unused[time].append(anchor)
-        actions = [
-            each._replace(time=unused[each.time].pop(0)) if unused[each.time] else each for each in series.actions
-        ]
-        super().__init__(ax, timeline, comparison.lang, indent, series._replace(actions=tuple(actions)))
-        self.anchors = [timeline.start - MILLISECOND, *anchors]
-        self.nodes, self.has_clock = list(timeline.nodes), False
-        self.is_roomy, self.key_rows, self.duration_rows, self.lane_height = False, 0, 1, 0
-        self.times = sorted({*self.list_changes(series), *anchors, *(each.time for each in actions)})
+    def __init__(
+        self, ax: Axes, blocks: tuple[ServiceBlock, ...], comparison: ComparisonLike, side: int, indent: float
+    ) -> None:
+        timelines = comparison.original.replay.timeline(), comparison.alternative.replay.timeline()
+        super().__init__(ax, timelines[side], comparison.lang, indent, blocks, selected=comparison.primitive)
+        pairs = list(dict.fromkeys(comparison.action_times[-MAX_ACTIONS:]))
+        times = [pair[side] for pair in pairs]
+        columns = []
+        for index, time in enumerate(times):
+            verbs = [action.verb for action in timelines[0].actions if action.time == pairs[index][0]]
+            anchor = time - _TIE_SECONDS * times[index + 1 :].count(time)
+            columns += [_Column(time, verb, anchor) for verb in verbs or [""]]
+        self.anchors = [self.timeline.start - MILLISECOND, *dict.fromkeys(column.anchor for column in columns)]
+        self.start = self.anchors[1] if len(comparison.action_times) > MAX_ACTIONS else -inf
+        self.actions = _align_actions(crop_actions(self.actions, self.start, inf), columns)
+        self.blocks, self.has_clock = blocks, False
+        self.state = self.crop(self.start)
+        self.times = sorted({*self.state.list_times(), *self.anchors[1:]})
 
     def convert_time(self, time: float, common: Sequence[float]) -> float:
         """Return a time on the clock on which the anchors are at the `common` times."""
@@ -90,22 +120,34 @@ class _AlignedChart(LaneChart):
 
     def list_recoveries(self) -> Iterator[tuple[float, float]]:
         """Yield the start and end of each outage that ended before the next action."""
-        for start, end, status in self.series.client.status.list_periods():
-            if status == "down" and end < inf and not any(start < time <= end for time in self.anchors):
-                yield start, end
+        for block in self.state.blocks:
+            for start, end, _ in block.client.list_outages():
+                if end < inf and not any(start < time <= end for time in self.anchors):
+                    yield start, end
 
     def list_essential_spans(self) -> Iterator[Span]:
         """Yield the room for the verbs and the current state, and a little for everything else."""
-        for span in self.list_spans(self.series):
+        for span in self.list_spans(self.state):
             yield span if span.end == inf else span._replace(width=min(span.width, 0.3))
-        for action, following in pairwise(self.series.actions):
+        for action, following in pairwise(self.state.actions):
             yield Span(action.time, following.time, max(2.9, measure_label(self.label_verb(action)) + 0.6), False)
+
+
+def _build_compared_blocks(
+    timeline: Timeline, services: Sequence[str], comparison: ComparisonLike
+) -> tuple[ServiceBlock, ...]:
+    """Return the blocks of one session."""
+    blocks = []
+    for block in build_blocks(timeline, services, selected=comparison.primitive):
+        if comparison.resource and block.includes(comparison.resource):
+            client = _restrict_outages(block.client, timeline, comparison.resource)
+            block = block._replace(client=client, downtime=accumulate_downtime(timeline, client))
+        blocks.append(block)
+    return tuple(blocks)
 
 
 def _restrict_outages(client: ClientSeries, timeline: Timeline, resource: str) -> ClientSeries:
     """Return a strip with the outages that the titles count, which are those of `resource` and not of its service."""
-    if not resource:
-        return client
     periods = [(each.start, inf if each.end is None else each.end) for each in timeline.select_outages([resource])]
     if periods != [(start, end) for start, end, status in client.status.list_periods() if status == "down"]:
         up_status = "address" if "address" in client.status.values else "served"
@@ -116,7 +158,7 @@ def _restrict_outages(client: ClientSeries, timeline: Timeline, resource: str) -
             changes.append((time, "down" if is_down else client.status.get(time) and up_status))
         status = StepSeries.from_changes(client.status.values[0] and up_status, changes)
         client = ClientSeries(resource, status, client.reason)
-    return client.with_conflicts(timeline.list_duplications(resource))
+    return client
 
 
 def plot_comparison(
@@ -132,10 +174,13 @@ def plot_comparison(
     figure = figure or create_figure(size or (1, 1), layout="none")
     figure.set_figwidth(width * em)
     timelines = comparison.original.replay.timeline(), comparison.alternative.replay.timeline()
-    indent, text_width = max(measure_names(each.nodes) for each in timelines), width - 2 * _MARGIN_EM
+    services = [name for each in timelines for name in list_affected_services(each, comparison.primitive)]
+    blocks = [_build_compared_blocks(each, [*services, comparison.primitive], comparison) for each in timelines]
+    indent = max(measure_names(each.nodes, own) for each, own in zip(timelines, blocks, strict=True))
+    text_width = width - 2 * _MARGIN_EM
     ax = figure.add_axes(((_MARGIN_EM + indent) / width, 0, (text_width - indent) / width, 1))
     ax.set_axis_off()
-    charts = [_AlignedChart(ax, timeline, comparison, side, indent) for side, timeline in enumerate(timelines)]
+    charts = [_AlignedChart(ax, own, comparison, side, indent) for side, own in enumerate(blocks)]
     has_counts = any(chart.has_counts for chart in charts)
     for chart in charts:
         chart.has_counts = has_counts
@@ -151,17 +196,23 @@ def plot_comparison(
     figure.set_figheight(height * em)
 
     scene, y, descriptions = Scene(width, height), 0.0, []
-    highest = max(chart.find_highest_count(scale) for chart, scale in zip(charts, scales, strict=True))
+    highest: Counter[str] = Counter()
+    for chart, scale in zip(charts, scales, strict=True):
+        highest |= Counter(chart.find_highest_counts(scale))
     for side, (chart, scale) in enumerate(zip(charts, scales, strict=True)):
         style = Label(-indent, y, "", palette.accent if side else None, "left", 1, bold=True, gid="title")
         chart.height = height
         chart.place_rows(_add_lines(scene, titles[side], style))
-        scene.marks += _interrupt_thresholds(chart.list_marks(scale, LaneState(chart.series, ()), highest))
-        if omitted := len(chart.series.nodes) - len(chart.nodes):
+        scene.marks += _interrupt_thresholds(chart.list_marks(scale, chart.crop(chart.start), highest))
+        omitted = count_lanes(chart.all_blocks) - count_lanes(chart.blocks)
+        if omitted and not chart.has_several_services:
             text = translate("plot.omitted_lanes", lang, number=omitted)
             scene.add(Label(-indent, chart.lanes_bottom + 0.45, text, palette.muted, "left", gid="omitted"))
         y = chart.lanes_bottom + chart.action_rows * LINE_HEIGHT + gap
-        descriptions += [comparison.titles[side], describe_failcounts(chart.timeline, lang, chart.series)]
+        descriptions += [
+            comparison.titles[side],
+            describe_failcounts(chart.timeline, lang, chart.all_blocks, chart.start),
+        ]
     charts[0].add_key(scene, key, y)
     _add_lines(scene, notes, Label(-indent, y + len(key) * LINE_HEIGHT + _MARGIN_EM, "", None, "left", 1, gid="note"))
     for artist in charts[0].draw([scene.marks]):
@@ -217,7 +268,7 @@ def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
     for is_crowded in (False, True):
         spans = list(outages)
         for chart in charts:
-            own = list(chart.list_essential_spans() if is_crowded else chart.list_spans(chart.series))
+            own = list(chart.list_essential_spans() if is_crowded else chart.list_spans(chart.state))
             spans += [
                 span._replace(start=chart.convert_time(span.start, common), end=chart.convert_time(span.end, common))
                 for span in own
@@ -237,10 +288,8 @@ def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
 def _list_key(charts: Sequence[_AlignedChart], scales: Sequence[TimeScale], action_count: int) -> list[KeyEntry]:
     """Return the key of both charts, starting with what a small figure must not omit."""
     lang = charts[0].lang
-    entries = [
-        each for chart, scale in zip(charts, scales, strict=True) for each in chart.list_key(scale, chart.series, ())
-    ]
-    thresholds = dict.fromkeys(chart.series.threshold.current for chart in charts)
+    entries = [each for chart, scale in zip(charts, scales, strict=True) for each in chart.list_key(scale, chart.state)]
+    thresholds = dict.fromkeys(lane.threshold.current for chart in charts for lane in chart.blocks[0].lanes[:1])
     text = translate("plot.threshold", lang, threshold=" → ".join(str(each or "∞") for each in thresholds))
     threshold = KeyEntry(text, "dashed" if any(thresholds) else "", gid="threshold")
     entries = [threshold if entry.gid == "threshold" else entry for entry in entries]
@@ -258,23 +307,52 @@ def _arrange_rows(
 
     Return the rows of the key, the gap below each chart, and the total height without titles.
     """
-    key, most = charts[0].wrap_key(entries), max(len(chart.nodes) for chart in charts)
-    charts[0].place_rows(0)
+    key = charts[0].wrap_key(entries)
     least_key_rows = int(any(entry.gid in ("recent", "skipped") for entry in entries))
+    has_several_services = charts[0].has_several_services
+    least_duration_rows = 0 if has_several_services else 1
     layouts = [
-        (_ROOMY_LANE_EM, 2, len(key), 0.5, most),
-        (_THIN_LANE_EM, 1, len(key), 0.4, most),
-        (_MIN_LANE_EM, 1, 1, 0.1, most),
-        *((_MIN_LANE_EM, 1, least_key_rows, 0.05, capacity) for capacity in range(most, 1, -1)),
+        (_THIN_LANE_EM if has_several_services else _ROOMY_LANE_EM, 1, 2, len(key), 0.5),
+        (_THIN_LANE_EM, least_duration_rows, 1, len(key), 0.4),
+        (MIN_LANE_EM, least_duration_rows, 1, 1, 0.1),
+        (MIN_LANE_EM, least_duration_rows, 1, least_key_rows, 0.05),
     ]
-    for least, action_rows, key_rows, gap, capacity in layouts:
-        fixed = len(charts) * (charts[0].lanes_top + action_rows * LINE_HEIGHT + gap) + key_rows * LINE_HEIGHT
-        lanes = sum(min(len(chart.nodes), capacity) for chart in charts)
-        lane_height = _DEFAULT_LANE_EM if height is None else (height - fixed) / lanes
-        if lane_height >= least:
+    for least, duration_rows, action_rows, key_rows, gap in layouts:
+        for chart in charts:
+            chart.duration_rows, chart.action_rows = duration_rows, action_rows
+        labels = len(charts) * (action_rows * LINE_HEIGHT + gap) + key_rows * LINE_HEIGHT
+        if height is None or _measure_lane(charts, height - labels) >= least:
             break
-    lane_height = min(max(lane_height, _MIN_LANE_EM), _MAX_LANE_EM)
+    else:
+        assert height is not None
+        notes = _reduce_blocks(charts, height - labels)
+        if notes:
+            labels += (1 - key_rows) * LINE_HEIGHT
+            key, key_rows = charts[0].wrap_key([*_reduce_blocks(charts, height - labels), *entries]), 1
+
+    lane_height = _THIN_LANE_EM if has_several_services else _DEFAULT_LANE_EM
+    if height is not None:
+        lane_height = min(max(_measure_lane(charts, height - labels), MIN_LANE_EM), _MAX_LANE_EM)
+    total = labels
     for chart in charts:
-        chart.nodes, chart.action_rows = chart.select_nodes(capacity), action_rows
-        chart.lane_height, chart.is_roomy = lane_height, lane_height >= _ROOMY_LANE_EM
-    return key[:key_rows], gap, max(height or 0, fixed + lanes * lane_height)
+        chart.lane_height, chart.is_roomy = lane_height, lane_height >= _ROOMY_LANE_EM and not has_several_services
+        total += chart.measure_strips() + count_lanes(chart.blocks) * lane_height
+    return key[:key_rows], gap, max(height or 0, total)
+
+
+def _measure_lane(charts: Sequence[_AlignedChart], room: float) -> float:
+    """Return the height of a lane if the blocks of both charts share `room`."""
+    lanes = sum(count_lanes(chart.blocks) for chart in charts)
+    return (room - sum(chart.measure_strips() for chart in charts)) / max(lanes, 1)
+
+
+def _reduce_blocks(charts: Sequence[_AlignedChart], room: float) -> list[KeyEntry]:
+    """Give each chart half of `room`, and return the notes about the services and fail counts that it loses."""
+    for chart in charts:
+        if chart.has_several_services:
+            chart.blocks = select_blocks(chart.all_blocks, room / 2, chart.selected)
+        else:
+            capacity = int((room / 2 - chart.measure_strips()) / MIN_LANE_EM)
+            chart.blocks = (select_lanes(chart.all_blocks[0], max(capacity, 2)),)
+    fullest = max(charts, key=lambda chart: count_failures(chart.all_blocks) - count_failures(chart.blocks))
+    return [note for note in fullest.list_omissions(fullest.blocks) if note.color]

@@ -15,11 +15,13 @@ from matplotlib.figure import Figure
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES
 from hasim.plotting._axes import DescribedFigure, create_figure, get_font_size, get_size, select_fonts
-from hasim.plotting.failcounts import Page, measure_names, plot_failcounts, plot_recent_failcounts
+from hasim.plotting._block_chart import measure_height, measure_names
+from hasim.plotting.failcounts import Page, build_recent_blocks, plot_failcounts, plot_recent_failcounts
 from hasim.plotting.placement import measure_graph, plot_placement
 from hasim.replay.replay import Replay
 from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.timeline_series import Moment, ResourceSelection
+from hasim.views.timeline_blocks import ServiceBlock, build_blocks
+from hasim.views.timeline_series import Moment
 
 _PADDING_EM, _TIMELINE_WIDTH_EM, _MIN_GRAPH_WIDTH_EM, _MAX_TIMELINE_HEIGHT_EM = 0.4, 38, 19.5, 60
 _NARROW_WIDTH_POINTS, _MIN_STACKED_HEIGHT_POINTS = 345, 225  # 460 and 300 CSS pixels
@@ -37,7 +39,7 @@ def plot_overview(
     title: str | None = None,
     lang: str | None = None,
     legend: bool = True,
-    resource: str | None = None,
+    resources: Sequence[str] | None = None,
 ) -> Figure:
     """Plot the placement graph and the timeline of the whole session. See `PlotAccessor.__call__`.
 
@@ -47,9 +49,10 @@ def plot_overview(
     check_name("language", lang, LANGUAGES, "en")  # Fail before a figure is created.
     ticks = get_font_size(mpl.rcParams["xtick.labelsize"]) + 9
     axis = ticks + get_font_size(mpl.rcParams["axes.labelsize"]) + 3
-    figure, (left, right), indent = _arrange(session, figure, (width, height), title, "", axis)
+    blocks = build_blocks(session.replay.timeline(), resources)
+    figure, (left, right), indent = _arrange(session, blocks, figure, (width, height), title, "", axis)
     plot_placement(build_cluster_view(session), ax=left, lang=lang, legend=legend)
-    plot_failcounts(session, ax=right, lang=lang, legend=legend, resource=resource, indent=indent)
+    plot_failcounts(session, ax=right, lang=lang, legend=legend, resources=resources, indent=indent)
     right.xaxis.set_label_coords(0.5, -ticks / get_size(right)[1])
     return figure
 
@@ -60,7 +63,7 @@ def plot_recent(
     size: tuple[float, float],
     lang: str,
     *,
-    selection: ResourceSelection | None = None,
+    selected: str = "",
     moments: Sequence[Moment] = (),
     only: str = "",
 ) -> list[Page]:
@@ -69,20 +72,22 @@ def plot_recent(
     `size` is in inches, and a height of 0 fits the cluster. With `moments`, the figure has the artists of all of them;
     see `hasim.plotting._marks`. `only` selects either "placement" or "failcounts".
     """
-    _, axes, indent = _arrange(session, figure, size, None, only, 0)
+    blocks = build_recent_blocks(session, selected)
+    _, axes, indent = _arrange(session, blocks, figure, size, None, only, 0)
     if only != "failcounts":
-        views, selected = [each.view for each in moments], selection.resource if selection else ""
+        views = [each.view for each in moments]
         plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=views, selected=selected)
     if only == "placement":
         return []
     controls = _CONTROLS_WIDTH_EM if moments and not only else 0
     return plot_recent_failcounts(
-        session, axes[-1], lang, indent, selection=selection, moments=moments, controls=controls
+        session, blocks, axes[-1], lang, indent, selected=selected, moments=moments, controls=controls
     )
 
 
 def _arrange(
     session: Replay,
+    blocks: Sequence[ServiceBlock],
     figure: Figure | None,
     size: tuple[float | None, float | None],
     title: str | None,
@@ -93,8 +98,10 @@ def _arrange(
     em, nodes, (width, height) = get_font_size(), tuple(session.world.machines), size
     header = get_font_size(mpl.rcParams["axes.titlesize"]) + float(mpl.rcParams["axes.titlepad"]) + 2
     graph_width, graph_height = measure_graph(build_cluster_view(session))
-    banner, padding, indent = 1.3 * header if title else 0, _PADDING_EM * em, measure_names(nodes)
-    timeline_height = min(11 + min(3.6 * len(nodes), 8 + 1.7 * len(nodes)), _MAX_TIMELINE_HEIGHT_EM) * em + 2 * axis
+    banner, padding, indent = 1.3 * header if title else 0, _PADDING_EM * em, measure_names(nodes, blocks)
+    timeline_height = measure_height(blocks) * em + 2 * axis
+    if not axis:  # The figure below a cell must not push the lesson away.
+        timeline_height = min(timeline_height, _MAX_TIMELINE_HEIGHT_EM * em)
     share = graph_width / (graph_width + _TIMELINE_WIDTH_EM) if not width else _GRAPH_SHARE
     width = 72 * width if width else (graph_width + _TIMELINE_WIDTH_EM) * em
     is_narrow = width < _NARROW_WIDTH_POINTS

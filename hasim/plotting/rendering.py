@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from hasim.plotting.comparison import ComparisonLike
     from hasim.plotting.failcounts import Page
     from hasim.replay.replay import Replay
-    from hasim.views.timeline_series import Moment, ResourceSelection
+    from hasim.views.timeline_series import Moment
 
 CSS_DPI: Final = 96
 RENDER_LOCK: Final = RLock()
@@ -47,11 +47,13 @@ class PhaseDetails(TypedDict):
 
 
 class OutageDetails(TypedDict):
-    """An outage that began at `start` seconds, and lies between the positions `left` and `right` from 0 to 1."""
+    """An outage that began at `start` seconds, with its edges as fractions of the `TimeAxis` from the top left."""
 
     start: float
     left: float
     right: float
+    top: float
+    bottom: float
     title: str
     trigger: str
     responses: str
@@ -72,7 +74,6 @@ class TimeAxis(TypedDict):
     right: float
     top: float
     bottom: float
-    strip_bottom: float
     outages: list[OutageDetails]
 
 
@@ -151,7 +152,6 @@ def _locate_time_axis(figure: Figure, page: Page) -> TimeAxis:
         "right": right,
         "top": 1 - top + page.top * (top - bottom),
         "bottom": 1 - top + page.bottom * (top - bottom),
-        "strip_bottom": 1 - top + page.strip_bottom * (top - bottom),
         "outages": page.outages,
     }
 
@@ -164,7 +164,7 @@ def render_moments(
     *,
     lang: str,
     only: str = "",
-    selection: ResourceSelection | None = None,
+    selected: str = "",
 ) -> tuple[str, str, list[TimeAxis]]:
     """Return an inline SVG element of `size` CSS pixels, the alternative text of its result, and its time axes.
 
@@ -181,7 +181,7 @@ def render_moments(
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
         inches, key = (size[0] / CSS_DPI, size[1] / CSS_DPI), (palette, lang, only)
         figure = _LAST_FIGURE.pop(key, blank)
-        pages = plot_recent(session, figure, inches, lang, selection=selection, moments=moments, only=only)
+        pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only)
         figure.set_frameon(False)
         svg = render_svg(figure)
         _LAST_FIGURE.clear()
@@ -232,14 +232,14 @@ def render_overview(
     palette: Palette = LIGHT,
     pixel_ratio: float = 2,
     file_format: str = "png",
-    selection: ResourceSelection | None = None,
+    selected: str = "",
 ) -> RenderedPlot:
     """Render the placement and the recent fail counts at `size` CSS pixels, or compactly for a cell's output."""
     with open_figure(palette=palette) as figure:
         from hasim.plotting.overview import plot_recent
 
         width, height = (pixels / CSS_DPI for pixels in size or (CELL_WIDTH_PIXELS, 0))
-        plot_recent(session, figure, (width, height), lang, selection=selection)
+        plot_recent(session, figure, (width, height), lang, selected=selected)
         return encode_figure(figure, file_format, pixel_ratio, compact=size is None)
 
 

@@ -1,6 +1,6 @@
 """Alternative text for the placement plot and the time plots."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 from math import inf
 from typing import Final
@@ -11,22 +11,18 @@ from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
-from hasim.views.labels import abbreviate_list, format_fail_count
+from hasim.views.labels import format_fail_count
 from hasim.views.states import NODE_STATES, RESOURCE_STATES
+from hasim.views.timeline_blocks import Lane, ServiceBlock, build_blocks, crop_actions
 from hasim.views.timeline_series import (
     ClientSeries,
-    NodeSeries,
-    ResourceSeries,
     build_client_series,
     build_placement_series,
-    build_resource_series,
-    choose_resource,
     format_action,
     format_outage,
     format_reason,
     format_service,
     format_threshold,
-    list_failed,
 )
 
 _MAX_DESCRIBED: Final = 8
@@ -133,35 +129,39 @@ def describe_client_result(result: str, lang: str) -> str:
     return format_list([translate(f"client.{word}", lang) for word in result.split(", ")], lang)
 
 
-def describe_failcounts(timeline: Timeline, lang: str, series: ResourceSeries | None = None) -> str:
-    """Return the alternative text of the timeline, which shows `series` or else the default resource."""
-    series = series or build_resource_series(timeline, choose_resource(timeline))
-    resource = series.resource
+def describe_failcounts(timeline: Timeline, lang: str, blocks: Sequence[ServiceBlock] = (), start: float = -inf) -> str:
+    """Return the alternative text of the timeline from `start` seconds, with `blocks` or else the default ones."""
+    blocks = [block.crop(start, timeline.end) for block in blocks or build_blocks(timeline)]
     clauses = []
-    actions = [_describe_action(action, lang) for action in series.actions]
+    actions = [_describe_action(action, lang) for action in crop_actions(timeline.actions, start, timeline.end)]
     if actions:
         clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
-    if resource:
-        clauses.append(translate("plot.alt.placement", lang, resource=resource, steps=_describe_roles(series, lang)))
-        # The nodes with failures come first, so that they survive the truncation.
-        nodes = sorted(series.nodes, key=lambda node: not any(node.fail_count.values))
-        clauses += _truncate([_describe_counts(resource, node, lang) for node in nodes], lang)
-        clauses.append(format_threshold(series.threshold.current, lang))
-
-    not_always_online = [node for node in series.nodes if node.state.values != ["online"]]
-    clauses += _truncate([_describe_states(node, lang) for node in not_always_online], lang)
-    clauses += _describe_outages(series.client, timeline.start, lang)
-
-    other_failed = [name for name in list_failed(timeline) if name != resource]
-    if other_failed:
-        names = abbreviate_list(other_failed, _MAX_DESCRIBED, lang)
-        clauses.append(translate("plot.other_failures", lang, names=names))
+    for block in blocks[:_MAX_DESCRIBED]:
+        clauses += _describe_lanes(block, lang)
+        clauses += _describe_outages(block.client, timeline.start, lang)
+    if omitted := blocks[_MAX_DESCRIBED:]:
+        clauses.append(translate("plot.more_services", lang, number=len(omitted)))
+    lanes = {lane.node: lane for block in blocks for lane in block.lanes}
+    not_always_online = [lane for lane in lanes.values() if lane.state.values != ["online"]]
+    clauses += _truncate([_describe_states(lane, lang) for lane in not_always_online], lang)
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
 
 
-def _describe_states(node: NodeSeries, lang: str) -> str:
-    states = [NODE_STATES[state].format_word(lang) for state in node.state.values]
-    return f"{node.name}: {_join_steps(states)}"
+def _describe_lanes(block: ServiceBlock, lang: str) -> Iterator[str]:
+    """Yield the clauses about the placement, the fail counts and the threshold of a service."""
+    own_lanes = [lane for lane in block.lanes if lane.resource == block.primitive]
+    if not block.primitive or not own_lanes:
+        return
+    yield translate("plot.alt.placement", lang, resource=block.primitive, steps=_describe_roles(own_lanes, lang))
+    # The lanes with failures come first, so that they survive the truncation.
+    lanes = sorted(block.lanes, key=lambda lane: not lane.has_failed)
+    yield from _truncate([_describe_counts(lane, lang) for lane in lanes], lang)
+    yield format_threshold(own_lanes[0].threshold.current, lang)
+
+
+def _describe_states(lane: Lane, lang: str) -> str:
+    states = [NODE_STATES[state].format_word(lang) for state in lane.state.values]
+    return f"{lane.node}: {_join_steps(states)}"
 
 
 def _describe_action(action: HistoryAction, lang: str) -> str:
@@ -169,25 +169,30 @@ def _describe_action(action: HistoryAction, lang: str) -> str:
     return translate("plot.alt.skipped", lang, action=text) if action.is_skipped else text
 
 
-def _describe_counts(resource: str, node: NodeSeries, lang: str) -> str:
-    steps = _join_steps([format_fail_count(count) for count in node.fail_count.values])
-    return translate("plot.alt.fail_count", lang, resource=resource, node=node.name, steps=steps)
+def _describe_counts(lane: Lane, lang: str) -> str:
+    steps = []
+    for time, count in lane.fail_count.changes:
+        text = format_fail_count(count)
+        if time in lane.expiries:
+            text += f" ({translate('plot.expired', lang)})"
+        steps.append(text)
+    return translate("plot.alt.fail_count", lang, resource=lane.resource, node=lane.node, steps=_join_steps(steps))
 
 
-def _describe_roles(series: ResourceSeries, lang: str) -> str:
+def _describe_roles(lanes: Sequence[Lane], lang: str) -> str:
     """Return the sequence of a resource's placements, as in "node1 → stopped → node2"."""
 
     def describe_placement_at(time: float) -> str:
         names = []
-        for node in series.nodes:
-            role = node.role.get(time)
+        for lane in lanes:
+            role = lane.role.get(time)
             if role in ("promoted", "overpromoted"):
-                names.append(translate("plot.history.promoted", lang, nodes=node.name))
+                names.append(translate("plot.history.promoted", lang, nodes=lane.node))
             elif role not in ("", "workers"):  # Leftover child processes do not count as running.
-                names.append(node.name)
+                names.append(lane.node)
         return format_list(names, lang) or RESOURCE_STATES["stopped"].format_word(lang)
 
-    change_times = {time for node in series.nodes for time, _ in node.role.changes[1:]}
+    change_times = {time for lane in lanes for time in lane.role.times}
     placements = [describe_placement_at(time) for time in [-inf, *sorted(change_times)]]
     without_repeats = [text for text, _ in groupby(placements)]
     return _join_steps(without_repeats)

@@ -24,7 +24,7 @@ from hasim.views.differences import (
     list_differences,
     summarize_resources,
 )
-from hasim.views.timeline_series import ResourceSelection, choose_resource, format_action
+from hasim.views.timeline_series import choose_resource, format_action
 
 _MAX_COMMAND_CHARACTERS: Final = 60
 ENFORCE_QUORUM: Final = SettingChange("no_quorum_policy", "stop")
@@ -123,14 +123,14 @@ class ComparisonWriter:
         """Return the primitive that the question is most likely about.
 
         The first change that points to one decides: it names a resource, or it is a setting about failures, which
-        points to the last primitive with clients that failed. Otherwise, it is the one that the timeline follows,
+        points to the last primitive with clients that failed. Otherwise, it is the one that changed last,
         unless only others were ever down.
         """
         failures = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
         failed: list[str] = [name for name in failures if name in self._with_clients]
         for change in self._builder.changes:
             if change.resource:
-                return choose_resource(self._first, ResourceSelection(change.resource))
+                return choose_resource(self._first, change.resource)
             if change.name in reasons.FAILURE_SETTINGS and failed:
                 return failed[-1]
         followed = choose_resource(self._first)

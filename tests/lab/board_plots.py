@@ -10,5 +10,5 @@ def check_first_failover_is_plotted(page: Any) -> None:
     for _ in range(3):
         page.wait_for_selector("[data-hasim-playing='false']")
         browser.click(page, ".hasim-action-kill", skip=True)
-    for gid in ("running:httpd@node2", "current-role:node2=running"):  # The placement graph and the timeline.
+    for gid in ("running:httpd@node2", "current-role:httpd@node2=running"):  # The placement graph and the timeline.
         page.wait_for_selector(f"{browser.PLOT} [data-gid='{gid}']:visible")

@@ -65,16 +65,25 @@ def read_labels(svg: Element, index: int, prefix: str) -> dict[str, list[str]]:
 def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
     title = next(text for text in svg.itertext() if re.match(r"Fail count|フェイル|Timeline|タイム", text))
     states = expand_lanes(read_labels(svg, index, "current-state:"))
+    names = read_labels(svg, index, "name")[""]
     for node in view.nodes if is_resting else ():
+        if ": " not in title and node.name not in names:  # Several services have no lanes for idle nodes.
+            continue
         expected = "inquorate" if node.quorate is False else node.state
         if expected not in LANE_STATES.get(states.get(node.name, "online"), [states.get(node.name)]):
             yield f"the lane of {node.name} is {states.get(node.name)}, not {expected}"
+    for resource in view.resources:
+        for node, (text,) in read_labels(svg, index, f"current-count:{resource.id}@").items():
+            count = re.split("[ /]", text.split(": ")[-1])[0].replace("∞", "INFINITY")
+            if count != format_fail_count(resource.fail_counts.get(node, 0)):
+                yield f"the lane of {resource.id} on {node} shows {text}, the diagram {resource.fail_counts}"
     for resource in (each for each in view.resources if title.endswith(f": {each.id}")):
-        roles = dict(name.split("=") for name in read_labels(svg, index, "current-role:"))
+        roles = dict(name.split("=") for name in read_labels(svg, index, f"current-role:{resource.id}@"))
         if {node for node, role in roles.items() if role != "workers"} != set(resource.running):
             yield f"the lanes show {roles}, the diagram {resource.running}"
         counts = {
-            node: re.split("[ /]", text)[0] for node, (text,) in read_labels(svg, index, "current-count:").items()
+            node: re.split("[ /]", text)[0]
+            for node, (text,) in read_labels(svg, index, f"current-count:{resource.id}@").items()
         }
         if not counts and not resource.fail_counts:  # Rows of zeros may be left out.
             continue

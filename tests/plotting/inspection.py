@@ -70,13 +70,17 @@ def find_omissions(ax: Axes, session: Session, lang: str) -> Iterator[str]:
             label = styles[value].format_word(lang)
             if label not in key and words.count(label) < (values.count(value) if kind == "state" else 1):
                 yield f"the {kind} {value} has no label"
-    if gids.count("duration") != shapes.count("client:down"):
-        yield "an outage has no duration"
     if "status" not in gids:
         yield "the client has no label"
     if session.replay.timeline().actions and "last-action" not in gids:
         yield "the last action has no label"
+    if any(gid.startswith("select:") for gid in gids):  # Several services have totals, and fewer lanes.
+        if gids.count("status") != sum(gid.startswith("current-client:") for gid in shapes):
+            yield "a service has no total"
+        return
+    if gids.count("duration") != shapes.count("client:down"):
+        yield "an outage has no duration"
     counts = {gid for gid in gids if gid.startswith("current-count:")}
     has_counts = counts or "threshold" in gids or any(gid.startswith("failcount:") for gid in shapes)
-    if has_counts and ("threshold" not in gids or len(counts) != len(session.world.machines)):
+    if has_counts and ("threshold" not in gids or len(counts) < len(session.world.machines)):
         yield "the threshold or a current fail count is missing"

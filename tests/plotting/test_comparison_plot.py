@@ -56,7 +56,7 @@ order address-first Mandatory: vip httpd
     assert comparison.resource == "httpd"
     plotted = {text.get_text() for text in ax.texts if text.get_gid() == "duration"}
     runs = comparison.original, comparison.alternative
-    assert plotted == {format_duration(seconds, "en") for each in runs for seconds in each.downtime("httpd")["seconds"]}
+    assert plotted == {format_duration(seconds, "en") for each in runs for seconds in each.downtime()["seconds"]}
 
 
 def test_command_with_lone_surrogate_can_be_plotted() -> None:

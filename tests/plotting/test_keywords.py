@@ -41,14 +41,12 @@ def test_resource_filter_expands_group(kind: str) -> None:
 
 
 @pytest.mark.slow
-def test_timeline_follows_given_resource_and_names_other_failures() -> None:
+def test_timeline_shows_only_given_resources() -> None:
     plot = get_sample_session("failover").plot
     ax = plot.failcounts(resource="vip")
     assert read_current(ax, "count") == {}
-    assert "other failures: httpd" in read_texts(ax.figure)
     assert read_current(plot(resource="web").axes[-1], "count") == {"node1": "3"}
-    with pytest.raises(TypeError, match="one resource"):
-        plot.failcounts(resource=["vip", "ping"])
+    assert {"web", "ping"} <= set(read_texts(plot.failcounts(resource=["vip", "ping"]).figure))
 
 
 def test_invalid_keyword_leaves_no_figure() -> None:

@@ -20,7 +20,8 @@ from hasim.replay.history.timeline import Timeline
 from hasim.simulator.stack.faults.injection import FAULTS
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
-from hasim.views.timeline_series import RECENT_ACTIONS, Moment
+from hasim.views.timeline_blocks import RECENT_ACTIONS
+from hasim.views.timeline_series import Moment
 from tests.plotting.inspection import find_defects, find_omissions, read_texts
 from tests.support.input_strategies import start_session
 from tests.support.plot_oracle import assert_plots_match, read_current
@@ -101,7 +102,7 @@ def test_site_without_page_shows_reason_and_moves() -> None:
     ax = plot_board(session)
     assert read_labels(ax, "reason") == ["error page"]
     assert read_current(ax, "role") == {"node2": "running"}
-    assert len(read_extents(ax, "role:node1=running")) == 1
+    assert len(read_extents(ax, "role:httpd@node1=running")) == 1
 
 
 @pytest.mark.slow

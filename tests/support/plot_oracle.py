@@ -15,21 +15,30 @@ from hasim import Session
 from hasim.lab import kernel
 from hasim.simulator.stack import Simulation
 from hasim.simulator.tools.runtime.shell_runner import run_line
+from hasim.views.timeline_blocks import build_blocks
 
 
 def expand_lanes(names: Iterable[str]) -> dict[str, str]:
-    """Return the value of each node, given the ends of gids such as "node1,node2=inquorate"."""
-    pairs = (name.split("=") for name in names)
+    """Return the value of each node, given the ends of gids such as "node1,node2=inquorate" or "db@node1=running"."""
+    pairs = (name.rpartition("@")[2].split("=") for name in names)
     return {node: value for nodes, value in pairs for node in nodes.split(",")}
 
 
 def read_current(ax: Axes, kind: str) -> dict[str, str]:
-    """Return the current "count", "role" or "state" of each lane of the timeline, omitting those that have none."""
+    """Return the current "count", "role" or "state" of each node in the timeline of one resource."""
+    return expand_lanes(f"{lane}={value}" for lane, value in read_lanes(ax, kind).items())
+
+
+def read_lanes(ax: Axes, kind: str) -> dict[str, str]:
+    """Return the current "count" or "role" by "RESOURCE@NODE", omitting the lanes that have none."""
     marks = [(str(artist.get_gid()).partition(":"), artist) for artist in ax.get_children()]
     found = {name: artist for (prefix, _, name), artist in marks if prefix == f"current-{kind}"}
     if kind != "count":
-        return expand_lanes(found)
-    counts = {node: re.split("[ /]", text.get_text())[0].replace("∞", "INFINITY") for node, text in found.items()}
+        return dict(name.split("=") for name in found)
+    counts = {
+        node: re.split("[ /]", text.get_text().split(": ")[-1])[0].replace("∞", "INFINITY")
+        for node, text in found.items()
+    }
     return {node: count for node, count in counts.items() if count != "0"}
 
 
@@ -55,22 +64,13 @@ def assert_plots_match(session: Session) -> None:
     """Check the placement, history and fail-count plots of the current state."""
     figure, expected = Figure(figsize=(24, 24)), query_failcounts(session)
     placement, history, timeline = figure.subplots(3)
-    followed = session.plot.failcounts(timeline, lang="en").get_title().partition(": ")[2]
-    others = {key.partition("@")[0] for key in expected} - {followed}
-    assert any(str(text.get_gid()).startswith("select:") for text in timeline.texts) == bool(
-        others & {*session.running()}
-    )
-    axes = {name: session.plot.failcounts(figure.add_subplot(), resource=name) for name in others} | {
-        followed: timeline
-    }
-    plotted = {
-        f"{name}@{node}": count for name, ax in axes.items() for node, count in read_current(ax, "count").items()
-    }
+    plotted = read_lanes(session.plot.failcounts(timeline, lang="en"), "count")
     assert plotted == expected, (plotted, expected, session.dumps()[-1500:])
-    lanes = [node for node, role in read_current(timeline, "role").items() if role != "workers"]
-    assert sorted(lanes) == session.running().get(followed, []), session.dumps()[-1500:]
-
     running = {f"{resource}@{node}" for resource, nodes in session.running().items() for node in nodes}
+    lanes = {lane for lane, role in read_lanes(timeline, "role").items() if role != "workers"}
+    shown = {block.primitive for block in build_blocks(session.replay.timeline())}
+    assert {each for each in running if each.partition("@")[0] in shown} <= lanes <= running, session.dumps()[-1500:]
+
     gids = [str(artist.get_gid()) for artist in session.plot.placement(placement).get_children()]
     boxes = {each for gid in gids if gid.startswith("running:") for each in gid.removeprefix("running:").split(",")}
     assert boxes == running, (boxes, running, session.dumps()[-1500:])

@@ -14,7 +14,7 @@ from hasim.session import Session
 from hasim.views.animation import build_headline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import serialize_view
-from hasim.views.timeline_series import build_client_series, build_resource_series
+from hasim.views.timeline_series import build_client_series, build_roles
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import CUT, create_session, list_states
 
@@ -130,7 +130,7 @@ def test_fence_device_in_both_partitions_is_no_duplicate() -> None:
     animate(session, *CUT)
     timeline = session.replay.timeline()
     assert {row.node for row in timeline.placement if row.resource == "switch"} == {"node1", "node2"}
-    roles = {role for node in build_resource_series(timeline, "switch").nodes for _, role in node.role.changes}
+    roles = {role for node in timeline.nodes for role in build_roles(timeline, "switch", node).values}
     assert roles == {"", "running"}
     assert not timeline.list_duplications("switch")
 

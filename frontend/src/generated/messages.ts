@@ -287,6 +287,8 @@ export interface OutageDetails {
   start: number;
   left: number;
   right: number;
+  top: number;
+  bottom: number;
   title: string;
   trigger: string;
   responses: string;
@@ -513,7 +515,6 @@ export interface TimeAxis {
   right: number;
   top: number;
   bottom: number;
-  strip_bottom: number;
   outages: OutageDetails[];
 }
 

@@ -37,6 +37,7 @@ export function createOutageLayer(hint: string, signal: AbortSignal) {
   }
 
   function createOutageButton(axis: TimeAxis, outage: OutageDetails): HTMLButtonElement {
+    const height = axis.bottom - axis.top;
     const button = createButton("hasim-outage", "", () => {
       const wasOpen = button.ariaExpanded === "true";
       close();
@@ -44,14 +45,20 @@ export function createOutageLayer(hint: string, signal: AbortSignal) {
       button.ariaExpanded = "true";
       card.hidden = false;
       card.replaceChildren(...listCardParts(outage));
+      // The card opens above a strip if there is no room below it.
+      const cardHeight = card.offsetHeight / element.offsetHeight;
+      const below = axis.top + height * outage.bottom;
+      const above = axis.top + height * outage.top - cardHeight;
+      const top = below + cardHeight > 1 && above >= 0 ? above : Math.min(below, Math.max(0, 1 - cardHeight));
+      Object.assign(card.style, { top: toPercent(top), right: toPercent(1 - axis.right) });
     });
     const width = axis.right - axis.left;
     Object.assign(button, { title: hint, ariaLabel: outage.title, ariaExpanded: "false" });
     Object.assign(button.style, {
       left: toPercent(axis.left + (width * (outage.left + outage.right)) / 2),
       width: toPercent(width * (outage.right - outage.left)),
-      top: toPercent(axis.top),
-      height: toPercent(axis.strip_bottom - axis.top),
+      top: toPercent(axis.top + height * outage.top),
+      height: toPercent(height * (outage.bottom - outage.top)),
     });
     return button;
   }
@@ -63,16 +70,15 @@ export function createOutageLayer(hint: string, signal: AbortSignal) {
       shownAxis = axis;
       buttons = axis?.outages.map((outage) => createOutageButton(axis, outage)) ?? [];
       element.replaceChildren(...buttons, card);
-      if (axis) Object.assign(card.style, { top: toPercent(axis.strip_bottom), right: toPercent(1 - axis.right) });
     }
     for (const [index, outage] of axis?.outages.entries() ?? []) buttons[index].hidden = outage.start > seconds;
   }
 
   /** Open the outage that a label at this position of the window belongs to. */
-  function openNearest(clientX: number) {
+  function openNearest(clientX: number, clientY: number) {
     const measure = (button: HTMLElement) => {
-      const { left, right } = button.getBoundingClientRect();
-      return Math.max(left - clientX, clientX - right);
+      const { left, right, top } = button.getBoundingClientRect();
+      return Math.max(0, left - clientX, clientX - right) + Math.abs(top - clientY);
     };
     const [nearest] = buttons.filter((button) => !button.hidden).sort((one, other) => measure(one) - measure(other));
     nearest?.focus();

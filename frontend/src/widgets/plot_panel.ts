@@ -151,10 +151,10 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   }
 
   /** Follow a link to another page of the timeline or to an outage, or select the resource that was clicked. */
-  function followLink({ target, clientX }: MouseEvent) {
+  function followLink({ target, clientX, clientY }: MouseEvent) {
     const gid = (target as Element).closest<SVGElement>("[data-gid]")?.dataset.gid ?? "";
     const [, kind, value] = gid.match(/^(seek|select|resource):(.+)/) ?? [];
-    if (gid === "duration" || gid === "reason") outages.openNearest(clientX);
+    if (gid === "duration" || gid === "reason") outages.openNearest(clientX, clientY);
     else if (kind === "seek") seekTime(Number(value));
     else if (kind) model.send({ select: value });
   }

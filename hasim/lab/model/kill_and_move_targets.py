@@ -71,7 +71,7 @@ def choose_move_target(session: Session, resource: str) -> str:
 def choose_resource(session: Session, selected: str) -> str | None:
     """Return the resource to select after the list has changed, choosing a fence device only as a last resort."""
     options, resources = list_movable(session), read_resources(session.world)
-    if options and not selected and session.history:  # Start with the resource that the timeline shows.
+    if options and not selected and session.history:
         selected = timeline_series.choose_resource(session.replay.timeline())
     devices = {name for name, resource in resources.items() if all(leaf.is_fence_device for leaf in resource.leaves())}
     candidates = [name for name in (selected, *list_killable(session, *session.nodes), *options) if name in options]

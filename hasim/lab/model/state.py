@@ -12,7 +12,6 @@ from hasim.lab.model.branches import BranchError, BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.session import Session, VerbError
-from hasim.views.timeline_series import ResourceSelection
 
 CAPTION = "#caption"
 """The value of `explained` that stands for the caption. It is not a valid name."""
@@ -68,7 +67,7 @@ class ObservableBoardState(HasTraits):
     """The resource whose scores the diagram shows, or ""."""
     selected = Unicode()
     """The resource that the toolbar acts on, or ""."""
-    followed = Instance(ResourceSelection, allow_none=True)
+    followed = Unicode()
     """The resource that the user last selected, which the timeline follows until an action concerns another one."""
     explained = Unicode()
     """The resource or node that is explained instead of the selected resource, `CAPTION`, or ""."""
@@ -145,14 +144,12 @@ class ObservableBoardState(HasTraits):
         if self.is_stale and not (keep_panel or self.is_ticking or self.terminal_open):
             self.panel = ""
         self._shown_world = self.session.world
-        if self.followed and self.followed.time > self.session.time:  # The time has gone back.
-            self.followed = self.followed._replace(time=self.session.time)
         self.nodes = self.session.nodes
         self.revision += 1
 
     def select(self, resource: str) -> None:
         """Select a resource for the toolbar and the timeline, at the user's request."""
-        self.selected, self.followed = resource, ResourceSelection(resource, self.session.time)
+        self.selected = self.followed = resource
 
     def close_what_if(self) -> None:
         """Close the What if panel if it is open. Its changes are kept."""

@@ -64,7 +64,7 @@ class MorePlotsPanel:
         if kind == "overview":
             followed = self._controller.followed
             return render_overview(
-                session, self._lang, OVERVIEW_SIZE_PIXELS, file_format=file_format, selection=followed
+                session, self._lang, OVERVIEW_SIZE_PIXELS, file_format=file_format, selected=followed
             )
         args = (number,) if kind == "transition" and number != _LATEST_TRANSITION else ()
         return render_plot(kind, session, *args, lang=self._lang, file_format=file_format)

@@ -106,7 +106,7 @@ class PlotsPanel(ObservingView):
                     (request["width"], request["height"]),
                     DARK if request["dark"] else LIGHT,
                     lang=lang,
-                    selection=self._controller.followed,
+                    selected=self._controller.followed,
                     only=request["only"],
                 )
             except Exception as error:  # Otherwise the plots would stay grayed out without an explanation.

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import chain, groupby
+from itertools import chain, groupby, pairwise
 from typing import Final, NamedTuple, TypeVar
 
 from hasim.replay.history.actions import HistoryAction, WaitInterval, describe_action, find_action_steps, list_waits
@@ -142,6 +142,8 @@ class Timeline:
         The current configuration.
     is_partial : bool
         Whether the session began before `start`.
+    earlier_downtime : mapping of str to float
+        The seconds for which each resource was down before `start`.
     origin : float
         The start of the session in epoch seconds.
     timezone : str
@@ -171,6 +173,7 @@ class Timeline:
     spans: Mapping[str, tuple[ServiceSpan, ...]] = field(default_factory=dict)
     configuration: SampledConfiguration = field(default_factory=SampledConfiguration)
     is_partial: bool = False
+    earlier_downtime: Mapping[str, float] = field(default_factory=dict)
     origin: float = 0
     timezone: str = "UTC"
 
@@ -286,6 +289,8 @@ class _StepTrace(NamedTuple):
     started: frozenset[str]
     fail_counts: Sequence[FailCountChange] = ()
     fencings: Sequence[FenceEvent] = ()
+    earlier_downtime: Mapping[str, float] = {}
+    """The seconds for which each resource was down before the first sample."""
     action: HistoryAction | None = None
     waits: Sequence[WaitInterval] = ()
     described: Step | None = None
@@ -364,15 +369,17 @@ class TimelineBuilder:
     def _trace(self, before: World, step: Step, earlier: _StepTrace) -> _StepTrace:
         """Return the trace of a step, without its action. `earlier` is that of the previous step."""
         samples, _ = self._sampler.sample_step(before, step)
-        # Add the resources that started during the previous step.
-        started = earlier.started
-        for sample in earlier.samples:
+        # Add the resources that started during the previous step, and their downtime.
+        started, downtime = earlier.started, dict(earlier.earlier_downtime)
+        for sample, following in pairwise([*earlier.samples, samples[0]]):
             if new := _list_started(sample) - started:
                 started |= new
+            for name in started.intersection(sample.down):
+                downtime[name] = downtime.get(name, 0) + following.time - sample.time
         fail_counts = list(_diff_fail_counts(earlier.samples[-1], samples, step))
         successes = (record for record in step.records if isinstance(record, FenceSuccessRecord))
         fencings = [FenceEvent(record.time / 1000, record.target) for record in successes]
-        return _StepTrace(step, samples, started, fail_counts, fencings)
+        return _StepTrace(step, samples, started, fail_counts, fencings, downtime)
 
 
 def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
@@ -434,6 +441,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         spans={name: find_service_spans(samples, name, world.time) for name in (WEBSITE, *ranked)},
         configuration=latest,
         is_partial=traces[0].step is not None,
+        earlier_downtime=traces[0].earlier_downtime,
         origin=world.start,
         timezone=world.timezone,
     )

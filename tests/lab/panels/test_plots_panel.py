@@ -57,21 +57,15 @@ def read_followed(board: Board) -> str:
 
 
 @pytest.mark.slow
-def test_timeline_follows_last_action_unless_another_resource_is_selected(board: Board) -> None:
+def test_timeline_adds_selected_member_to_failed_one(board: Board) -> None:
     assert read_followed(board) == "httpd"
     board.kill("vip")
     assert read_followed(board) == "vip"
     version = board.view.plots.widget.version
-    board.view.open_menu("resource:ping@node1")
+    board.view.open_menu("resource:httpd@node1")
     assert board.view.plots.widget.version > version
-    board.controller.wait(60)
-    assert read_followed(board) == "ping"
-    assert "other failures: vip" in request_plot(board)["svg"]
-    board.undo()
-    board.undo()
-    assert read_followed(board) == "ping"
-    board.kill("httpd")
-    assert read_followed(board) == "httpd"
+    assert read_followed(board) == "web"
+    assert "vip: 1 of 3" in request_plot(board)["svg"]
 
 
 @pytest.mark.slow

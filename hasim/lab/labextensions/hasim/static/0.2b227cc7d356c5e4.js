@@ -761,7 +761,7 @@
 .hasim-plot[aria-busy="true"] .hasim-plot-image { opacity: .3; }
 .hasim-plot-image [data-gid="label"] { pointer-events: none; } /* A click on a name reaches its box. */
 .hasim-plot-image :is([data-gid^="seek:"], [data-gid^="select:"], [data-gid^="resource:"]) { cursor: pointer; }
-.hasim-plot-image :is([data-gid^="seek:"], [data-gid^="select:"]) text { text-decoration: underline; }
+.hasim-plot-image [data-gid^="seek:"] text { text-decoration: underline; }
 .hasim-scrubber { position: absolute; cursor: ew-resize; touch-action: pan-y; }
 .hasim-plots :focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: -1px; }
 

@@ -1,0 +1,423 @@
+"""The layout of the timeline: the key, a block for each service, and the actions.
+
+Lengths are multiples of the font size, and y points down.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from functools import cached_property
+from math import inf
+from typing import Final, NamedTuple
+
+from matplotlib.axes import Axes
+
+from hasim.core.cib import INFINITY
+from hasim.i18n import translate
+from hasim.i18n.display import format_duration
+from hasim.plotting._axes import (
+    SMALL_FONT_SCALE,
+    measure_text,
+    shorten_names,
+)
+from hasim.plotting._block_selection import (
+    MIN_LANE_EM,
+    MIN_STRIP_EM,
+    count_failures,
+    count_lanes,
+    select_blocks,
+    select_lanes,
+)
+from hasim.plotting._lanes import LANE_GAP_EM, LaneChart
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene
+from hasim.plotting._outage_details import list_outage_details
+from hasim.plotting._time_axis import (
+    MAX_NAME_EM,
+    MAX_PRESENT_EM,
+    NAME_GAP_EM,
+    SKIPPED_SIGN,
+    STRIP_HEIGHT_EM,
+    KeyEntry,
+    measure_label,
+    shorten_node_names,
+)
+from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, compress_time
+from hasim.plotting.rendering import OutageDetails
+from hasim.replay.history.actions import HistoryAction
+from hasim.replay.history.timeline import WEBSITE, Timeline, WaitInterval
+from hasim.views.cluster import ClusterView
+from hasim.views.states import SERVICE_STATES
+from hasim.views.timeline_blocks import RECENT_ACTIONS, ServiceBlock, crop_actions
+from hasim.views.timeline_series import (
+    Moment,
+    find_latest_outage,
+)
+
+_THIN_LANE_EM, _ROOMY_LANE_EM, _MAX_LANE_EM = 1.7, 3.0, 5.2
+_THIN_STRIP_EM, _STRIP_GAP_EM = 1.2, 0.1
+_MIN_PRESENT_EM: Final = 6
+_BOLD_SCALE: Final = 1.15 * SMALL_FONT_SCALE
+_MIN_CLOCK_WIDTH_EM: Final = 24
+"""A narrower timeline omits the clock, so that more actions fit."""
+
+
+class ChartState(NamedTuple):
+    """The part of the history that is visible at one moment."""
+
+    blocks: tuple[ServiceBlock, ...]
+    actions: tuple[HistoryAction, ...]
+    waits: tuple[WaitInterval, ...]
+
+    def list_changes(self) -> list[float]:
+        """Return the sorted times at which a strip or a lane changes."""
+        return sorted({time for block in self.blocks for time in block.list_changes()})
+
+    def list_times(self) -> list[float]:
+        """Return the sorted times at which anything is drawn."""
+        times = {*self.list_changes(), *(action.time for action in self.actions)}
+        return sorted(times.union(*self.waits))
+
+
+class _BlockHeights(NamedTuple):
+    """The top and bottom of a block's strip, and those of its lanes."""
+
+    top: float
+    strip_bottom: float
+    lanes_top: float
+    bottom: float
+
+
+def measure_names(nodes: Sequence[str], blocks: Sequence[ServiceBlock]) -> float:
+    """Return the width of the column of names."""
+    widths = [3, *map(measure_label, shorten_node_names(nodes).values())]
+    if len(blocks) > 1:
+        widths += [min(measure_text(block.name, _BOLD_SCALE), MAX_NAME_EM) for block in blocks]
+    return max(widths) + NAME_GAP_EM + 0.05
+
+
+def measure_height(blocks: Sequence[ServiceBlock]) -> float:
+    """Return a height at which nothing is left out."""
+    lanes = count_lanes(blocks)
+    more_strips = (len(blocks) - 1) * (MIN_STRIP_EM + LINE_HEIGHT)
+    return 11 + more_strips + min(3.6 * lanes, 8 + _THIN_LANE_EM * lanes)
+
+
+class BlockChart(LaneChart):
+    """The timeline of `all_blocks`, of which `blocks` fit. The block of `selected` is the last to lose details.
+
+    `arrange_rows` sets the heights that the moments of one page share.
+    """
+
+    def __init__(
+        self,
+        ax: Axes,
+        timeline: Timeline,
+        lang: str,
+        indent: float | None,
+        blocks: tuple[ServiceBlock, ...],
+        *,
+        selected: str = "",
+        legend: bool = True,
+    ) -> None:
+        super().__init__(ax, timeline, lang, indent)
+        self.all_blocks, self.actions, self.selected, self.legend = blocks, timeline.actions, selected, legend
+        self.has_several_services = len(blocks) > 1
+        self.has_counts = any(block.needs_fail_counts for block in blocks)
+        self.key_rows = self.duration_rows = self.action_rows = 0
+        name_width = indent - NAME_GAP_EM if indent else MAX_NAME_EM
+        self._block_names = shorten_names([block.name for block in blocks], name_width, _BOLD_SCALE)
+        self._block_marks: dict[object, list[Mark]] = {}
+        self.blocks = self._select_blocks()
+        has_tall_lanes = self.height - 8.2 >= _ROOMY_LANE_EM * count_lanes(self.blocks)
+        self.has_clock = self.width >= _MIN_CLOCK_WIDTH_EM and has_tall_lanes and not self.has_several_services
+
+    def _select_blocks(self) -> tuple[ServiceBlock, ...]:
+        if self.has_several_services:
+            room = self.height - 3 * LINE_HEIGHT - 0.6  # One row of the key, and two of the actions.
+            blocks = select_blocks(self.all_blocks, room, self.selected)
+            if self.list_omissions(blocks):
+                return select_blocks(self.all_blocks, room - LINE_HEIGHT, self.selected)
+            return blocks
+        (block,) = self.all_blocks
+        capacity = int((self.height - 7.5) / _THIN_LANE_EM)
+        if len(block.lanes) <= max(capacity, 2):
+            return (block,)
+        return (select_lanes(block, max(capacity - 1, 1)),)
+
+    def crop(self, start: float = -inf, end: float = inf, view: ClusterView | None = None) -> ChartState:
+        """Return the history from `start` as it was known at `end`, when the diagram showed `view`."""
+        blocks = [block.crop(start, end) for block in self.blocks]
+        if view is not None:
+            blocks = [block.match_view(view, end) for block in blocks]
+        waits = [wait for wait in self.timeline.waits if start <= wait.start and wait.end <= end]
+        return ChartState(tuple(blocks), crop_actions(self.actions, start, end), tuple(waits))
+
+    # The time scale
+
+    def compress(self, end: float) -> TimeScale:
+        """Return the scale of the page that ends at `end` seconds."""
+        actions = [action.time for action in self.actions if action.time <= end]
+        starts = actions[-RECENT_ACTIONS:]
+        if len(actions) <= RECENT_ACTIONS and not self.timeline.is_partial:
+            starts.insert(0, -inf)  # Nothing was cut off, so the page may start before the first action.
+        state = self.crop(starts[0] if starts else -inf, end)
+        outages = []
+        if end == self.timeline.end:
+            outages = [find_latest_outage(self.timeline, block.client) for block in state.blocks]
+        outage = max(filter(None, outages), default=None)
+        return compress_time(state.list_times(), self.list_spans(state), starts, end, self.width, outage)
+
+    def list_spans(self, state: ChartState) -> list[Span]:
+        """Return the room that the labels need."""
+        action_spans = list(self.list_action_spans(state.actions, state.list_changes(), has_clock=self.has_clock))
+        spans = [*action_spans, *self.list_wait_spans(state.waits, action_spans)]
+        for block in state.blocks:
+            if self.has_several_services:
+                label = self._label_downtime(block)[0]
+            else:
+                label = self.label_status(block.client, is_named=self._needs_service_name(block))[-1]
+                spans += self.list_duration_spans(block.client)
+            spans += self.list_strip_spans(block.client, label)
+            for lane in block.lanes:
+                spans += self.list_lane_spans(block, lane)
+        return spans
+
+    def measure_present(self) -> float:
+        """Return the width of the margin that shows the current state on a linear axis."""
+        widths = []
+        for block in self.all_blocks:
+            if self.has_several_services:
+                widths.append(measure_label(self._label_downtime(block)[0]))
+            for lane in block.lanes:
+                widths += [measure_label(text, bold=True) for text in self.label_current_count(block, lane)]
+        return min(max(_MIN_PRESENT_EM, max(widths, default=0) + 1), MAX_PRESENT_EM)
+
+    def locate_moments(self, moments: Sequence[Moment]) -> list[float]:
+        """Return the time of each moment in seconds."""
+        changes = self.crop().list_changes()
+        return [min(moment.locate(changes, self.actions), self.timeline.end) for moment in moments]
+
+    def has_earlier(self, scale: TimeScale) -> bool:
+        """Return whether anything happened before the left edge."""
+        return self.timeline.is_partial or min(self.crop()._replace(waits=()).list_times(), default=inf) < scale.start
+
+    # The rows
+
+    def arrange_rows(self, scale: TimeScale, states: Collection[ChartState]) -> None:
+        """Divide the height among the key, the blocks and the actions, dropping details if it is small."""
+        for layout in self._list_layouts(scale):
+            least_height, self.duration_rows, self.action_rows = layout
+            self.is_roomy = least_height >= _ROOMY_LANE_EM
+            self.key_rows = 1 if self.legend else 0
+            if self._measure_lane() >= least_height:  # Otherwise, there is no need to lay out the key.
+                self.key_rows = max(len(self.wrap_key(self.list_key(scale, state))) for state in states)
+                if self._measure_lane() >= least_height:
+                    break
+        least_height = MIN_LANE_EM if self.has_several_services else _THIN_LANE_EM
+        if self._measure_lane() < least_height and not self.has_several_services:
+            self.action_rows = 1
+        note_rows = len(self.wrap_key(self.list_omissions(self.blocks)))
+        while self.key_rows > note_rows and self._measure_lane() < least_height:
+            self.key_rows -= 1
+        self.lane_height = max(1.2, min(self._measure_lane(), inf if scale.is_linear else _MAX_LANE_EM))
+        self.place_rows(self.key_rows * LINE_HEIGHT + 0.2)
+
+    def _list_layouts(self, scale: TimeScale) -> list[tuple[float, int, int]]:
+        """Return the least height of a lane and the rows of durations and of actions, from the best to the smallest."""
+        action_rows = 2 + self.has_clock
+        if self.is_crowded(scale):
+            action_rows = 1
+        elif scale.is_linear:
+            action_rows = min(3, len(self.actions) + len(self.timeline.waits))
+        if self.has_several_services:
+            return [(_ROOMY_LANE_EM, 1, action_rows), (_THIN_LANE_EM, 1, action_rows), (-inf, 0, 2)]
+        return [(_ROOMY_LANE_EM, 1 + scale.is_linear, action_rows), (_ROOMY_LANE_EM, 1, 2), (-inf, 1, 2)]
+
+    def measure_strips(self) -> float:
+        """Return the height of all strips with their durations and gaps."""
+        height = MIN_STRIP_EM if self.has_several_services else STRIP_HEIGHT_EM + LANE_GAP_EM
+        return len(self.blocks) * (height + self.duration_rows * LINE_HEIGHT)
+
+    def _measure_lane(self) -> float:
+        room = self.height - (self.key_rows + self.action_rows) * LINE_HEIGHT - self.measure_strips() - 0.6
+        return room / max(count_lanes(self.blocks), 1)
+
+    def place_rows(self, top: float) -> None:
+        """Stack the blocks below `top`."""
+        margin, strip_height, gap = 0.0, STRIP_HEIGHT_EM, LANE_GAP_EM
+        if self.has_several_services:
+            strip_height, gap = _THIN_STRIP_EM, _STRIP_GAP_EM
+            margin = MIN_STRIP_EM - strip_height - gap
+        self._heights = []
+        for block in self.blocks:
+            strip_top = top + margin + self.duration_rows * LINE_HEIGHT
+            lanes_top = strip_top + strip_height + gap
+            top = lanes_top + len(block.lanes) * self.lane_height
+            self._heights.append(_BlockHeights(strip_top, strip_top + strip_height, lanes_top, top - gap))
+        self.lanes_bottom = top
+
+    def get_extent(self) -> tuple[float, float]:
+        """Return the top of the first strip and the bottom of the actions."""
+        return self._heights[0].top, min(self.height, self.lanes_bottom + 0.3 + self.action_rows * LINE_HEIGHT)
+
+    def list_outages(self, scale: TimeScale) -> list[OutageDetails]:
+        """Describe the visible outages, with their heights as fractions of `get_extent`."""
+        top, bottom = self.get_extent()
+        outages = []
+        for block, heights in zip(self.blocks, self._heights, strict=True):
+            strip = (heights.top - top) / (bottom - top), (heights.strip_bottom - top) / (bottom - top)
+            outages += list_outage_details(self.timeline, block.client, scale, strip, self.lang)
+        return outages
+
+    # The key
+
+    def list_omissions(self, shown: Sequence[ServiceBlock]) -> list[KeyEntry]:
+        """Return the notes that count what is missing from the `shown` blocks."""
+        entries, lang, error = [], self.lang, self.palette.error
+        if services := len(self.all_blocks) - len(shown):
+            entries.append(KeyEntry(translate("plot.more_services", lang, number=services), "", error, "omitted"))
+        if failures := count_failures(self.all_blocks) - count_failures(shown):
+            entries.append(KeyEntry(translate("plot.more_fail_counts", lang, number=failures), "", error, "omitted"))
+        nodes = len(self.timeline.nodes) - len({lane.node for lane in shown[0].lanes})
+        if nodes and not self.has_several_services:
+            entries.append(KeyEntry(translate("placement.more_nodes", lang, count=nodes), gid="omitted"))
+        return entries
+
+    def list_key(self, scale: TimeScale, state: ChartState) -> list[KeyEntry]:
+        """Return the notes, and an entry for each color that may appear without a label."""
+        entries = self.list_omissions(self.blocks)
+        if self.legend:
+            entries += self._list_legend(scale, state)
+        if not scale.is_linear and len(scale.times) > 2:
+            entries.append(KeyEntry(translate("plot.not_to_scale", self.lang)))
+        return entries
+
+    def _list_legend(self, scale: TimeScale, state: ChartState) -> list[KeyEntry]:
+        """Return the entries of the key that ``legend=False`` leaves out."""
+        lanes = [lane for block in state.blocks for lane in block.lanes]
+        may_lack_room = scale.is_linear or scale.is_squeezed
+        has_outage = any("down" in block.client.status.values for block in state.blocks)
+        entries = self.list_role_key(lanes, omit_current=self.is_roomy and not may_lack_room, has_outage=has_outage)
+        if not self.has_several_services:
+            entries += self.list_count_key(lanes)
+        else:
+            if has_outage and all(entry.swatch != self.palette.error for entry in entries):
+                entries.append(KeyEntry(translate("plot.down", self.lang), self.palette.error))
+            entries += self.list_count_key([lane for lane in lanes if lane.has_failed])
+        if may_lack_room:
+            entries += self.list_expiry_key(lanes) + self.list_state_key(scale, lanes)
+        if any(action.is_skipped for action in state.actions):
+            entries.append(KeyEntry(f"{SKIPPED_SIGN} {translate('plot.skipped', self.lang)}", gid="skipped"))
+        if scale.is_linear and not self.has_several_services:
+            entries += self.format_downtime(scale, state.blocks[0].client)
+        return entries
+
+    # The marks
+
+    def find_highest_counts(self, scale: TimeScale) -> dict[str, int]:
+        """Return the highest finite fail count or threshold of each service on a page."""
+        highest = {}
+        for block in self.crop(scale.start, scale.end).blocks:
+            values = [1]
+            for lane in block.lanes:
+                values += [count for count in lane.fail_count.values if count < INFINITY]
+                values += [threshold or 3 for threshold in lane.threshold.values]
+            highest[block.service] = max(values)
+        return highest
+
+    def list_marks(self, scale: TimeScale, state: ChartState, highest: Mapping[str, int]) -> list[Mark]:
+        """Return the marks of one moment. `highest` has the fail count that fills a lane of each service."""
+        scene = Scene(self.width, self.height)
+        self.add_key(scene, self.wrap_key(self.list_key(scale, state))[: self.key_rows], 0)
+        for block, heights in zip(state.blocks, self._heights, strict=True):
+            if (scale, block) not in self._block_marks:  # Most blocks stay the same during an animation.
+                self._block_marks[scale, block] = self._list_block_marks(scale, block, heights, highest[block.service])
+            scene.marks += self._block_marks[scale, block]
+        top, bottom = self._heights[0].top, self._heights[-1].bottom
+        self.add_present(scene, scale, (top, bottom))
+        if self.has_several_services:
+            self._add_action_lines(scene, scale, state.actions)
+            top = bottom
+        self.add_actions(scene, scale, state.actions, state.list_changes(), (top, bottom), self.action_rows)
+        if not self.is_crowded(scale):
+            self.add_waits(scene, scale, state.waits, bottom, self.action_rows)
+        return scene.marks
+
+    def _list_block_marks(
+        self, scale: TimeScale, block: ServiceBlock, heights: _BlockHeights, highest: int
+    ) -> list[Mark]:
+        scene = Scene(self.width, self.height)
+        if self.has_several_services:
+            self._add_named_strip(scene, scale, block, heights)
+        else:
+            top = heights.top - self.duration_rows * LINE_HEIGHT
+            self.add_client(
+                scene, scale, block.client, top, self.duration_rows, is_named=self._needs_service_name(block)
+            )
+        self.add_lanes(scene, scale, block, heights.lanes_top, highest)
+        return scene.marks
+
+    def _needs_service_name(self, block: ServiceBlock) -> bool:
+        """Return whether the Client strip must name its service, because the block is not the website's."""
+        return block.client.service != WEBSITE or self.timeline.configuration.website not in ("", block.service)
+
+    def _add_named_strip(self, scene: Scene, scale: TimeScale, block: ServiceBlock, heights: _BlockHeights) -> None:
+        y, name = (heights.top + heights.strip_bottom) / 2, self._block_names[block.name]
+        scene.marks.append(Label(-NAME_GAP_EM, y, name, align="right", bold=True, gid=f"select:{block.name}"))
+        if block.service not in self.timeline.services:
+            scene.marks.append(Rule((0, y), (scale.width, y), self.palette.border, gid="separator"))
+            return
+        self.add_strip(scene, scale, block.client, (heights.top, heights.strip_bottom), self.duration_rows)
+        current = block.client.status.list_periods()[-1]
+        left = scale.locate(current.start)
+        rect = Rect((left + scale.width) / 2, y, scale.width - left, 1)
+        color = self.background if current.value == "down" else None
+        self.label_bar(scene, rect, self._label_downtime(block), color, "right", gid="status")
+
+    def _label_downtime(self, block: ServiceBlock) -> list[str]:
+        """Return the labels of a named strip, from long to short."""
+        state = SERVICE_STATES[block.client.current_state].format_word(self.lang)
+        since, status = block.client.status.changes[-1]
+        counted_until, seconds = block.downtime.changes[-1]
+        # During an animation, the total does not include the outage that is under way.
+        if not seconds or (status == "down" and counted_until < since):
+            return [state]
+        duration = format_duration(seconds, self.lang)
+        key = "plot.total.up" if status in ("served", "address") else "plot.total.state"
+        return [translate(key, self.lang, state=state, duration=duration), duration]
+
+    @cached_property
+    def _concerning_actions(self) -> dict[str, set[HistoryAction]]:
+        """The actions that concern each service, even in lanes that do not fit."""
+        return {block.service: set(block.select_actions(self.actions)) for block in self.all_blocks}
+
+    def _add_action_lines(self, scene: Scene, scale: TimeScale, actions: Sequence[HistoryAction]) -> None:
+        """Add a line for each action across the blocks that it concerns."""
+        if self.is_crowded(scale):
+            return
+        for block, heights in zip(self.blocks, self._heights, strict=True):
+            for action in actions:
+                if action in self._concerning_actions[block.service] and scale.start <= action.time <= scale.times[-1]:
+                    x, gid = round(scale.locate(action.time), 2), f"action:{block.service}"
+                    line = Rule((x, heights.top), (x, heights.bottom), self.palette.border, zorder=2.02, gid=gid)
+                    scene.marks.append(line._replace(is_dashed=action.is_skipped))
+
+    def list_links(self, scale: TimeScale, later: TimeScale | None, *, is_clickable: bool) -> list[Mark]:
+        """Return links to the neighboring pages. The gid of a link has the time to show, in milliseconds."""
+        times = {"earlier": scale.start - MILLISECOND / 2} if self.has_earlier(scale) else {}
+        times |= {"later": later.end} if later else {}
+        color = self.palette.accent if is_clickable else self.palette.muted
+        links: list[Mark] = []
+        for row, (key, time) in zip(range(self.action_rows), times.items(), strict=False):
+            y = self._heights[-1].bottom + 0.3 + (row + 0.5) * LINE_HEIGHT
+            text = translate(f"plot.page.{key}", self.lang)
+            links.append(Label(-(self.indent or 0), y, text, color, "left", gid=f"seek:{1000 * time:.0f}"))
+        return links
+
+    def list_cursor(self, scale: TimeScale, time: float) -> list[Mark]:
+        """Return a dot at a moment before the present. It lies below the lanes, where it covers no data."""
+        if time >= self.timeline.end:
+            return []
+        x = round(4 * scale.locate(time)) / 4  # Events in quick succession share their artist.
+        rect = Rect(min(x, self.width - 0.3), self._heights[-1].bottom, 0.6, 0.6)
+        return [Box(rect, self.palette.text, rounding=0.3, zorder=2.6, gid="cursor")]

@@ -1,0 +1,288 @@
+"""The blocks of the fail count timeline. A block is a strip for one service above a lane for each of its nodes."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections import Counter
+from collections.abc import Collection, Sequence
+from math import inf
+from operator import attrgetter
+from typing import Final, NamedTuple
+
+from hasim.core.cib import INFINITY
+from hasim.replay.history.actions import HistoryAction
+from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE
+from hasim.replay.history.timeline import WEBSITE, Timeline
+from hasim.views.cluster import ClusterView, ResourceView
+from hasim.views.timeline_series import (
+    LOST_STATES,
+    ClientSeries,
+    StepSeries,
+    build_client_series,
+    build_roles,
+    build_states,
+    choose_resource,
+    find_service,
+    is_exclusive,
+    list_by_importance,
+)
+
+RECENT_ACTIONS: Final = 12
+"""The largest number of actions that the Board's timeline shows at once."""
+_BLANK: Final = StepSeries.from_changes("", [])
+
+
+class Lane(NamedTuple):
+    """The history of one primitive on one node, and of the node itself.
+
+    See `build_roles` and `build_states` for the values. A threshold of 0 means that there is none. `expiries` are the
+    times at which ``failure-timeout`` cleared the fail count.
+    """
+
+    node: str
+    resource: str
+    is_exclusive: bool
+    role: StepSeries[str]
+    fail_count: StepSeries[int]
+    threshold: StepSeries[int]
+    state: StepSeries[str]
+    expiries: tuple[float, ...]
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the fail count was ever above zero."""
+        return any(self.fail_count.values)
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether the primitive never failed, started or stopped here, and this is not its only node."""
+        is_host = self.is_exclusive and self.role.current
+        return not (self.has_failed or self.role.times or is_host)
+
+    def is_at_threshold(self, time: float = inf) -> bool:
+        """Return whether the fail count bans the primitive from the node at a time, by default the last."""
+        return self.fail_count.get(time) >= (self.threshold.get(time) or INFINITY)
+
+    def list_changes(self) -> list[float]:
+        """Return the times at which anything in the lane changes, in no particular order."""
+        return [*self.role.times, *self.fail_count.times, *self.threshold.times, *self.state.times]
+
+    def crop(self, start: float, end: float) -> Lane:
+        """Return the history from `start` as it was known at `end`."""
+        return self._replace(
+            role=self.role.crop(start, end),
+            fail_count=self.fail_count.crop(start, end),
+            threshold=self.threshold.crop(start, end),
+            state=self.state.crop(start, end),
+            expiries=tuple(time for time in self.expiries if start <= time <= end),
+        )
+
+    def match_view(self, shown: ResourceView, time: float) -> Lane:
+        """Return the history with the role and the fail count that the diagram shows at `time`."""
+        recorded = self.role.current
+        if self.node not in shown.running:
+            role = "workers" if recorded == "workers" else ""  # Child processes can outlive the resource.
+        elif self.is_exclusive and len(shown.running) > 1:
+            role = "duplicate"
+        elif recorded in ("", "duplicate", "workers"):  # The diagram contradicts these roles.
+            role = "running"
+        else:
+            role = recorded
+        fail_count = self.fail_count.with_current(time, shown.fail_counts.get(self.node, 0))
+        return self._replace(role=self.role.with_current(time, role), fail_count=fail_count)
+
+
+class ServiceBlock(NamedTuple):
+    """Everything that the timeline shows about one service, or about a primitive without clients, such as a ping.
+
+    Attributes
+    ----------
+    service : str
+        The top-level resource, or "" if there are no resources.
+    members : tuple of str
+        Its primitives.
+    primitive : str
+        The member whose placement the lanes show. Other members have a lane only where they failed.
+    client : ClientSeries
+        The strip.
+    downtime : StepSeries of float
+        The total seconds of downtime, which change at the end of each outage, or at the present if it has not ended.
+    lanes : tuple of Lane
+        The lanes, in the order of the nodes.
+    """
+
+    service: str
+    members: tuple[str, ...]
+    primitive: str
+    client: ClientSeries
+    downtime: StepSeries[float]
+    lanes: tuple[Lane, ...]
+
+    @property
+    def name(self) -> str:
+        """The name of the service. A clone has that of its only primitive, as in the placement graph."""
+        return self.members[0] if len(self.members) == 1 else self.service
+
+    @property
+    def shows_several_members(self) -> bool:
+        """Whether any lane belongs to a member other than `primitive`."""
+        return any(lane.resource != self.primitive for lane in self.lanes)
+
+    @property
+    def needs_fail_counts(self) -> bool:
+        """Whether fail counts are worth showing: there are some, or there is a threshold and no node was lost."""
+        if any(lane.has_failed for lane in self.lanes):
+            return True
+        has_lost_node = any(state in LOST_STATES for lane in self.lanes for state in lane.state.values)
+        return any(lane.threshold.current for lane in self.lanes) and not has_lost_node
+
+    def includes(self, resource: str) -> bool:
+        """Return whether a resource is the service or one of its primitives."""
+        return resource == self.service or resource in self.members
+
+    def list_changes(self) -> list[float]:
+        """Return the sorted times at which the strip or a lane changes."""
+        times = set(self.client.status.times)
+        for lane in self.lanes:
+            times.update(lane.list_changes())
+        return sorted(times)
+
+    def select_actions(self, actions: Sequence[HistoryAction]) -> list[HistoryAction]:
+        """Return the actions that name the service, or after which it changed other than through an expiry."""
+        changes = [*self.list_changes(), inf]
+        expiries = {time for lane in self.lanes for time in lane.expiries}
+        ends = [*(action.time for action in actions[1:]), inf]
+        selected = []
+        for action, end in zip(actions, ends, strict=False):
+            next_change = changes[bisect_left(changes, action.time)]
+            has_effect = next_change < end and next_change not in expiries
+            if has_effect or any(map(self.includes, action.targets)):
+                selected.append(action)
+        return selected
+
+    def crop(self, start: float, end: float) -> ServiceBlock:
+        """Return the history from `start` as it was known at `end`."""
+        service, status, reason = self.client
+        return self._replace(
+            client=ClientSeries(service, status.crop(start, end), reason.crop(start, end)),
+            downtime=self.downtime.crop(start, end),
+            lanes=tuple(lane.crop(start, end) for lane in self.lanes),
+        )
+
+    def match_view(self, view: ClusterView, time: float) -> ServiceBlock:
+        """Correct the last values to those of the diagram, because several events can share a millisecond."""
+        service, status, reason = self.client
+        # A website that runs twice is down even if the client gets the page.
+        if view.client is not None and service == WEBSITE and reason.current != MULTIPLE_ACTIVE:
+            status = status.with_current(time, "served" if view.client.served else "down")
+            reason = reason.with_current(time, "" if view.client.served else view.client.result)
+        shown = {resource.id: resource for resource in view.resources}
+        lanes = []
+        for lane in self.lanes:
+            if lane.resource in shown:
+                lane = lane.match_view(shown[lane.resource], time)
+            lanes.append(lane)
+        return self._replace(client=ClientSeries(service, status, reason), lanes=tuple(lanes))
+
+
+def crop_actions(actions: tuple[HistoryAction, ...], start: float, end: float) -> tuple[HistoryAction, ...]:
+    """Return the actions between two times, or else the last one before them."""
+    stop = bisect_right(actions, end, key=attrgetter("time"))
+    first = bisect_left(actions, start, key=attrgetter("time"), hi=max(stop - 1, 0))
+    return actions[first:stop]
+
+
+def list_affected_services(timeline: Timeline, selected: str = "", since: float = -inf) -> list[str]:
+    """Return the services that were down or had a fail count after `since` seconds, and that of `selected`.
+
+    A primitive without clients is listed only if it failed. If no service with clients is listed, the one that changed
+    last is added, so that the result is never empty.
+    """
+    names = {find_service(timeline, primitive) for primitive, _ in _find_failures(timeline, since)}
+    for outage in timeline.select_outages(timeline.services):
+        if timeline.resolve_end(outage.end) >= since:
+            names.add(outage.resource)
+    selected_service = find_service(timeline, selected)
+    if selected_service in timeline.configuration.services:
+        names.add(selected_service)
+    if names.isdisjoint(timeline.services):
+        names.add(find_service(timeline, choose_resource(timeline)))
+    return sorted(names - {""}) or [""]
+
+
+def build_blocks(
+    timeline: Timeline, resources: Collection[str] | None = None, *, selected: str = "", since: float = -inf
+) -> tuple[ServiceBlock, ...]:
+    """Return the blocks of some resources in the order of the configuration, with those that have clients first.
+
+    `resources` defaults to `list_affected_services`. A single block has a lane for every node, and several have lanes
+    where they ran or failed. The lanes of a group show the `selected` member, or else the one that stopped most often.
+    """
+    resources = resources or list_affected_services(timeline, selected, since)
+    members: dict[str, set[str]] = {}
+    for name in resources:
+        members.setdefault(find_service(timeline, name), set()).update(timeline.list_members(name) or [""])
+    failures = _find_failures(timeline, since)
+    ranking = _rank_primitives(timeline, {name for name, _ in failures}, selected, since)
+    states = {node: build_states(timeline, node) for node in timeline.nodes}
+    placed = {(row.resource, row.node) for row in timeline.placement if timeline.resolve_end(row.end) >= since}
+    is_single = len(members) == 1
+
+    blocks = []
+    for service in dict.fromkeys([*timeline.services, *timeline.resources, *members]):
+        if service not in members:
+            continue
+        primitive, *others = [name for name in ranking if name in members[service]] or [""]
+        lanes = []
+        for node, state in states.items():
+            names = [name for name in others if (name, node) in failures]
+            if is_single or (primitive, node) in placed or (primitive, node) in failures:
+                names.insert(0, primitive)
+            lanes += [_build_lane(timeline, name, node, state) for name in names]
+        client = ClientSeries(service, _BLANK, _BLANK)
+        if is_single or service in timeline.services:
+            client = build_client_series(timeline, service)
+        downtime = accumulate_downtime(timeline, client, timeline.earlier_downtime.get(service, 0))
+        all_members = tuple(timeline.list_members(service))
+        block = ServiceBlock(service, all_members, primitive, client, downtime, tuple(lanes))
+        blocks.append(block.crop(since, inf))
+    return tuple(blocks)
+
+
+def accumulate_downtime(timeline: Timeline, client: ClientSeries, initial: float = 0) -> StepSeries[float]:
+    """Return the running total of a strip's outages in seconds. See `ServiceBlock.downtime`."""
+    total, changes = initial, []
+    for outage in client.list_outages():
+        end = min(outage.end, timeline.end)
+        total += end - max(outage.start, timeline.start)
+        changes.append((end, round(total, 3)))
+    return StepSeries.from_changes(initial, changes)
+
+
+def _find_failures(timeline: Timeline, since: float) -> set[tuple[str, str]]:
+    """Return the (primitive, node) pairs that had a fail count at any time after `since` seconds."""
+    latest = {(row.resource, row.node): row for row in timeline.fail_counts}
+    return {pair for pair, row in latest.items() if row.fail_count or row.time >= since}
+
+
+def _rank_primitives(timeline: Timeline, failed: Collection[str], selected: str, since: float) -> list[str]:
+    """Return all primitives, starting with those whose placement says most about their service."""
+    stops = Counter(row.resource for row in timeline.placement if row.end is not None and row.end >= since)
+    names = dict.fromkeys([*list_by_importance(timeline), *timeline.primitives])
+    return sorted(names, key=lambda name: (name != selected, -stops[name], name not in failed))
+
+
+def _build_lane(timeline: Timeline, resource: str, node: str, state: StepSeries[str]) -> Lane:
+    thresholds = [(row.threshold, row.start, row.end) for row in timeline.thresholds if row.resource == resource]
+    counts = [row for row in timeline.fail_counts if row.resource == resource and row.node == node]
+    initial_count = next((row.fail_count for row in counts if row.cause == "initial"), 0)
+    return Lane(
+        node=node,
+        resource=resource,
+        is_exclusive=is_exclusive(timeline, resource),
+        role=build_roles(timeline, resource, node),
+        fail_count=StepSeries.from_changes(initial_count, [(row.time, row.fail_count) for row in counts]),
+        threshold=StepSeries.from_intervals(thresholds, timeline.start, 0),
+        state=state,
+        expiries=tuple(row.time for row in counts if row.cause == "expired"),
+    )

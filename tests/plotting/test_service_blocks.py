@@ -1,0 +1,173 @@
+"""The timeline has a block for each service that failed or was down, and never drops a failure silently."""
+
+import re
+from random import Random
+
+import pytest
+from matplotlib.axes import Axes
+
+from hasim import Cluster, Session
+from hasim.i18n.display import format_duration
+from hasim.plotting.overview import plot_recent
+from hasim.plotting.rendering import CSS_DPI, open_figure
+from hasim.views.timeline_blocks import RECENT_ACTIONS
+from hasim.views.timeline_series import choose_resource
+from tests.plotting.inspection import find_defects
+from tests.plotting.test_time_plots import read_extents, read_labels
+from tests.support.plot_oracle import query_failcounts, read_lanes
+
+NODES = {"web": "a", "db": "b", "queue": "c"}
+BLOCK_NAMES = {"job": "job", "shop": "shop", "caches": "cache"}
+
+
+@pytest.fixture
+def cluster() -> Cluster:
+    cluster = Cluster(list(NODES.values()), migration_threshold=2)
+    for name, node in NODES.items():
+        cluster.add_resource(name, preferred_node=node)
+    return cluster
+
+
+def plot_board(session: Session, height_px: int = 245, selected: str = "", lang: str = "en") -> Axes:
+    with open_figure() as figure:
+        figure.set_dpi(CSS_DPI)
+        size = 370 / CSS_DPI, height_px / CSS_DPI
+        plot_recent(session, figure, size, lang, selected=selected, only="failcounts")
+        assert find_defects(figure, 11) == []
+    return figure.axes[-1]
+
+
+def read_strips(ax: Axes) -> dict[str, str]:
+    """Return the label of each named strip, from top to bottom."""
+    labels = {text.get_position()[1]: text.get_text() for text in ax.texts if text.get_gid() == "status"}
+    names = [text for text in ax.texts if text.get_gid().startswith("select:")]
+    return {name.get_text(): labels.get(name.get_position()[1], "") for name in names}
+
+
+def count_omitted(ax: Axes, subject: str) -> int:
+    return sum(map(int, re.findall(rf"{subject} not shown: (\d+)", " ".join(read_labels(ax, "omitted")))))
+
+
+def play_story(seed: int) -> Cluster:
+    """Return a cluster with a primitive, a group and a clone after some random actions."""
+    rng = Random(seed)
+    settings = {"fencing": rng.random() < 0.5, "failure_timeout": rng.choice([0, 30])}
+    cluster = Cluster(["a", "b", "c"], migration_threshold=2, stickiness=rng.choice([0, 100]), **settings)
+    primitives = ["job", "disk", "app", "cache"]
+    for name in primitives:
+        cluster.add_resource(name)
+    cluster.add_group("shop", ["disk", "app"])
+    cluster.run("a", "crm -w configure clone caches cache")
+    for kind in rng.choices(["kill", "cleanup", "power", "wait"], [6, 1, 1, 2], k=5):
+        name, node = rng.choice(primitives), rng.choice(cluster.nodes)
+        if kind == "kill" and cluster.running()[name]:
+            cluster.kill(name, rng.choice(cluster.running()[name]))
+        elif kind == "cleanup":
+            cluster.cleanup(name)
+        elif kind == "power":
+            cluster.power(node, on=False)
+            cluster.power(node, on=True)
+        else:
+            cluster.wait(40)
+    if rng.random() < 0.3:
+        cluster.partition([node])
+    return cluster
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("seed", range(40))
+def test_random_story_is_shown_or_counted_as_omitted(seed: int) -> None:
+    cluster = play_story(seed)
+    counts = query_failcounts(cluster)
+    totals = {name: cluster.downtime(service)["seconds"].sum() for service, name in BLOCK_NAMES.items()}
+    totals = {name: format_duration(round(seconds, 3), "en") for name, seconds in totals.items() if seconds}
+    whole, small = cluster.plot().axes[-1], cluster.plot.failcounts(figsize=(5, 2.4))
+    assert find_defects(whole.figure) == find_defects(small.figure) == []
+    assert read_labels(whole, "omitted") == []
+    assert len(read_labels(whole, "expiry")) == (cluster.failcounts()["cause"] == "expired").sum()
+    plot_board(cluster, lang="ja")
+    for ax in (whole, small, plot_board(cluster)):
+        shown = read_lanes(ax, "count")
+        assert shown.items() <= counts.items()
+        assert len(shown) + count_omitted(ax, "fail counts") >= len(counts)
+        if len(totals) > 1:
+            strips = read_strips(ax)
+            assert len(totals.keys() - strips.keys()) <= count_omitted(ax, "services")
+            assert all(strips[name].endswith(totals[name]) for name in strips.keys() & totals.keys())
+
+
+def test_blocks_keep_their_order_and_actions_cross_only_their_own(cluster: Cluster) -> None:
+    for name in ("queue", "web", "web"):
+        cluster.kill(name)
+    ax = cluster.plot.failcounts()
+    assert read_strips(ax) == {"web": "was down 10.3 s", "queue": "was down 5.1 s"}
+    assert read_lanes(ax, "count") == {"web@a": "2", "queue@c": "1"}
+    lines = [line.get_gid() for line in ax.lines]
+    assert (lines.count("action:web"), lines.count("action:queue")) == (2, 1)
+    assert "at threshold" in read_labels(ax, "key")
+    assert list(read_strips(cluster.plot.failcounts(resource=["queue", "db"]))) == ["db", "queue"]
+
+
+@pytest.mark.slow
+def test_selection_and_reached_threshold_are_kept_longest(cluster: Cluster) -> None:
+    for name in ("web", "web", "db", "queue"):
+        cluster.kill(name)
+    ax = plot_board(cluster, 180, selected="db")
+    assert list(read_strips(ax)) == list(NODES)
+    assert read_lanes(ax, "count") == {"web@a": "2", "db@b": "1"}
+    assert count_omitted(ax, "fail counts") == 1
+
+
+@pytest.mark.slow
+def test_total_on_board_includes_outages_before_recent_actions(cluster: Cluster) -> None:
+    for name in ("web", "db") * (RECENT_ACTIONS // 2):
+        cluster.kill(name)
+        cluster.cleanup(name)
+    assert read_strips(plot_board(cluster)) == read_strips(cluster.plot.failcounts())
+
+
+@pytest.mark.slow
+def test_ping_has_block_only_after_failure_and_failed_member_is_named() -> None:
+    session = Session("tutorial")
+    session.standby("node2")
+    session.kill("vip")
+    assert session.plot.failcounts().get_title().endswith(": vip")
+    session.kill("ping")
+    ax = plot_board(session)
+    assert list(read_strips(ax)) == ["web", "ping"]
+    assert read_labels(ax, "current-count:vip@node1") == ["vip: 1 of 3"]
+
+
+@pytest.mark.slow
+def test_wait_for_expiry_is_labeled_and_not_compressed(cluster: Cluster) -> None:
+    cluster.configure(failure_timeout=60)
+    cluster.kill("web")
+    cluster.wait(90)
+    ax = plot_board(cluster)
+    assert read_labels(ax, "expiry") == ["expired ▼"]
+    assert " ".join(read_labels(ax, "wait")) == "wait 90 s"
+    ((start, end),) = read_extents(ax, "failcount:a")
+    assert end - start > 0.2
+    assert "1 → 0 (expired)" in ax.get_label()
+
+
+@pytest.mark.slow
+def test_comparison_has_same_blocks_and_columns_despite_overridden_action(cluster: Cluster) -> None:
+    cluster.kill("db")
+    cluster.configure(stickiness=100)
+    cluster.move("web", "c")
+    (ax,) = cluster.what_if(stickiness=0).plot().axes
+    assert [text.get_text() for text in ax.texts if text.get_gid().startswith("select:")] == ["web", "db"] * 2
+    upper, lower = (text.get_position()[0] for text in ax.texts if text.get_text() == "move")
+    assert upper == pytest.approx(lower)
+
+
+def test_default_resource_is_the_one_that_changed_last(cluster: Cluster) -> None:
+    for name in ("db", "queue", "web"):
+        cluster.kill(name)
+        assert choose_resource(cluster.replay.timeline()) == name
+    cluster.cleanup("queue")
+    assert choose_resource(cluster.replay.timeline()) == "queue"
+    cluster.standby(NODES["db"])
+    assert choose_resource(cluster.replay.timeline()) == "db"
