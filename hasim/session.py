@@ -1137,6 +1137,7 @@ class Session(Replay):
 
             - "failure": an operation failed.
             - "cleanup" or "expired": it was cleared by a user or by ``failure-timeout``.
+            - "deleted" or "reconfigured": it was cleared because the resource was deleted or its parameters changed.
             - "lost": the node left the cluster or was fenced, which erases its transient attributes.
             - "initial": it was part of the starting state, such as an imported status.
             - "synchronized": it was copied from another node's CIB.

@@ -468,7 +468,8 @@ class _EpisodeBuilder:
                 resource = record.resource.partition(":")[0]
                 self._add_once(Effect("cleanup", (resource,), (record.node,), time=record.time))
             case records.FailCountRecord(cause="expired"):
-                self._add_expiry(record)
+                resource = record.resource.partition(":")[0]
+                self._add_once(Effect("expired", (resource,), (record.node,), time=record.time))
             case records.MonitorFailureRecord():
                 self._add_failure(record)
             case records.AttributeRecord(name="terminate") if record.value:
@@ -539,15 +540,6 @@ class _EpisodeBuilder:
         elif (previous.nodes, previous.values) != (trigger.nodes, trigger.values):
             # Another process or node was hit at about the same time.
             self._continue(trigger)
-
-    def _add_expiry(self, record: records.FailCountRecord) -> None:
-        """Add a trigger for failure-timeout. The scheduler also clears failures when the parameters have changed."""
-        current = self.episodes[-1]
-        edits = [each for each in current.triggers if each.kind in ("resource.set", "resource.unset", "changed")]
-        has_other_edit = any(each.values.get("name") != "failure-timeout" for each in edits)
-        if self._is_finished() or not has_other_edit:
-            resource = record.resource.partition(":")[0]
-            self._add_once(Effect("expired", (resource,), (record.node,), time=record.time))
 
     def _add_failure(self, failure: records.MonitorFailureRecord) -> None:
         """Attribute a failed monitor to the kill that it detected. Otherwise, it is a trigger itself."""

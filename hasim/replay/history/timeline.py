@@ -40,7 +40,7 @@ class PlacementInterval(NamedTuple):
 
 
 class FailCountChange(NamedTuple):
-    """A change in a fail count. `cause` is "initial", "failure", "cleanup", "expired", "lost" or "synchronized"."""
+    """A change in a fail count. `Session.failcounts` lists the values of `cause`."""
 
     time: float
     node: str

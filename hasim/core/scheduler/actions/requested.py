@@ -48,6 +48,7 @@ def _create_requested_action(plan: ActionPlan, request: RequestedAction) -> None
         plan.get(resource, "demote", node, optional=False)
     elif kind is RequestedActionKind.CLEAR_FAILCOUNT:
         cleared = clear_failcount(plan, resource, node)
+        cleared.reason = request.reason
         _clear_after_fencing(plan, resource, cleared)
     elif kind is RequestedActionKind.LRM_DELETE:
         plan.get(resource, "lrm_delete", node, optional=False)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from hasim.core.failcount import parse_name
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
+from hasim.core.scheduler.reason import Reason, ReasonKind
 from hasim.core.scheduler.transition import GraphAction
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.agents.ocf import ERROR
@@ -24,6 +25,7 @@ from hasim.simulator.stack.daemons.executor import NO_CALL_ID, OperationResult
 from hasim.simulator.stack.daemons.status_edits import put_operation, put_resource, put_state
 from hasim.simulator.stack.daemons.transition_engine import abort, confirm
 from hasim.simulator.stack.remote.router_node import find_router_node, is_linked
+from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.simulator.stack.status.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
@@ -195,10 +197,10 @@ def _delete(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction
 
 
 def _clear_failcount(sim: Simulation, dc: str, run: ActiveTransition, action: GraphAction) -> None:
-    """Delete a resource's fail counts and its last failure from the history, after the failure has expired."""
+    """Delete a resource's fail counts and its last failure from the history, as the scheduler has decided."""
     if action.primitive is not None:
         resource, old_attributes = action.primitive.id, sim.stacks[dc].attributes
-        clear_fail_counts(sim, dc, action.node, resource, cause="expired")
+        clear_fail_counts(sim, dc, action.node, resource, cause=_find_clearing_cause(sim, dc, resource, action.reason))
         old_cib = sim.stacks[dc].cib
         operation_history.drop_entries(sim, action.node, resource, frozenset({f"{resource}_last_failure_0"}))
         had_fail_count = sim.stacks[dc].attributes != old_attributes
@@ -207,6 +209,15 @@ def _clear_failcount(sim: Simulation, dc: str, run: ActiveTransition, action: Gr
         if had_failure_entry and not had_fail_count:
             abort(sim, dc, "Resource operation removal")
     confirm(sim, dc, run.number, action.id)
+
+
+def _find_clearing_cause(sim: Simulation, dc: str, name: str, reason: Reason | None) -> str:
+    """Return why the scheduler clears a resource's failures: "expired", "deleted", or "reconfigured"."""
+    if reason is not None and reason.kind in (ReasonKind.EXPIRED, ReasonKind.RECONNECT):
+        return "expired"
+    cib = sim.stacks[dc].cib
+    resource = unpack_cached(cib, int(sim.now), sim.timezone).resource(name) if cib is not None else None
+    return "deleted" if resource is None or resource.removed else "reconfigured"
 
 
 def clear_fail_counts(
