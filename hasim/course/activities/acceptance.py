@@ -132,7 +132,7 @@ def _iter_candidates(session: Session, lang: str) -> Iterator[tuple[SettingChang
         return
     for device in list_primitives(cib):
         # A shorter random delay (pcmk_delay_max) is not tried, because both nodes would more often fence at once.
-        delays = read_parameters(device).get("pcmk_delay_base", "")
+        delays = read_parameters(device, cib.configuration).get("pcmk_delay_base", "")
         shorter = _DELAY.sub(_shorten_delay, delays)
         if shorter != delays:
             line = shlex.join(["crm_resource", "-r", device.id, "-p", "pcmk_delay_base", "-v", shorter])

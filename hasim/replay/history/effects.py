@@ -170,7 +170,7 @@ def _has_died(before: World, after: World, resource: str, node: str) -> bool:
     if old is None or new is None or cib is None or not _is_same_boot(old, new):
         return False
     primitives = (each for each in primitive_lookup.list_primitives(cib) if each.id == resource)
-    parts = (read_part(each, after.stub_agents, ()) for each in primitives)
+    parts = (read_part(after, cib, each, ()) for each in primitives)
     return not any(part.is_serving(new) for part in parts if part)
 
 

@@ -22,7 +22,7 @@ from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
-from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.primitive_lookup import has_parameter_rules, list_primitives
 from hasim.simulator.stack.status.cluster_status import (
     get_current_cib,
     read_fail_counts,
@@ -277,10 +277,11 @@ class StateSampler:
         return samples, sim.has_intervened
 
     def _update_catalog(self, world: World | Simulation) -> None:
-        """Read the configuration if it has changed, or has rules whose result depends on the time."""
+        """Read the configuration if it has changed, or has rules whose result depends on the time or the status."""
         cib = get_current_cib(world)
         configuration = cib.configuration if cib is not None else None
-        if configuration is self._configuration and not self._has_date_rules:
+        has_rules = self._has_date_rules or (configuration is not None and has_parameter_rules(configuration))
+        if configuration is self._configuration and not has_rules:
             return
         self._configuration = configuration
         if cib is None:
@@ -319,7 +320,7 @@ def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfigu
     if not world.storage.lost:
         return set()
     sim = Simulation(world) if isinstance(world, World) else world
-    devices = {part.id: part.instances[0].get("device", "") for part in catalog.parts}
+    devices = {part.id: part.get_instances(node)[0].get("device", "") for part in catalog.parts}
     return {
         name
         for name, device in devices.items()
@@ -398,7 +399,7 @@ def _read_parts(
     """Return the parts of all resources by ID, and the IDs of those whose target role is not Stopped."""
     unique = read_unique_instances(cib, int(world.now), world.timezone)
     parts = {
-        primitive.id: read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
+        primitive.id: read_part(world, cib, primitive, unique.get(primitive.id, ()))
         for primitive in list_primitives(cib)
     }
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
@@ -407,7 +408,7 @@ def _read_parts(
         if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
             containers = [replica.container for replica in bundle.replicas]
             template = containers[0].element.with_attributes({"id": bundle.id})
-            parts[bundle.id] = read_part(template, world.stub_agents, (container.id for container in containers))
+            parts[bundle.id] = read_part(world, cib, template, [container.id for container in containers])
             if containers[0].id in enabled:
                 enabled.add(bundle.id)
     return parts, enabled

@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.score import parse_score
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.ids import ElementIdIndex
+from hasim.core.cib.nvset import unpack_nvpairs
+from hasim.core.cib.rule import RuleContext
 from hasim.core.scheduler.transition import PrimitiveReference
 
 
@@ -48,23 +51,60 @@ def find_primitive_reference(cib: Cib, resource: str) -> PrimitiveReference | No
     return None
 
 
-def list_instance_parameters(primitive: Element, instances: Iterable[str]) -> tuple[Mapping[str, str], ...]:
+def list_instance_parameters(parameters: Mapping[str, str], instances: Iterable[str]) -> tuple[Mapping[str, str], ...]:
     """Return the parameters of a primitive for its own ID and for each given instance ID."""
-    parameters = read_parameters(primitive)
     return parameters, *({**parameters, "#id": name} for name in instances)
 
 
-def read_parameters(primitive: Element) -> Mapping[str, str]:
+def read_parameters(primitive: Element, configuration: Element, rules: RuleContext | None = None) -> Mapping[str, str]:
     """Return a primitive's parameters, plus its id as ``#id`` and its agent's ``#type`` and OCF ``#provider``.
 
-    As in the scheduler, the set with the highest score wins, and then the later one, so a primitive overrides its
-    template. Rules and ``id-ref`` are not evaluated.
+    The scheduler's evaluation applies, including ``id-ref`` and inheritance from a group or clone. `rules` selects the
+    node and the time. The default, the first node at time 0, suits only questions about the configuration as a whole.
+    For a machine, use `read_node_parameters`.
     """
     values = {"#id": primitive.id, "#type": primitive.get("type") or ""}
     if primitive.get("class") == "ocf":
         values["#provider"] = primitive.get("provider") or ""
-    nvsets = sorted(primitive.all("instance_attributes"), key=lambda nvset: parse_score(nvset.get("score")))
-    for nvset in reversed(nvsets):
-        for pair in nvset.all("nvpair"):
-            values.setdefault(pair.get("name") or "", pair.get("value") or "")
+    context = rules or _build_default_context(configuration)
+    context = context.for_agent(read_agent_names(primitive), attributes=context.attributes)
+    ancestors = index_ancestors(configuration).get(primitive.id.partition(":")[0], ())
+    for holder in (primitive, *ancestors):
+        unpack_nvpairs(holder, "instance_attributes", context, into=values)
     return values
+
+
+@cache_by_identity(16)
+def has_parameter_rules(configuration: Element) -> bool:
+    """Return whether the parameters of any resource can depend on the node or the time."""
+    references = ElementIdIndex(configuration)
+    for element in (configuration.first("resources") or Element("resources")).walk():
+        if element.tag == "instance_attributes":
+            nvset = references.resolve(element)
+            if nvset is not None and nvset.first("rule") is not None:
+                return True
+    return False
+
+
+@cache_by_identity(16)
+def index_ancestors(configuration: Element) -> Mapping[str, tuple[Element, ...]]:
+    """Map the ID of each nested primitive to the group, clone, or bundle around it, innermost first."""
+    ancestors: dict[str, tuple[Element, ...]] = {}
+    for top in (configuration.first("resources") or Element("resources")).children:
+        for primitive in top.all("primitive"):
+            ancestors[primitive.id] = (top,)
+        for group in top.all("group"):
+            for primitive in group.all("primitive"):
+                ancestors[primitive.id] = (group, top)
+    return ancestors
+
+
+@cache_by_identity(16)
+def _build_default_context(configuration: Element) -> RuleContext:
+    """Return a context with the name and the permanent attributes of the first node."""
+    context = RuleContext(0, ElementIdIndex(configuration))
+    node = configuration.find("nodes", "node")
+    if node is None:
+        return context
+    attributes = {"#uname": node.get("uname") or "", "#id": node.id}
+    return context.for_node(unpack_nvpairs(node, "instance_attributes", context, into=attributes))

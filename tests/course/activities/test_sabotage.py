@@ -10,8 +10,8 @@ from hasim.core.cib import Element
 from hasim.course import Task, get_exercise, load_exercises, load_incident
 from hasim.course.activities.factory import build_task
 from hasim.course.lessons.selections import list_incident_ids
-from hasim.simulator.stack.primitive_lookup import list_primitives, read_parameters
-from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_node_parameters
 from hasim.simulator.stack.status.service_availability import Service, find_services
 from tests.support.exercise_cases import Inputs, is_met, list_other_solutions, list_solution
 
@@ -70,7 +70,11 @@ def map_one_node(session: Session) -> Iterator[list[str]]:
 
 
 def mistype_password(session: Session) -> Iterator[list[str]]:
-    devices = [device for device in list_fence_devices(session) if "password" in read_parameters(device)]
+    devices = [
+        device
+        for device in list_fence_devices(session)
+        if "password" in read_node_parameters(session.world, "node1", device)
+    ]
     yield [f"crm_resource -r {device.id} -p password -v mistyped" for device in devices]
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.core.cib import parse_xml
+from hasim.core.cib import Element, parse_xml
 from hasim.simulator.stack.primitive_lookup import list_primitives_in, read_parameters
 
 
@@ -22,6 +22,6 @@ def test_own_parameter_wins_unless_template_has_higher_score(template_score: int
       </primitive>
     </resources>""")
     (primitive,) = list_primitives_in(resources)
-    parameters = read_parameters(primitive)
+    parameters = read_parameters(primitive, Element("configuration", {}, (resources,)))
     assert parameters["state"] == expected
     assert parameters["fake"] == "inherited"

@@ -72,7 +72,8 @@ def find_published_attribute(type_: str, resource: str, parameters: Mapping[str,
 def iter_published_attributes(cib: Cib) -> Iterator[PublishedAttribute]:
     """Yield the attributes that the configured resources publish."""
     for primitive in list_primitives(cib):
-        attribute = find_published_attribute(primitive.get("type") or "", primitive.id, read_parameters(primitive))
+        parameters = read_parameters(primitive, cib.configuration)
+        attribute = find_published_attribute(primitive.get("type") or "", primitive.id, parameters)
         if attribute is not None:
             yield attribute
 

@@ -23,7 +23,13 @@ from hasim.simulator.linux.storage.device_paths import get_mapper_path
 from hasim.simulator.stack.agents import ActionResult, AgentCall, find_agent, is_running
 from hasim.simulator.stack.agents.filesystem import fail_missing_device, fail_mount
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED
-from hasim.simulator.stack.primitive_lookup import list_primitives_in, read_agent_names, read_parameters
+from hasim.simulator.stack.primitive_lookup import (
+    index_ancestors,
+    list_primitives_in,
+    read_agent_names,
+    read_parameters,
+)
+from hasim.simulator.stack.status.cluster_status import find_node_rules, read_node_parameters
 
 PATH_PARAMETERS: Final = frozenset(
     {
@@ -44,6 +50,7 @@ EMPTY_DIRECTORY_STATUS: Final = {"pgdata": NOT_INSTALLED, "datadir": ERROR}
 """The exit status of a start when the data directory exists but is empty, by parameter name."""
 AGENTS_REQUIRING_PATHS: Final = frozenset({"exportfs", "redis", "dhcpd", "proftpd", "minio"})
 """Agent types that treat a missing path as a configuration error, which prevents a start on any node."""
+_ParametersById = Mapping[str, Mapping[str, str]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +85,8 @@ def find_dependent_processes(call: AgentCall) -> list[Process]:
 def _is_ready(call: AgentCall, primitive: Element, must_be_promoted: bool) -> bool:
     """Return whether a resource runs on the machine and has finished starting or being promoted."""
     names = read_agent_names(primitive)
-    agent, parameters = find_agent(*names, call.sim.stub_agents), read_parameters(primitive)
+    agent = find_agent(*names, call.sim.stub_agents)
+    parameters = read_node_parameters(call.sim, call.node, primitive, call.sim.stacks[call.node].cib)
     if agent is None or not is_running(call.machine, agent, parameters):
         return False
     executor = call.sim.stacks[call.node].executor
@@ -93,18 +101,30 @@ def _is_ready(call: AgentCall, primitive: Element, must_be_promoted: bool) -> bo
 def _read_local_prerequisites(call: AgentCall) -> Mapping[str, tuple[Prerequisite, ...]]:
     """Read the prerequisites of all resources from the node's CIB."""
     cib = call.sim.stacks[call.node].cib
-    return read_prerequisites(cib.configuration) if cib is not None else {}
+    if cib is None:
+        return {}
+    if rules := find_node_rules(call.sim, call.node, cib):
+        return _find_prerequisites(cib.configuration, rules)
+    return read_prerequisites(cib.configuration)
 
 
 @cache_by_identity(16)
 def read_prerequisites(configuration: Element) -> Mapping[str, tuple[Prerequisite, ...]]:
     """Map primitive ids to the prerequisites that the configuration implies."""
+    return _find_prerequisites(configuration, None)
+
+
+def _find_prerequisites(configuration: Element, rules: RuleContext | None) -> Mapping[str, tuple[Prerequisite, ...]]:
     resources = configuration.first("resources") or Element("resources")
     primitives = [primitive for primitive in list_primitives_in(resources) if primitive.get("class") == "ocf"]
-    unmanaged = _find_unmanaged(configuration, resources, primitives)
+    unmanaged = _find_unmanaged(configuration, primitives)
+    parameters = {primitive.id: read_parameters(primitive, configuration, rules) for primitive in primitives}
     by_resource = {}
     for primitive in primitives:
-        prerequisites = (*_find_device_providers(primitive, primitives), *_find_mount_providers(primitive, primitives))
+        prerequisites = (
+            *_find_device_providers(primitive, primitives, parameters),
+            *_find_mount_providers(primitive, primitives, parameters),
+        )
         by_resource[primitive.id] = tuple(
             prerequisite
             for prerequisite in prerequisites
@@ -113,60 +133,50 @@ def read_prerequisites(configuration: Element) -> Mapping[str, tuple[Prerequisit
     return {name: prerequisites for name, prerequisites in by_resource.items() if prerequisites}
 
 
-def _find_unmanaged(configuration: Element, resources: Element, primitives: list[Element]) -> set[str]:
+def _find_unmanaged(configuration: Element, primitives: list[Element]) -> set[str]:
     """Return the unmanaged primitives. A primitive's own meta-attributes take precedence over the defaults."""
     context = RuleContext(0, ElementIdIndex(configuration))
-    parents = {
-        inner.id: element
-        for element in resources.walk()
-        if element is not resources
-        for inner in element.children
-        if inner.id
-    }
+    ancestors = index_ancestors(configuration)
     defaults = configuration.first("rsc_defaults") or Element("rsc_defaults")
     unmanaged = set()
     for primitive in primitives:
         meta: dict[str, str] = {}
-        holder: Element | None = primitive
-        while holder is not None:
+        for holder in (primitive, *ancestors.get(primitive.id, ())):
             unpack_nvpairs(holder, "meta_attributes", context, into=meta)
-            holder = parents.get(holder.id)
         unpack_nvpairs(defaults, "meta_attributes", context, into=meta)
         if parse_boolean(meta.get("is-managed")) is False or is_true(meta.get("maintenance")):
             unmanaged.add(primitive.id)
     return unmanaged
 
 
-def _find_device_providers(primitive: Element, primitives: list[Element]) -> Iterator[Prerequisite]:
+def _find_device_providers(
+    primitive: Element, primitives: list[Element], parameters: _ParametersById
+) -> Iterator[Prerequisite]:
     """Find the resources that provide the device of a mount."""
-    parameters = read_parameters(primitive)
-    device = parameters.get("device", "")
+    device = parameters[primitive.id].get("device", "")
     if primitive.get("type") != "Filesystem":
         return
-    if volumes := tuple(candidate for candidate in primitives if _has_volume(candidate, device)):
+    if volumes := tuple(candidate for candidate in primitives if _has_volume(parameters[candidate.id], device)):
         yield Prerequisite(volumes, fail_missing_device(device))
     drbd_resources = [candidate for candidate in primitives if candidate.get("type") == "drbd"]
-    if replicas := _find_drbd_providers(device, drbd_resources):
+    if replicas := _find_drbd_providers(device, drbd_resources, parameters):
         # The device exists once DRBD is started, but can be mounted only once it is promoted.
         yield Prerequisite(replicas, fail_missing_device(device))
-        yield Prerequisite(replicas, fail_mount(device, parameters.get("directory", "")), promoted=True)
+        yield Prerequisite(replicas, fail_mount(device, parameters[primitive.id].get("directory", "")), promoted=True)
 
 
-def _find_drbd_providers(device: str, primitives: list[Element]) -> tuple[Element, ...]:
+def _find_drbd_providers(device: str, primitives: list[Element], parameters: _ParametersById) -> tuple[Element, ...]:
     """Find the DRBD resource of a device. The CIB has no minor numbers, so a match by number must be unambiguous."""
     if named := re.match(r"/dev/drbd/by-res/([^/]+)", device):
-        return tuple(
-            candidate for candidate in primitives if read_parameters(candidate).get("drbd_resource") == named[1]
-        )
+        return tuple(candidate for candidate in primitives if parameters[candidate.id].get("drbd_resource") == named[1])
     return tuple(primitives) if len(primitives) == 1 and device.startswith("/dev/drbd") else ()
 
 
-def _has_volume(primitive: Element, device: str) -> bool:
+def _has_volume(parameters: Mapping[str, str], device: str) -> bool:
     """Return whether a resource activates the logical volume of a device, either alone or with its volume group."""
-    parameters = read_parameters(primitive)
     group = parameters.get("vgname") or parameters.get("volgrpname")
     volume = parameters.get("lvname")
-    if not group or primitive.get("type") not in ("LVM", "LVM-activate"):
+    if not group or parameters["#type"] not in ("LVM", "LVM-activate"):
         return False
     if volume:
         return device in (f"/dev/{group}/{volume}", get_mapper_path(group, volume))
@@ -175,17 +185,19 @@ def _has_volume(primitive: Element, device: str) -> bool:
     return device.startswith((f"/dev/{group}/", mapper_prefix)) and not device.startswith(f"{mapper_prefix}-")
 
 
-def _find_mount_providers(primitive: Element, primitives: list[Element]) -> Iterator[Prerequisite]:
+def _find_mount_providers(
+    primitive: Element, primitives: list[Element], parameters: _ParametersById
+) -> Iterator[Prerequisite]:
     """Find the Filesystem resources that hold the files of a resource."""
     type_ = primitive.get("type") or ""
     if type_ == "Filesystem":
         return
     mounts = {
-        candidate.id: read_parameters(candidate).get("directory", "").rstrip("/")
+        candidate.id: parameters[candidate.id].get("directory", "").rstrip("/")
         for candidate in primitives
         if candidate.get("type") == "Filesystem"
     }
-    for name, path in _iter_paths(primitive, type_):
+    for name, path in _iter_paths(parameters[primitive.id], type_):
         # A mount point exists even while it is not mounted, so it is a problem only if it must contain data.
         containing = [
             mount
@@ -204,10 +216,10 @@ def _find_mount_providers(primitive: Element, primitives: list[Element]) -> Iter
         yield Prerequisite(providers, failure)
 
 
-def _iter_paths(primitive: Element, type_: str) -> Iterator[tuple[str, str]]:
+def _iter_paths(parameters: Mapping[str, str], type_: str) -> Iterator[tuple[str, str]]:
     """Yield the parameter name and the path of everything that must exist before a resource starts."""
     defaults = dict([DEFAULT_PATHS[type_]]) if type_ in DEFAULT_PATHS else {}
-    for name, text in {**defaults, **read_parameters(primitive)}.items():
+    for name, text in {**defaults, **parameters}.items():
         if name in PATH_PARAMETERS:
             for path in text.split():
                 yield name, path.rstrip("/")

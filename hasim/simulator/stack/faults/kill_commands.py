@@ -31,7 +31,7 @@ from hasim.simulator.stack.faults.targets import (
     build_tree_kill,
     find_fault_target,
 )
-from hasim.simulator.stack.primitive_lookup import read_parameters
+from hasim.simulator.stack.status.cluster_status import read_node_parameters
 from hasim.simulator.stack.world import World
 
 
@@ -79,7 +79,7 @@ def can_kill(world: World, target: RunningPrimitive) -> bool:
             primitive.id in list_internal_resources(world.stacks[node])
             and _find_remote_daemon(world, primitive.id) is not None
         )
-    return is_running(world.machines[node], agent, read_parameters(target.element))
+    return is_running(world.machines[node], agent, read_node_parameters(world, node, target.element))
 
 
 def measure_time_to_mid_interval(world: World, target: RunningPrimitive, *, after: float = 0) -> float:
@@ -119,7 +119,7 @@ def _find_remote_daemon(world: World, node: str) -> Process | None:
 def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
     """Return an operating system command that stops the target, or None if only its agent can stop it."""
     primitive, node = target
-    machine, parameters = world.machines[node], read_parameters(target.element)
+    machine, parameters = world.machines[node], read_node_parameters(world, node, target.element)
     agent = find_agent(primitive.agent_class, primitive.provider, primitive.type, world.stub_agents)
     match agent:
         case Drbd():

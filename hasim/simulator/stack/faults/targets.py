@@ -20,7 +20,7 @@ from hasim.simulator.linux.storage.mount_table import list_mounts, remove_mount
 from hasim.simulator.stack.agents import find_agent, is_running, resolve_agent
 from hasim.simulator.stack.agents.systemd import resolve_unit
 from hasim.simulator.stack.primitive_lookup import list_instance_parameters, read_agent_names
-from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unique_instances
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_node_parameters, read_unique_instances
 from hasim.simulator.stack.world import World
 from hasim.util.fast_replace import replace
 
@@ -66,7 +66,9 @@ def find_fault_target(world: World, node: str, primitive: Element) -> FaultTarge
         return None
     machine, cib = world.machines[node], get_current_cib(world)
     unique = read_unique_instances(cib, int(world.now), world.timezone) if cib is not None else {}
-    instances = list_instance_parameters(primitive, unique.get(primitive.id, ()))
+    instances = list_instance_parameters(
+        read_node_parameters(world, node, primitive, cib), unique.get(primitive.id, ())
+    )
     parameters = next((instance for instance in instances if is_running(machine, agent, instance)), None)
     if parameters is None:
         return None

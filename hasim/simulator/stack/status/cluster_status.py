@@ -5,11 +5,13 @@ from __future__ import annotations
 import json
 import zlib
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 
 from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.ids import ElementIdIndex
+from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.score import format_score
 from hasim.core.failcount import FAILURE_PREFIXES, read_node_fail_counts, sum_fail_counts
 from hasim.core.node import Node
@@ -21,7 +23,13 @@ from hasim.i18n.display import display_text
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents import find_agent, is_running
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
-from hasim.simulator.stack.primitive_lookup import list_instance_parameters, list_primitives, read_agent_names
+from hasim.simulator.stack.primitive_lookup import (
+    has_parameter_rules,
+    list_instance_parameters,
+    list_primitives,
+    read_agent_names,
+    read_parameters,
+)
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.support.settings import SettingSupport, SettingUse, find_unsimulated_settings
@@ -242,6 +250,37 @@ def get_current_cib(world: World | Simulation) -> Cib | None:
     return max(saved, key=lambda candidate: candidate.version, default=None)
 
 
+def find_node_rules(world: World | Simulation, node: str, cib: Cib) -> RuleContext | None:
+    """Return the context in which the scheduler evaluates parameters for a node, or None if `cib` needs none."""
+    if not has_parameter_rules(cib.configuration):  # Unpacking is slow.
+        return None
+    # Another partition has forgotten the node's transient attributes.
+    cluster = unpack_cached(get_node_cib(world, node) or cib, int(world.now), world.timezone)
+    member = cluster.node(node)
+    attributes = member.attributes if member is not None else {}
+    return RuleContext(cluster.now, ElementIdIndex(cib.configuration), attributes, zone=cluster.rules.zone)
+
+
+def read_node_parameters(
+    world: World | Simulation, node: str, primitive: Element, cib: Cib | None = None
+) -> Mapping[str, str]:
+    """Return the parameters that a primitive's agent gets on a node. `cib` defaults to the current one."""
+    cib = cib or get_current_cib(world) or Cib.empty()
+    return read_parameters(primitive, cib.configuration, find_node_rules(world, node, cib))
+
+
+def read_parameters_by_node(
+    world: World | Simulation, primitive: Element, cib: Cib, instances: Sequence[str]
+) -> dict[str, tuple[Mapping[str, str], ...]]:
+    """Return the result of `list_instance_parameters` on each machine, or nothing if no parameters have rules."""
+    if not has_parameter_rules(cib.configuration):
+        return {}
+    return {
+        node: list_instance_parameters(read_node_parameters(world, node, primitive, cib), instances)
+        for node in world.machines
+    }
+
+
 _LAST_RUNNING: deque[tuple[World, dict[str, list[str]]]] = deque(maxlen=1)
 
 
@@ -261,7 +300,7 @@ def _find_running(world: World) -> dict[str, list[str]]:
         return {}
     instances = read_unique_instances(cib, int(world.now), world.timezone)
     return {
-        primitive.id: _list_running_nodes(world, primitive, instances.get(primitive.id, ()))
+        primitive.id: _list_running_nodes(world, cib, primitive, instances.get(primitive.id, ()))
         for primitive in list_primitives(cib)
     }
 
@@ -281,7 +320,7 @@ def read_unique_instances(cib: Cib, now: int, timezone: str) -> dict[str, list[s
     return instances
 
 
-def _list_running_nodes(world: World, primitive: Element, instances: Iterable[str]) -> list[str]:
+def _list_running_nodes(world: World, cib: Cib, primitive: Element, instances: Sequence[str]) -> list[str]:
     """Return the machines that actually run a primitive or one of its globally unique `instances`."""
     names = read_agent_names(primitive)
     agent = find_agent(*names, world.stub_agents)
@@ -289,11 +328,12 @@ def _list_running_nodes(world: World, primitive: Element, instances: Iterable[st
         return []
     if agent.in_executor:
         return sorted(name for name, stack in world.stacks.items() if primitive.id in list_internal_resources(stack))
-    variants = list_instance_parameters(primitive, instances)
+    common = list_instance_parameters(read_parameters(primitive, cib.configuration), instances)
+    by_node = read_parameters_by_node(world, primitive, cib, instances)
     return sorted(
         name
         for name, machine in world.machines.items()
-        if any(is_running(machine, agent, variant) for variant in variants)
+        if any(is_running(machine, agent, variant) for variant in by_node.get(name, common))
     )
 
 

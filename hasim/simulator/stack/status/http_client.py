@@ -17,7 +17,8 @@ from hasim.simulator.linux.network.reachability import accept_connection
 from hasim.simulator.linux.services.httpd import HttpRequest, find_listeners
 from hasim.simulator.stack.agents.ipaddr2 import list_shares
 from hasim.simulator.stack.daemons import events
-from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.primitive_lookup import has_parameter_rules, list_primitives
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_node_parameters
 from hasim.simulator.stack.status.records import ClientRecord
 from hasim.simulator.stack.status.service_availability import CLIENT_ADDRESS, Website, find_website
 from hasim.simulator.stack.world import Simulation
@@ -81,8 +82,19 @@ def poll(sim: Simulation, event: ScheduledEvent[events.ClientRequestDue]) -> Non
 
 
 def _find_current_website(sim: Simulation) -> Website | None:
+    """Return the website. If rules give it an address per node, it has the one that is in use."""
     cib = get_current_cib(sim)
-    return find_website(cib) if cib is not None else None
+    if cib is None:
+        return None
+    website = find_website(cib)
+    if website is None or not has_parameter_rules(cib.configuration):
+        return website
+    primitive = next(each for each in list_primitives(cib) if each.id == website.address_id)
+    for node in sim.nodes:
+        address = read_node_parameters(sim, node, primitive, cib).get("ip", "")
+        if _has_address(sim, node, address):
+            return replace(website, address=address)
+    return website
 
 
 def _get_response(sim: Simulation, website: Website | None, last: ClientResponse | None) -> ClientResponse | None:

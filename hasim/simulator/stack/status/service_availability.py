@@ -8,8 +8,8 @@ while a client's request succeeds. Any other is up while a machine runs its requ
 from __future__ import annotations
 
 from collections import defaultdict, deque
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from enum import StrEnum
 from itertools import takewhile
 from math import inf
@@ -28,8 +28,13 @@ from hasim.simulator.stack.primitive_lookup import (
     read_agent_names,
     read_parameters,
 )
-from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unique_instances, unpack_cached
-from hasim.simulator.stack.world import World
+from hasim.simulator.stack.status.cluster_status import (
+    get_current_cib,
+    read_parameters_by_node,
+    read_unique_instances,
+    unpack_cached,
+)
+from hasim.simulator.stack.world import Simulation, World
 
 CLIENT_ADDRESS: Final = "192.168.0.10"
 MONITORING_AGENTS: Final = frozenset(
@@ -74,7 +79,10 @@ class ServicePartKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ServicePart:
-    """A primitive that belongs to a service. `instances` holds one parameter set per distinct instance."""
+    """A primitive that belongs to a service.
+
+    `instances` holds one parameter set per distinct instance. Where rules apply, `instances_by_node` overrides it.
+    """
 
     id: str
     agent: ResourceAgent
@@ -82,21 +90,30 @@ class ServicePart:
     kind: ServicePartKind
     has_clients: bool = True
     is_web_server: bool = False
+    instances_by_node: Mapping[str, tuple[Mapping[str, str], ...]] = field(default_factory=dict)
+
+    def get_instances(self, node: str) -> tuple[Mapping[str, str], ...]:
+        """Return the parameters of each distinct instance on a node."""
+        return self.instances_by_node.get(node, self.instances)
 
     def _resolve(self, machine: Machine) -> ResourceAgent:
-        return resolve_agent(machine, self.agent, self.instances[0])
+        return resolve_agent(machine, self.agent, self.get_instances(machine.name)[0])
 
     def is_running(self, machine: Machine) -> bool:
         """Return whether any instance is running on the machine."""
-        return any(self._resolve(machine).is_running(machine, parameters) for parameters in self.instances)
+        return any(
+            self._resolve(machine).is_running(machine, parameters) for parameters in self.get_instances(machine.name)
+        )
 
     def is_serving(self, machine: Machine) -> bool:
         """Return whether any instance is serving on the machine."""
-        return any(self._resolve(machine).is_serving(machine, parameters) for parameters in self.instances)
+        return any(
+            self._resolve(machine).is_serving(machine, parameters) for parameters in self.get_instances(machine.name)
+        )
 
     def list_unique_instances(self, machine: Machine) -> list[str]:
         """Return the IDs of the globally unique instances serving on the machine, if the agent distinguishes them."""
-        primitive, *unique = self.instances
+        primitive, *unique = self.get_instances(machine.name)
         # An agent that also finds the resource under its plain ID does not tell the instances apart.
         if not unique or self._resolve(machine).is_serving(machine, primitive):
             return []
@@ -104,7 +121,9 @@ class ServicePart:
 
     def is_promoted(self, machine: Machine) -> bool:
         """Return whether any instance is promoted on the machine."""
-        return any(self._resolve(machine).is_promoted(machine, parameters) for parameters in self.instances)
+        return any(
+            self._resolve(machine).is_promoted(machine, parameters) for parameters in self.get_instances(machine.name)
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -228,7 +247,7 @@ def _read_website(cib: Cib) -> Website | None:
     if not chosen:
         return None
     address_id = chosen[0]
-    address, *aliases = (read_parameters(primitives[name]).get("ip", "") for name in chosen)
+    address, *aliases = (read_parameters(primitives[name], cib.configuration).get("ip", "") for name in chosen)
     servers = tuple(name for name in candidates if address_id in candidates[name])
     services = tuple(dict.fromkeys(graph.top_level[name] for name in (*servers, address_id)))
     possible_addresses = {name for found in candidates.values() for name in found}
@@ -349,23 +368,25 @@ def _list_client_parts(world: World, element: Element, cib: Cib) -> list[Service
     inside = {primitive.id for primitive in element.walk() if primitive.tag == "primitive"}
     unique = read_unique_instances(cib, int(world.now), world.timezone)
     parts = (
-        read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
+        read_part(world, cib, primitive, unique.get(primitive.id, ()))
         for primitive in list_primitives(cib)
         if primitive.id in inside
     )
     return [part for part in parts if part is not None and part.has_clients]
 
 
-def read_part(primitive: Element, stub_agents: Collection[str], instances: Iterable[str]) -> ServicePart | None:
+def read_part(world: World | Simulation, cib: Cib, primitive: Element, instances: Sequence[str]) -> ServicePart | None:
     """Look up the agent and parameters of a primitive. Return None if the agent is not installed."""
     standard, provider, type_ = read_agent_names(primitive)
-    agent = find_agent(standard, provider, type_, stub_agents)
-    parameters = list_instance_parameters(primitive, instances)
+    agent = find_agent(standard, provider, type_, world.stub_agents)
+    parameters = list_instance_parameters(read_parameters(primitive, cib.configuration), instances)
     if agent is None:
         return None
     has_clients = standard != "stonith" and type_ not in MONITORING_AGENTS and not agent.in_executor
     kind = _classify_part(type_, parameters[0])
-    return ServicePart(primitive.id, agent, parameters, kind, has_clients, type_.startswith(WEB_AGENT_PREFIXES))
+    by_node = read_parameters_by_node(world, primitive, cib, instances)
+    is_web_server = type_.startswith(WEB_AGENT_PREFIXES)
+    return ServicePart(primitive.id, agent, parameters, kind, has_clients, is_web_server, by_node)
 
 
 def _classify_part(type_: str, parameters: Mapping[str, str]) -> ServicePartKind:

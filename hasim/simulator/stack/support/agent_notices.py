@@ -24,7 +24,8 @@ from hasim.simulator.stack.agents.ping import Ping
 from hasim.simulator.stack.agents.servers import MysqlAgent
 from hasim.simulator.stack.agents.stub import read_promoted_max
 from hasim.simulator.stack.fencing.agents import FENCE_AGENTS, BmcAgent, FenceCall
-from hasim.simulator.stack.primitive_lookup import list_primitives, read_agent_names, read_parameters
+from hasim.simulator.stack.primitive_lookup import list_primitives, read_agent_names
+from hasim.simulator.stack.status.cluster_status import read_node_parameters
 
 if TYPE_CHECKING:
     from hasim.simulator.stack.world import Simulation
@@ -50,14 +51,14 @@ class AgentNotice:
 
 def find_agent_notices(sim: Simulation, node: str, cib: Cib) -> dict[str, AgentNotice]:
     """Return the notices by primitive id, except for the stubs that an import has already reported."""
-    notices = (
-        (
-            primitive.id,
-            _find_notice(sim, node, primitive, cib.resources) or _find_ignored_parameters(sim, node, primitive),
-        )
-        for primitive in list_primitives(cib)
-    )
-    return {resource: notice for resource, notice in notices if notice is not None}
+    notices = {}
+    for primitive in list_primitives(cib):
+        parameters = read_node_parameters(sim, node, primitive, cib)
+        notice = _find_notice(sim, node, primitive, parameters, cib.resources)
+        notice = notice or _find_ignored_parameters(sim, node, primitive, parameters)
+        if notice is not None:
+            notices[primitive.id] = notice
+    return notices
 
 
 def describe_stub(agent: str) -> str:
@@ -69,7 +70,9 @@ def _make_stub_notice(agent: str) -> AgentNotice:
     return AgentNotice("fence-stub" if agent.startswith("stonith:") else "stub", {"agent": agent})
 
 
-def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Element) -> AgentNotice | None:
+def _find_notice(
+    sim: Simulation, node: str, primitive: Element, parameters: Mapping[str, str], resources: Element
+) -> AgentNotice | None:
     """Return a notice if a resource's agent is a stub, or needs something that the session lacks."""
     standard, provider, type_ = read_agent_names(primitive)
     agent = format_agent_name(standard, provider, type_)
@@ -79,24 +82,26 @@ def _find_notice(sim: Simulation, node: str, primitive: Element, resources: Elem
         return _make_stub_notice(agent)
     model = find_agent(standard, provider, type_)
     if isinstance(model, IPaddr2) and sim.machines[node].os.is_stock:
-        return _find_missing_network(sim, node, primitive)
+        return _find_missing_network(sim, node, primitive, parameters)
     if isinstance(model, Ping) and sim.machines[node].os.is_stock:
-        return _find_missing_ping_host(sim, node, primitive)
+        return _find_missing_ping_host(sim, node, primitive, parameters)
     if isinstance(model, MysqlAgent) and primitive.id in read_promoted_max(resources):
         return AgentNotice("replication", {"resource": primitive.id})
     if type_ == "drbd":
-        return _find_missing_drbd_address(sim, node, primitive)
+        return _find_missing_drbd_address(sim, node, parameters)
     if standard in ("systemd", "service", "lsb"):
         return _find_service_notice(sim, node, type_)
     if standard == "stonith":
-        return find_missing_hardware(primitive.id, type_, FenceCall(sim, node, read_parameters(primitive)))
+        return find_missing_hardware(primitive.id, type_, FenceCall(sim, node, parameters))
     return None
 
 
-def _find_ignored_parameters(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+def _find_ignored_parameters(
+    sim: Simulation, node: str, primitive: Element, parameters: Mapping[str, str]
+) -> AgentNotice | None:
     """Return a notice about the parameters that change what the real agent does, but not what its model does."""
     standard, provider, type_ = read_agent_names(primitive)
-    agent, parameters = format_agent_name(standard, provider, type_), read_parameters(primitive)
+    agent = format_agent_name(standard, provider, type_)
     names = [name for name in load_toml("ignored_parameters").get(agent, ()) if parameters.get(name)]
     if agent == "ocf:heartbeat:Filesystem" and is_local(parameters.get("device", ""), parameters.get("fstype", "")):
         options = filter(None, parameters.get("options", "").split(","))
@@ -119,9 +124,11 @@ def _find_service_notice(sim: Simulation, node: str, service: str) -> AgentNotic
     return None
 
 
-def _find_missing_network(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+def _find_missing_network(
+    sim: Simulation, node: str, primitive: Element, parameters: Mapping[str, str]
+) -> AgentNotice | None:
     """Return a notice if a virtual address needs an interface or a subnet that the session does not have."""
-    machine, parameters = sim.machines[node], read_parameters(primitive)
+    machine = sim.machines[node]
     if nic := split_nic(parameters)[0]:
         if machine.find_interface(nic) is not None:
             return None
@@ -140,9 +147,9 @@ def _find_missing_network(sim: Simulation, node: str, primitive: Element) -> Age
     return AgentNotice("no-subnet", fields)
 
 
-def _find_missing_drbd_address(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+def _find_missing_drbd_address(sim: Simulation, node: str, parameters: Mapping[str, str]) -> AgentNotice | None:
     """Return a notice if the ``on`` section of a node has an address that no machine has."""
-    name = read_parameters(primitive).get("drbd_resource", "")
+    name = parameters.get("drbd_resource", "")
     resource = drbd.list_resources(sim.machines[node]).get(name)
     if resource is None or resource.section.body is None:
         return None
@@ -159,11 +166,13 @@ def _find_missing_drbd_address(sim: Simulation, node: str, primitive: Element) -
     return None
 
 
-def _find_missing_ping_host(sim: Simulation, node: str, primitive: Element) -> AgentNotice | None:
+def _find_missing_ping_host(
+    sim: Simulation, node: str, primitive: Element, parameters: Mapping[str, str]
+) -> AgentNotice | None:
     """Return a notice about the first host of a ping resource that is neither simulated nor on the Internet."""
     known = {*sim.network.hosts, *sim.machines, "127.0.0.1"}
     known.update(address for link in sim.network.links for address in link.addresses.values())
-    for host in read_parameters(primitive).get("host_list", "").split():
+    for host in parameters.get("host_list", "").split():
         known_names = known & {host, resolve(sim, node, host)}
         if not known_names and not is_internet_host(sim, node, host):
             return AgentNotice("no-host", {"resource": primitive.id, "host": host, "gateway": sim.network.gateway})
