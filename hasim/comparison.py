@@ -144,15 +144,15 @@ class Comparison(Generic[ReplayT]):
             "promoted", "unpromoted", "stopped", "blocked", "duplicated", "unavailable" to clients, or "absent" from the
             configuration); ``nodes`` and ``promoted``, tuples of the nodes on which it finally runs and is promoted;
             ``fail_count``, its final count summed over all nodes; ``outages`` and ``downtime`` (simulated seconds), as
-            in `Session.downtime`; ``duplicated``, the seconds in which it ran or was promoted on too many nodes;
+            in `Session.downtime`; ``duplicated``, those of its seconds in which it was active on too many nodes;
             ``fenced``, a tuple of nodes; and ``skipped``, the number of actions that were not possible.
 
         Notes
         -----
         Write ``summary["duplicated"]``, because ``summary.duplicated`` is a method of every DataFrame.
 
-        Do not rank the sessions by ``downtime`` alone. A split brain may have none, and an outage that has not ended
-        counts only until now. The `explanation` says whether a difference is due to the timing of the monitors.
+        Do not rank the sessions by ``downtime`` alone. A split brain can also corrupt data, and an outage that has not
+        ended counts only until now. The `explanation` says whether a difference is due to the timing of the monitors.
 
         Examples
         --------

@@ -1158,12 +1158,12 @@ class Session(Replay):
     def downtime(self, resource: str | None = None) -> pd.DataFrame:
         """Return the periods in which a configured resource was not up.
 
-        The top-level resource that contains a website's server is up while a client's request to the floating address
-        succeeds, as in the Board's diagram, captions, and plots. Any other resource is up if a machine that is
-        connected to the network runs all of its members or, for a promotable clone, a promoted instance, and no second
-        machine holds the same address or writes the same data. Planned stops count as downtime, but the time before
-        the first start of a new resource does not. A group with a known server, such as a database, stays up if only
-        auxiliary programs at its end are disabled.
+        A resource that runs, or is promoted, on too many nodes is down with the reason "multiple active", even if
+        clients are served. Otherwise, the top-level resource that contains a website's server is up while a client's
+        request to the floating address succeeds. Any other resource is up if a machine that is connected to the
+        network runs all of its members or, for a promotable clone, a promoted instance. Planned stops count as
+        downtime, but the time before the first start of a new resource does not. A group with a known server, such as
+        a database, stays up if only auxiliary programs at its end are disabled.
 
         Parameters
         ----------
@@ -1213,8 +1213,6 @@ class Session(Replay):
 
     def availability(self, resource: str | None = None) -> float:
         """Return the fraction of the history in which a service was up, as `downtime` defines that.
-
-        Split brain, in which the service is active on too many nodes, never counts as up, even if clients are served.
 
         Parameters
         ----------

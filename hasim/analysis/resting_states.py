@@ -23,7 +23,7 @@ from hasim.core.cib import Cib
 from hasim.core.scheduler import schedule
 from hasim.core.settings import read_property
 from hasim.core.simulate.partition import clear_failures
-from hasim.replay.history.state_sampling import StateSample
+from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, StateSample
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import measure_time_to_mid_interval
 from hasim.simulator.stack.status.cluster_status import unpack_cached
@@ -223,7 +223,7 @@ def _find_isolated(path: FailurePath) -> set[str]:
 
 def _find_cause(world: World, sample: StateSample, nodes: Sequence[str], down: Sequence[str]) -> OutageCause:
     """Return why services are unavailable, or OTHER if that is not certain."""
-    if any(sample.is_duplicated(name) for name in down):
+    if any(sample.down[name] == MULTIPLE_ACTIVE for name in down):
         return OutageCause.SPLIT_BRAIN
     if not any(world.machines[node].on and not world.stacks[node].remoted for node in nodes):
         return OutageCause.ALL_NODES_DOWN

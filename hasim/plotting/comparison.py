@@ -116,7 +116,7 @@ def _restrict_outages(client: ClientSeries, timeline: Timeline, resource: str) -
             changes.append((time, "down" if is_down else client.status.get(time) and up_status))
         status = StepSeries.from_changes(client.status.values[0] and up_status, changes)
         client = ClientSeries(resource, status, client.reason)
-    return client.with_conflicts(timeline.list_duplications(resource))
+    return client
 
 
 def plot_comparison(

@@ -73,13 +73,13 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     # Later rows overwrite earlier ones, which leaves the final count of each member on each node.
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
 
-    # An outage or a duplication that still lasts has the end None.
+    # An outage that still lasts has the end None.
     outages = timeline.select_outages([name])
     downtime = sum(timeline.resolve_end(outage.end) - outage.start for outage in outages)
     is_down = bool(outages) and outages[-1].end is None
-    duplications = timeline.list_duplications(name)
-    duplicated = sum(timeline.resolve_end(end) - start for start, end in duplications)
-    is_duplicated = any(end is None for _, end in duplications)
+    split_brains = timeline.select_multiple_active([name])
+    duplicated = sum(timeline.resolve_end(row.end) - row.start for row in split_brains)
+    is_duplicated = any(row.end is None for row in split_brains)
 
     state = _classify_end(session, name, final, is_duplicated=is_duplicated, is_down=is_down, has_failed=bool(counts))
     return ResourceOutcome(
@@ -145,6 +145,11 @@ def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Di
     is_elsewhere = (after.nodes, after.promoted) != (before.nodes, before.promoted)
     if is_elsewhere:
         differences.append(Difference(_ORDINARY, _MOVE_SECONDS, "placement"))
+
+    # Split brain is part of the downtime, so do not report the same seconds twice.
+    other_change = abs((after.downtime - after.duplicated) - (before.downtime - before.duplicated))
+    if other_change <= TOLERANCE_SECONDS and any(each.kind == "duplicated" for each in differences):
+        return sorted(differences, reverse=True)
 
     downtime_change = abs(after.downtime - before.downtime)
     if downtime_change > TOLERANCE_SECONDS:

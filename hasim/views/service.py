@@ -10,6 +10,12 @@ from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 
 
+def is_website_down(world: World) -> bool:
+    """Return whether the website's service is down, which in a split brain it is even if the client gets the page."""
+    sample = StateSampler(services_only=True).sample(world)
+    return sample.catalog.website in sample.down
+
+
 def measure_step_downtime(before: World, steps: Sequence[Step]) -> float:
     """Return the seconds for which the website was down during one or more consecutive steps."""
     sampler = StateSampler()

@@ -425,13 +425,11 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
         end = None if span.is_current else span.end / 1000
         statuses.append((status, span.start / 1000, end))
     reasons = [(row.reason, row.start, row.end) for row in timeline.outage_reasons if row.resource == service]
-    client = ClientSeries(
+    return ClientSeries(
         service=service,
         status=StepSeries.from_intervals(statuses, timeline.start, ""),
         reason=StepSeries.from_intervals(reasons, timeline.start, ""),
     )
-    # The website has a simulated client, whose response decides, as in the diagram.
-    return client if service == WEBSITE else client.with_conflicts(timeline.list_duplications(service))
 
 
 def build_resource_series(timeline: Timeline, resource: str) -> ResourceSeries:

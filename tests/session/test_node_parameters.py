@@ -35,9 +35,11 @@ def test_address_that_answers_is_running_and_can_be_killed(name: str) -> None:
     )
     result = session.run("node1", "crm -F configure load update /root/web.crm")
     assert result.exit == 0, result.stderr
-    session.configure(monitor_interval=10)
+    session.run("node1", "crm -F configure monitor vip 10s")
+    session.settle()
     for node, address in (("node1", FIRST), ("node2", second_address)):
-        session.configure("web", preferred_node=node)
+        session.run("node1", f"crm_resource --move -r web -N {node}")
+        session.settle()
         assert session.run("node1", f"curl -sf http://{address}/").exit == 0
         assert session.running()["vip"] == [node]
         assert all(outage.end is not None for outage in session.replay.timeline().outages)

@@ -132,7 +132,7 @@ def test_fence_device_in_both_partitions_is_no_duplicate() -> None:
     assert {row.node for row in timeline.placement if row.resource == "switch"} == {"node1", "node2"}
     roles = {role for node in build_resource_series(timeline, "switch").nodes for _, role in node.role.changes}
     assert roles == {"", "running"}
-    assert not timeline.list_duplications("switch")
+    assert not timeline.select_multiple_active(["switch"])
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

@@ -85,15 +85,16 @@ def assert_strips_are_true(session: Session, address: str = "") -> None:
     down = {row.resource for row in timeline.outages if row.end is None}
     for service, status in strips.items():
         if service in configuration.services:
-            is_up = is_running(session, service)
-            assert (status in ("served", "address", "conflict")) == is_up, service
-            assert (status == "conflict") == (is_up and is_duplicated(session, service)), service
+            is_up = is_running(session, service) and not is_duplicated(session, service)
+            assert (status in ("served", "address")) == is_up, service
             assert (status == "down") == (service in down), service
         elif client is None:
             assert status != "served"
         else:
-            assert (status == "served") == can_fetch_page(session, address or client.address) == client.served
-            assert not (client.served and configuration.website in down)
+            assert can_fetch_page(session, address or client.address) == client.served
+            is_split = bool(configuration.website) and is_duplicated(session, configuration.website)
+            assert (status == "served") == (client.served and not is_split)
+            assert not (status == "served" and configuration.website in down)
 
 
 @pytest.mark.exhaustive(sample=1)

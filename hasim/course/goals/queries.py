@@ -91,11 +91,15 @@ def get_site_node(session: Session) -> str:
 
 
 def measure_downtime(session: Session) -> float:
-    """Return the seconds of downtime at the virtual IP address. The site must be up initially."""
+    """Return the seconds in which the virtual IP address served no page. The site must be up initially."""
     start = session.replay.initial_world.time
     # Subtracting the uptime also counts the periods in which the address was deleted or changed.
-    served = (span for span in session.replay.timeline().service_spans if span.address == VIRTUAL_ADDRESS)
-    uptime_ms = sum(max(0, span.end - max(span.start, start)) for span in served)
+    timeline = session.replay.timeline()
+    uptime_ms = 0
+    for row in timeline.responses:
+        if row.address == VIRTUAL_ADDRESS and row.seen == OK:
+            since_ms = max(round(row.start * 1000), start)
+            uptime_ms += max(0, round(timeline.resolve_end(row.end) * 1000) - since_ms)
     return (session.world.time - start - uptime_ms) / 1000
 
 

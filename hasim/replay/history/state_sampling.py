@@ -1,15 +1,17 @@
 """Sample placement, fail counts and service state at every point in time during a step.
 
 The samples come from the machines and their CIBs, not from event records, so they cannot drift from what the tools
-report. Each step is replayed when its samples are first needed.
+report. Each step is replayed when its samples are first needed. `StateSample.down` is the definition of
+downtime that all tables, texts and plots use.
 """
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from operator import is_
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from hasim.core.cib import Cib, Element
 from hasim.core.resource import Bundle, Clone
@@ -35,6 +37,7 @@ from hasim.simulator.stack.status.service_availability import (
     IGNORED_DIRECTORIES,
     Service,
     ServicePart,
+    ServicePartKind,
     ServiceState,
     ServingPrimitives,
     assess_service,
@@ -47,6 +50,8 @@ from hasim.simulator.stack.status.service_availability import (
 )
 from hasim.util.execution_budget import BudgetPause
 
+MULTIPLE_ACTIVE: Final = "multiple active"
+"""The reason for an outage in which a resource runs, or is promoted, on too many nodes."""
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
 
@@ -95,16 +100,9 @@ class StateSample:
     workers: Mapping[tuple[str, str], bool]
     """The web servers whose main process is dead while their child processes still answer."""
 
-    def is_duplicated(self, resource: str) -> bool:
-        """Return whether a resource is active on too many nodes."""
-        if self.catalog.resources[resource].clone:
-            return self.down.get(resource) == "multiple active"
-        first = self.catalog.members[resource][0]
-        return sum(name == first for name, _ in self.roles) > 1
-
     def select_unavailable(self, resources: Sequence[str]) -> tuple[str, ...]:
-        """Return those of the resources that are down or active on too many nodes."""
-        return tuple(name for name in resources if name in self.down or self.is_duplicated(name))
+        """Return those of the resources that are down."""
+        return tuple(name for name in resources if name in self.down)
 
 
 class _Inspection(NamedTuple):
@@ -173,7 +171,7 @@ class StateSampler:
                     roles[name, node] = "Promoted" if name in state.promoted else "Unpromoted"
                 else:
                     roles[name, node] = "Started"
-        self._update_services(activity, world.network.unplugged)
+        self._update_services(activity, roles, world.network.unplugged)
         return StateSample(
             time=world.time / 1000,
             catalog=catalog,
@@ -210,31 +208,38 @@ class StateSampler:
         if not _are_identical(sources, self._response_sources):
             self._response_sources, self._response = sources, probe_website(sim)
 
-    def _update_services(self, activity: Mapping[str, ServingPrimitives], unplugged: frozenset[str]) -> None:
+    def _update_services(
+        self, activity: Mapping[str, ServingPrimitives], roles: Mapping[tuple[str, str], str], unplugged: frozenset[str]
+    ) -> None:
         """Find the providers of each resource, or the reason why it is down, unless nothing has changed.
 
-        The website is judged by the response that a client gets, and every other resource by what runs on the nodes.
+        A resource that is active on too many nodes is down, even if it answers. Otherwise, the website is judged by the
+        response that a client gets, and every other resource by what runs on the nodes.
         """
         catalog, response = self._catalog, self._response
-        if self._assessed == (activity, unplugged, response):
+        if self._assessed == (activity, roles, unplugged, response):
             return
-        self._assessed = activity, unplugged, response
+        self._assessed = activity, roles, unplugged, response
         self._down, self._providers = {}, {}  # Earlier samples keep the old mappings.
+        # Each partition may run its own fence device.
+        node_counts = Counter(name for name, _ in roles if name not in catalog.fence_devices)
         for name, service in catalog.resources.items():
             served = assess_service(service, activity, unplugged)
-            if name == catalog.website and response is not None:  # What the client sees decides.
+            if _is_multiple_active(service, served, node_counts):
+                self._down[name] = MULTIPLE_ACTIVE
+            elif name == catalog.website and response is not None:  # What the client sees decides.
                 if response.seen == OK:
                     self._providers[name] = response.servers
                 elif served.is_available:
-                    self._down[name] = "multiple active" if response.seen == DOUBLE else "unreachable"
+                    self._down[name] = MULTIPLE_ACTIVE if response.seen == DOUBLE else "unreachable"
                 else:
-                    self._down[name] = _explain_outage(service, served, activity)
+                    self._down[name] = _explain_outage(service, activity)
             elif _is_bypassed(service, served, activity, catalog):
                 self._down[name] = "unreachable"
             elif served.is_available:
                 self._providers[name] = served.by
             else:
-                self._down[name] = _explain_outage(service, served, activity)
+                self._down[name] = _explain_outage(service, activity)
 
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
         """Return the distinct states during a step, and whether the step is a command that changed anything.
@@ -328,6 +333,13 @@ def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfigu
     }
 
 
+def _is_multiple_active(service: Service, served: ServiceState, node_counts: Counter[str]) -> bool:
+    """Return whether a resource is active on too many nodes, given the number of nodes that run each primitive."""
+    if served.twice in (ServicePartKind.ADDRESS, ServicePartKind.DATA):
+        return True
+    return not service.clone and any(node_counts[part.id] > 1 for part in service.parts)
+
+
 def _is_bypassed(
     service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives], catalog: SampledConfiguration
 ) -> bool:
@@ -338,10 +350,8 @@ def _is_bypassed(
     return all(catalog.website_address not in activity[node].serving for node in served.by)
 
 
-def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
+def _explain_outage(service: Service, activity: Mapping[str, ServingPrimitives]) -> str:
     """Return why a service is unavailable, by finding the condition without which it would be served."""
-    if served.by:  # It has providers, so there must be too many.
-        return "multiple active"
     without_firewall = {name: state._replace(is_firewalled=False) for name, state in activity.items()}
     # Would it be served without firewalls and unplugged cables?
     if assess_service(service, without_firewall, ()).by:

@@ -5,7 +5,6 @@ Except in `ServiceSpan`, times are simulated seconds since the start of the sess
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import chain, groupby
@@ -14,7 +13,7 @@ from typing import Final, NamedTuple, TypeVar
 from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps
 from hasim.replay.history.episodes import Episode, list_episodes
 from hasim.replay.history.outage_phases import PHASES, OutagePhases, split_outage
-from hasim.replay.history.state_sampling import SampledConfiguration, StateSample, StateSampler
+from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, SampledConfiguration, StateSample, StateSampler
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.http_client import OK
@@ -80,6 +79,15 @@ class ServiceSpan(NamedTuple):
     is_current: bool = False
 
 
+class ResponseInterval(NamedTuple):
+    """A period in which the requests of the website's client had the same outcome."""
+
+    address: str
+    seen: str
+    start: float
+    end: float | None
+
+
 class NodeStateInterval(NamedTuple):
     """A period in which a node was in one of the states of `NodeStateReader.read`."""
 
@@ -97,7 +105,7 @@ class FenceEvent(NamedTuple):
 
 
 class Downtime(NamedTuple):
-    """The seconds in which a service was down or in split brain, their number of periods, and their parts."""
+    """The seconds in which a service was down, their number of periods, and their parts."""
 
     seconds: float
     outages: int
@@ -134,6 +142,8 @@ class Timeline:
         The periods in which only the child processes of a web server were left.
     outage_reasons : tuple of OutageInterval
         The outages of the resources and of `WEBSITE`, split wherever the reason changed.
+    responses : tuple of ResponseInterval
+        What the website's client saw.
     spans : mapping of str to tuple of ServiceSpan
         The periods of `WEBSITE` and of each service, starting with those that clients are most likely to use.
     configuration : SampledConfiguration
@@ -164,6 +174,7 @@ class Timeline:
     initial_placement: frozenset[tuple[str, str]] = frozenset()
     workers: tuple[PlacementInterval, ...] = ()
     outage_reasons: tuple[OutageInterval, ...] = ()
+    responses: tuple[ResponseInterval, ...] = ()
     main_resource: str = WEBSITE
     spans: Mapping[str, tuple[ServiceSpan, ...]] = field(default_factory=dict)
     configuration: SampledConfiguration = field(default_factory=SampledConfiguration)
@@ -195,43 +206,22 @@ class Timeline:
         """Return the phases and the triggers of an outage of a resource, or of `WEBSITE`."""
         return split_outage(self.episodes, self.list_members(service), start, self.resolve_end(end))
 
-    def list_duplications(self, resource: str) -> list[tuple[float, float | None]]:
-        """Return the periods in which a resource was active on too many nodes."""
-        if resource in self.configuration.fence_devices:  # Each partition may run its own.
-            return []
-        if resource in self.cloned:  # Its limits may have changed, so only the samples of that time can tell.
-            rows = (row for row in self.outage_reasons if row.resource == resource)
-            return [(row.start, row.end) for row in rows if row.reason == "multiple active"]
-        first_member = self.list_members(resource)[:1]  # A group's first member starts first and stops last.
-        # Count the running instances over time, and keep the periods that have more than one.
-        count_changes: Counter[float] = Counter({self.start: 0})
-        for interval in self.placement:
-            if interval.resource in first_member:
-                count_changes[interval.start] += 1
-                if interval.end is not None:
-                    count_changes[interval.end] -= 1
-        states = []
-        instances = 0
-        for time in sorted(count_changes):
-            instances += count_changes[time]
-            states.append((time, {resource: True} if instances > 1 else {}))
-        return [(start, end) for _, _, start, end in find_intervals(states)]
+    def select_multiple_active(self, resources: Collection[str]) -> list[OutageInterval]:
+        """Return the parts of these resources' outages whose reason is `MULTIPLE_ACTIVE`."""
+        return [row for row in self.outage_reasons if row.resource in resources and row.reason == MULTIPLE_ACTIVE]
 
     def list_unavailable_periods(self, resources: Collection[str]) -> list[tuple[float, float]]:
-        """Return the separate periods in which any of the resources was down or active on too many nodes."""
-        periods = [(outage.start, outage.end) for outage in self.select_outages(resources)]
-        for name in resources:
-            periods += self.list_duplications(name)
-        return self._merge(periods)
+        """Return the separate periods in which any of the resources was down."""
+        return self._merge(self.select_outages(resources))
 
     def measure_downtime(self, resources: Collection[str]) -> Downtime:
         """Add up `list_unavailable_periods`. A second counts once: as split brain, or else for the earliest outage."""
-        duplications = self._merge([period for name in resources for period in self.list_duplications(name)])
+        split_brains = self._merge(self.select_multiple_active(resources))
         totals = dict.fromkeys(PHASES, 0.0)
         counted_until = self.start
         for outage in self.select_outages(resources):
             start, end = max(outage.start, counted_until), self.resolve_end(outage.end)
-            for since, until in _subtract_periods(start, end, duplications):
+            for since, until in _subtract_periods(start, end, split_brains):
                 # Phases are measured from the start of an outage, so those of a later part are a difference.
                 whole = self.split_outage(outage.resource, outage.start, until).seconds
                 earlier = OutagePhases()
@@ -244,13 +234,13 @@ class Timeline:
         return Downtime(
             seconds=sum_periods(periods),
             outages=len(periods),
-            split_brain=sum_periods(duplications),
+            split_brain=sum_periods(split_brains),
             **{phase: round(seconds, 3) for phase, seconds in totals.items()},
         )
 
-    def _merge(self, periods: Iterable[tuple[float, float | None]]) -> list[tuple[float, float]]:
-        """Return the periods in order, joining those that touch or overlap."""
-        closed = sorted((start, self.resolve_end(end)) for start, end in periods)
+    def _merge(self, outages: Iterable[OutageInterval]) -> list[tuple[float, float]]:
+        """Return the periods of outages in order, joining those that touch or overlap."""
+        closed = sorted((outage.start, self.resolve_end(outage.end)) for outage in outages)
         merged = closed[:1]
         for start, end in closed[1:]:
             last_start, last_end = merged[-1]
@@ -393,10 +383,23 @@ def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
 
 def _list_outages(sample: StateSample) -> Mapping[str, str]:
     """Return the reason for each resource that is down, and for the website."""
-    response = sample.response
-    if response and response.seen != OK:
-        return {**sample.down, WEBSITE: response.seen}
+    if reason := _find_website_outage(sample):
+        return {**sample.down, WEBSITE: reason}
     return sample.down
+
+
+def _find_website_outage(sample: StateSample) -> str:
+    """Return why the website is down, or "". It is down whenever its service is, even if the client gets the page."""
+    if sample.response is None:
+        return ""
+    if sample.response.seen != OK:
+        return sample.response.seen
+    return sample.down.get(sample.catalog.website, "")
+
+
+def _read_response(sample: StateSample) -> dict[str, str]:
+    """Return the outcome of the client's request by address, or nothing if there is no website."""
+    return {sample.response.address: sample.response.seen} if sample.response else {}
 
 
 def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
@@ -421,6 +424,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         thresholds=_find_rows(ThresholdInterval, samples, lambda sample: sample.catalog.thresholds),
         outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),
         outage_reasons=_find_rows(OutageInterval, samples, _list_outages),
+        responses=_find_rows(ResponseInterval, samples, _read_response),
         actions=tuple(trace.action for trace in traces[1:] if trace.action),
         node_states=_find_rows(NodeStateInterval, samples, lambda sample: sample.node_states),
         fencings=tuple(chain.from_iterable(trace.fencings for trace in traces)),
@@ -582,7 +586,7 @@ def _read_providers(samples: Iterable[StateSample], resource: str) -> Iterator[t
         elif resource != WEBSITE:
             provider = _NOBODY if resource in sample.down else None
         elif response:
-            provider = _Provider(response.servers, response.address) if response.seen == OK else _NOBODY
+            provider = _NOBODY if _find_website_outage(sample) else _Provider(response.servers, response.address)
         elif provider != _NOBODY or sample.catalog.website not in sample.down:  # Stopping the server ends no outage.
             provider = None
         yield sample.time, {} if provider is None else {resource: provider}

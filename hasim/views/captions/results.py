@@ -19,7 +19,7 @@ from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, 
 from hasim.views.captions.event_captions import caption_misplaced_server
 from hasim.views.captions.narrative import Narrative
 from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
-from hasim.views.service import measure_step_downtime
+from hasim.views.service import is_website_down, measure_step_downtime
 
 PROBLEM_KEYS: Final = (
     "result.split_brain",
@@ -388,7 +388,10 @@ def find_client_impact(narrative: Narrative, *, with_downtime: bool) -> Claim | 
         has_several_servers = len(new.servers) > 1
         return None if has_several_servers else Claim("impact.down", HINT)
 
-    # The client is served now.
+    # The client is served now, but a second copy prolongs the outage.
+    has_copy = any(len(resource.running) > 1 and not resource.cloned for resource in narrative.last.resources)
+    if has_copy and is_website_down(narrative.steps[-1].world):
+        return None
     if old is not None and not old.served:
         return Claim("impact.restored", HINT)
     if old is None or not with_downtime:
