@@ -620,8 +620,11 @@ def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[
 
 def _keep_first_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, dict[str, str]]]:
     """Yield each sample's outages with their initial reasons, so that a change of reason does not split an outage."""
+    initial, *later = samples
+    # As in `find_intervals`, a state that lasts no time ends no outage.
+    last_by_time = {sample.time: sample for sample in later}
     down: dict[str, str] = {}
-    for sample in samples:
+    for sample in (initial, *last_by_time.values()):
         down = {name: down.get(name, reason) for name, reason in sample.down.items()}
         yield sample.time, down
 

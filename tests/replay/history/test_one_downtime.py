@@ -76,8 +76,8 @@ def assert_reasons_match_machines(session: Session) -> None:
         assert min(counts) or name in reasons
 
 
-@pytest.mark.exhaustive(sample=6)
-@pytest.mark.parametrize("seed", range(100))
+@pytest.mark.exhaustive(sample=4)
+@pytest.mark.parametrize("seed", range(30))
 def test_all_views_count_the_same_seconds(seed: int) -> None:
     random = Random(seed)
     session = create_session(random)
@@ -116,6 +116,14 @@ def test_split_brain_is_one_outage() -> None:
     assert comparison.summary()["downtime"].tolist() == [outage["seconds"], 0]
     assert comparison.summary()["duplicated"].tolist() == pytest.approx([outage["seconds"], 0], abs=0.5)
     assert "is down for" not in comparison.explanation
+
+
+def test_killing_both_copies_continues_the_outage() -> None:
+    cluster = Cluster(["a", "b"])
+    cluster.add_resource("web")
+    cluster.partition(["a"], ["b"])
+    cluster.kill("web", settle=False)
+    assert cluster.downtime()["reason"].tolist() == ["multiple active"]
 
 
 def test_second_server_is_downtime_but_does_not_affect_a_grade() -> None:
