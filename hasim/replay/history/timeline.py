@@ -423,7 +423,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         fail_counts=_list_fail_counts(first, traces),
         thresholds=_find_rows(ThresholdInterval, samples, lambda sample: sample.catalog.thresholds),
         outages=tuple(OutageInterval(*row) for row in find_intervals(_keep_first_reasons(samples))),
-        outage_reasons=_find_rows(OutageInterval, samples, _list_outages),
+        outage_reasons=tuple(OutageInterval(*row) for row in find_intervals(_read_reasons(samples))),
         responses=_find_rows(ResponseInterval, samples, _read_response),
         actions=tuple(trace.action for trace in traces[1:] if trace.action),
         node_states=_find_rows(NodeStateInterval, samples, lambda sample: sample.node_states),
@@ -525,7 +525,10 @@ def _backdate_website(samples: Iterable[StateSample], latest: SampledConfigurati
 def _list_started(sample: StateSample) -> set[str]:
     """Return the resources that have started: those that are up, and those that run but do not serve."""
     failed = (name for name, reason in sample.down.items() if reason not in ("not running", "not promoted"))
-    return {*sample.providers, *failed}
+    started = {*sample.providers, *failed}
+    if sample.response and sample.catalog.website:  # The client already expects the page.
+        started.add(sample.catalog.website)
+    return started
 
 
 def _exclude_first_starts(samples: Iterable[StateSample], earlier: Iterable[str]) -> Iterator[StateSample]:
@@ -552,7 +555,7 @@ def _rank_service(service: Service) -> tuple[bool, ...]:
     )
 
 
-def find_service_spans(samples: Iterable[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
+def find_service_spans(samples: Sequence[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
     """Return the periods of a resource, or of `WEBSITE`."""
     spans = []
     for _, provider, start, end in find_intervals(_read_providers(samples, resource)):
@@ -572,24 +575,20 @@ class _Provider(NamedTuple):
 _NOBODY: Final = _Provider(())
 
 
-def _read_providers(samples: Iterable[StateSample], resource: str) -> Iterator[tuple[float, dict[str, _Provider]]]:
-    """Yield the time of each sample and who provides a service. The mapping is empty while it is not offered.
-
-    `provider` is `_NOBODY` during an outage, and None while the service is not offered. A website without a response
-    keeps its outage for as long as its server is down.
-    """
-    provider: _Provider | None = _NOBODY
-    for sample in samples:
-        response = sample.response
-        if resource in sample.providers:
-            provider = _Provider(sample.providers[resource])
-        elif resource != WEBSITE:
-            provider = _NOBODY if resource in sample.down else None
-        elif response:
-            provider = _NOBODY if _find_website_outage(sample) else _Provider(response.servers, response.address)
-        elif provider != _NOBODY or sample.catalog.website not in sample.down:  # Stopping the server ends no outage.
-            provider = None
-        yield sample.time, {} if provider is None else {resource: provider}
+def _read_providers(samples: Sequence[StateSample], resource: str) -> Iterator[tuple[float, dict[str, _Provider]]]:
+    """Yield the time of each sample and who provides a service. The mapping is empty while it is not offered."""
+    outages: Iterable[tuple[float, Mapping[str, str]]] = ((sample.time, sample.down) for sample in samples)
+    if resource == WEBSITE:
+        outages = _read_reasons(samples)
+    for sample, (time, reasons) in zip(samples, outages, strict=True):
+        if resource in reasons:
+            yield time, {resource: _NOBODY}
+        elif resource in sample.providers:
+            yield time, {resource: _Provider(sample.providers[resource])}
+        elif resource == WEBSITE and sample.response:
+            yield time, {resource: _Provider(sample.response.servers, sample.response.address)}
+        else:
+            yield time, {}
 
 
 def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[tuple[Key, Value, float, float | None]]:
@@ -616,6 +615,17 @@ def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[
                 rows.append((key, value, time, None))
         previous = state
     return rows
+
+
+def _read_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, Mapping[str, str]]]:
+    """Yield each sample's outages. A website without a response keeps its outage for as long as its server is down."""
+    was_down = True
+    for sample in samples:
+        reasons = _list_outages(sample)
+        if was_down and sample.response is None and sample.catalog.website in reasons:
+            reasons = {**reasons, WEBSITE: reasons[sample.catalog.website]}
+        was_down = WEBSITE in reasons
+        yield sample.time, reasons
 
 
 def _keep_first_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, dict[str, str]]]:

@@ -86,7 +86,21 @@ def test_all_views_count_the_same_seconds(seed: int) -> None:
             act(session, random)
         session.wait(random.choice([1, 6, 40]))
         assert_reasons_match_machines(session)
+    assert_views_agree(session)
 
+
+@pytest.mark.parametrize("first", ["pcs property set stonith-enabled=false", "systemctl start httpd"])
+def test_views_agree_on_a_website_that_has_never_served(first: str) -> None:
+    session = Session("two-servers")
+    creation = ["pcs resource create vip IPaddr2 ip=192.168.0.200", "pcs resource create httpd apache"]
+    for line in (first, *creation, "pcs resource disable httpd", "sleep 10"):
+        session.run("node1", line)
+        session.settle()
+    assert list_down_periods(session.replay.timeline(), WEBSITE)
+    assert_views_agree(session)
+
+
+def assert_views_agree(session: Session) -> None:
     timeline = session.replay.timeline()
     services = {name: name for name in timeline.services}
     if timeline.configuration.website:
