@@ -1,11 +1,13 @@
 """Sample placement, fail counts and service state at every point in time during a step.
 
 The samples come from the machines and their CIBs, not from event records, so they cannot drift from what the tools
-report. Each step is replayed when its samples are first needed.
+report. Each step is replayed when its samples are first needed. `StateSample.down` is the definition of
+downtime that all tables, texts and plots use.
 """
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -23,7 +25,7 @@ from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
-from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.primitive_lookup import has_parameter_rules, list_primitives
 from hasim.simulator.stack.status.cluster_status import (
     get_current_cib,
     read_fail_counts,
@@ -36,6 +38,7 @@ from hasim.simulator.stack.status.service_availability import (
     IGNORED_DIRECTORIES,
     Service,
     ServicePart,
+    ServicePartKind,
     ServiceState,
     ServingPrimitives,
     assess_service,
@@ -48,6 +51,8 @@ from hasim.simulator.stack.status.service_availability import (
 )
 from hasim.util.execution_budget import BudgetPause
 
+MULTIPLE_ACTIVE: Final = "multiple active"
+"""The reason for an outage in which a resource runs, or is promoted, on too many nodes."""
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
 
@@ -96,16 +101,9 @@ class StateSample:
     workers: Mapping[tuple[str, str], bool]
     """The web servers whose main process is dead while their child processes still answer."""
 
-    def is_duplicated(self, resource: str) -> bool:
-        """Return whether a resource is active on too many nodes."""
-        if self.catalog.resources[resource].clone:
-            return self.down.get(resource) == "multiple active"
-        first = self.catalog.members[resource][0]
-        return sum(name == first for name, _ in self.roles) > 1
-
     def select_unavailable(self, resources: Sequence[str]) -> tuple[str, ...]:
-        """Return those of the resources that are down or active on too many nodes."""
-        return tuple(name for name in resources if name in self.down or self.is_duplicated(name))
+        """Return those of the resources that are down."""
+        return tuple(name for name in resources if name in self.down)
 
 
 class _Inspection(NamedTuple):
@@ -186,7 +184,7 @@ class StateSampler:
                     roles[name, node] = "Promoted" if name in state.promoted else "Unpromoted"
                 else:
                     roles[name, node] = "Started"
-        self._update_services(activity, world.network.unplugged)
+        self._update_services(activity, roles, world.network.unplugged)
         return StateSample(
             time=world.time / 1000,
             catalog=catalog,
@@ -223,31 +221,38 @@ class StateSampler:
         if not _are_identical(sources, self._response_sources):
             self._response_sources, self._response = sources, probe_website(sim)
 
-    def _update_services(self, activity: Mapping[str, ServingPrimitives], unplugged: frozenset[str]) -> None:
+    def _update_services(
+        self, activity: Mapping[str, ServingPrimitives], roles: Mapping[tuple[str, str], str], unplugged: frozenset[str]
+    ) -> None:
         """Find the providers of each resource, or the reason why it is down, unless nothing has changed.
 
-        The website is judged by the response that a client gets, and every other resource by what runs on the nodes.
+        A resource that is active on too many nodes is down, even if it answers. Otherwise, the website is judged by the
+        response that a client gets, and every other resource by what runs on the nodes.
         """
         catalog, response = self._catalog, self._response
-        if self._assessed == (activity, unplugged, response):
+        if self._assessed == (activity, roles, unplugged, response):
             return
-        self._assessed = activity, unplugged, response
+        self._assessed = activity, roles, unplugged, response
         self._down, self._providers = {}, {}  # Earlier samples keep the old mappings.
+        # Each partition may run its own fence device.
+        node_counts = Counter(name for name, _ in roles if name not in catalog.fence_devices)
         for name, service in catalog.resources.items():
             served = assess_service(service, activity, unplugged)
-            if name == catalog.website and response is not None:  # What the client sees decides.
+            if _is_multiple_active(service, served, node_counts):
+                self._down[name] = MULTIPLE_ACTIVE
+            elif name == catalog.website and response is not None:  # What the client sees decides.
                 if response.seen == OK:
                     self._providers[name] = response.servers
                 elif served.is_available:
-                    self._down[name] = "multiple active" if response.seen == DOUBLE else "unreachable"
+                    self._down[name] = MULTIPLE_ACTIVE if response.seen == DOUBLE else "unreachable"
                 else:
-                    self._down[name] = _explain_outage(service, served, activity)
+                    self._down[name] = _explain_outage(service, activity)
             elif _is_bypassed(service, served, activity, catalog):
                 self._down[name] = "unreachable"
             elif served.is_available:
                 self._providers[name] = served.by
             else:
-                self._down[name] = _explain_outage(service, served, activity)
+                self._down[name] = _explain_outage(service, activity)
 
     def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
         """Return the distinct states during a step, and whether the step is a command that changed anything.
@@ -297,10 +302,11 @@ class StateSampler:
         return samples, sim.has_intervened
 
     def _update_catalog(self, world: World | Simulation) -> None:
-        """Read the configuration if it has changed, or has rules whose result depends on the time."""
+        """Read the configuration if it has changed, or has rules whose result depends on the time or the status."""
         cib = get_current_cib(world)
         configuration = cib.configuration if cib is not None else None
-        if configuration is self._configuration and not self._has_date_rules:
+        has_rules = self._has_date_rules or (configuration is not None and has_parameter_rules(configuration))
+        if configuration is self._configuration and not has_rules:
             return
         self._configuration = configuration
         if cib is None:
@@ -339,12 +345,19 @@ def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfigu
     if not world.storage.lost:
         return set()
     sim = Simulation(world) if isinstance(world, World) else world
-    devices = {part.id: part.instances[0].get("device", "") for part in catalog.parts}
+    devices = {part.id: part.get_instances(node)[0].get("device", "") for part in catalog.parts}
     return {
         name
         for name, device in devices.items()
         if device.startswith("/") and not can_reach(sim, node, get_volume_key(sim, node, device))
     }
+
+
+def _is_multiple_active(service: Service, served: ServiceState, node_counts: Counter[str]) -> bool:
+    """Return whether a resource is active on too many nodes, given the number of nodes that run each primitive."""
+    if served.twice in (ServicePartKind.ADDRESS, ServicePartKind.DATA):
+        return True
+    return not service.clone and any(node_counts[part.id] > 1 for part in service.parts)
 
 
 def _is_bypassed(
@@ -357,10 +370,8 @@ def _is_bypassed(
     return all(catalog.website_address not in activity[node].serving for node in served.by)
 
 
-def _explain_outage(service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives]) -> str:
+def _explain_outage(service: Service, activity: Mapping[str, ServingPrimitives]) -> str:
     """Return why a service is unavailable, by finding the condition without which it would be served."""
-    if served.by:  # It has providers, so there must be too many.
-        return "multiple active"
     without_firewall = {name: state._replace(is_firewalled=False) for name, state in activity.items()}
     # Would it be served without firewalls and unplugged cables?
     if assess_service(service, without_firewall, ()).by:
@@ -418,7 +429,7 @@ def _read_parts(
     """Return the parts of all resources by ID, and the IDs of those whose target role is not Stopped."""
     unique = read_unique_instances(cib, int(world.now), world.timezone)
     parts = {
-        primitive.id: read_part(primitive, world.stub_agents, unique.get(primitive.id, ()))
+        primitive.id: read_part(world, cib, primitive, unique.get(primitive.id, ()))
         for primitive in list_primitives(cib)
     }
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
@@ -427,7 +438,7 @@ def _read_parts(
         if isinstance(bundle, Bundle) and bundle.element.first("primitive") is None:
             containers = [replica.container for replica in bundle.replicas]
             template = containers[0].element.with_attributes({"id": bundle.id})
-            parts[bundle.id] = read_part(template, world.stub_agents, (container.id for container in containers))
+            parts[bundle.id] = read_part(world, cib, template, [container.id for container in containers])
             if containers[0].id in enabled:
                 enabled.add(bundle.id)
     return parts, enabled
