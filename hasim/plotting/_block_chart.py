@@ -396,10 +396,11 @@ class BlockChart(LaneChart):
         if self.is_crowded(scale):
             return
         for block, heights in zip(self.blocks, self._heights, strict=True):
+            zorder = 1.8 if block.lanes else 2.02  # The line passes behind the strip, unless there is nothing else.
             for action in actions:
                 if action in self._concerning_actions[block.service] and scale.start <= action.time <= scale.times[-1]:
                     x, gid = round(scale.locate(action.time), 2), f"action:{block.service}"
-                    line = Rule((x, heights.top), (x, heights.bottom), self.palette.border, zorder=2.02, gid=gid)
+                    line = Rule((x, heights.top), (x, heights.bottom), self.palette.border, zorder=zorder, gid=gid)
                     scene.marks.append(line._replace(is_dashed=action.is_skipped))
 
     def list_links(self, scale: TimeScale, later: TimeScale | None, *, is_clickable: bool) -> list[Mark]:

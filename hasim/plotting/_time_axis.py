@@ -354,7 +354,7 @@ class TimeChart:
         text = translate("list.separator", self.lang).join(verb if n == 1 else f"{verb} ×{n}" for verb, n in counts)
         if run[-1].is_skipped:
             return _ActionLabel(run[-1].time, text, (translate("plot.skipped", self.lang),), is_skipped=True)
-        shared = [name for name in run[-1].targets if len(counts) > 1 or all(name in each.targets for each in run)]
+        shared = [name for name in run[-1].targets if all(name in each.targets for each in run if each.targets)]
         shared = [self.node_names.get(name, name) for name in shared]
         targets = (" ".join(shared[:count]) for count in range(len(shared), 0, -1))
         return _ActionLabel(run[-1].time, text, tuple(targets), is_skipped=False)

@@ -156,7 +156,7 @@ def test_renamed_resource_has_no_earlier_history() -> None:
     for line in ("resource stop web", "configure rename httpd www", "resource start web"):
         session.run("node1", f"crm {line}")
         session.settle()
-    ax = plot_board(session)
+    ax = plot_board(session, selected="www")
     assert [bar.get_gid().partition(":")[0] for bar in ax.patches if "role:" in bar.get_gid()] == ["current-role"]
 
 
