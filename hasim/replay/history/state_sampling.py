@@ -462,6 +462,8 @@ def _list_members(resource: Element) -> list[str]:
     return members
 
 
+_MAX_WATCHED_PROGRAMS: Final = 20
+"""The number of programs in a line after which only the first change is looked for, so that loops stay fast."""
 _WRAPPERS: Final = frozenset(
     {"bash", "env", "nohup", "runuser", "sh", "ssh", "sshpass", "su", "sudo", "timeout", "xargs"}
 )
@@ -524,15 +526,16 @@ class _SampledWorld(Simulation):
             return
         start = self.time / 1000
         self.detect_intervention()
-        if self._baseline is None:  # Watch each program, even if an earlier one has changed something.
+        if self._baseline is None and len(self.programs) < _MAX_WATCHED_PROGRAMS:
             self._reset_baseline()
+        is_watched = self._baseline is not None
         self._depth += 1
         try:
             yield
         finally:
             self._depth -= 1
             self.detect_intervention()
-            has_intervened = self._baseline is None
+            has_intervened = is_watched and self._baseline is None
             self.programs.append(ProgramRun(node, arguments[0], arguments[1:], start, self.time / 1000, has_intervened))
 
     def detect_intervention(self) -> None:
