@@ -139,9 +139,9 @@ def test_helpers_have_edges_only_if_selected_or_in_trouble() -> None:
     assert "dead:ping@node2" in {each.get_gid() for each in plot_placement(session).collections}
 
 
-def test_split_brain_is_neither_healthy_nor_downtime() -> None:
+def test_split_brain_is_downtime() -> None:
     session = create_split_brain()
-    assert session.downtime().empty
+    assert session.downtime()["reason"].tolist() == ["multiple active"]
     assert session.availability() < 1
     _, timeline = plot_board(session)
     assert read_labels(timeline, "status") == read_labels(session.plot.history(), "status") == ["web: conflict"]

@@ -107,7 +107,7 @@ def test_split_brain_does_not_read_as_better_in_either_direction() -> None:
     assert comparison.summary()["duplicated"].tolist() == pytest.approx([0, 100], abs=2)
     for each in (comparison, comparison.alternative.what_if(no_quorum_policy="stop")):
         assert "(split brain)" in each.explanation.partition(". ")[0]
-        assert "more dangerous than downtime" in each.explanation
+        assert "more dangerous than other downtime" in each.explanation
         assert "no downtime" not in str(each)
 
 

@@ -117,14 +117,10 @@ class FailureExplainer(Explainer):
     def _describe_lasting_outage(self, parts: Mapping[str, ServicePartKind]) -> str:
         """Describe why a service stays down: one of its parts runs twice, or does not run."""
         running, timeline = self.after.running(), self.after.replay.timeline()
-        answers = [each for each in self.after.records() if isinstance(each, records.ClientRecord)]
-        is_website = not (self.resource or timeline.main_resource)
-        has_several_servers = bool(answers) and len(answers[-1].servers) > 1
-        if not is_website or has_several_servers:
-            for name, kind in parts.items():
-                must_run_once = kind is not ServicePartKind.PROGRAM and name not in timeline.cloned
-                if must_run_once and len(running.get(name, ())) > 1:
-                    return self._say("duplicate", resource=name, nodes=running[name])
+        for name in parts:
+            is_multiple_active = any(row.end is None for row in timeline.select_multiple_active([name]))
+            if is_multiple_active and name not in timeline.cloned:
+                return self._say("duplicate", resource=name, nodes=running[name])
         problems = (self._describe_problem(self._search(), name) for name in parts if not running.get(name))
         return next(filter(None, problems), "")
 
