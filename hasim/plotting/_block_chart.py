@@ -43,8 +43,8 @@ from hasim.plotting._time_axis import (
 )
 from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, compress_time
 from hasim.plotting.rendering import OutageDetails
-from hasim.replay.history.actions import HistoryAction
-from hasim.replay.history.timeline import WEBSITE, Timeline, WaitInterval
+from hasim.replay.history.actions import HistoryAction, WaitInterval
+from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.views.cluster import ClusterView
 from hasim.views.states import SERVICE_STATES
 from hasim.views.timeline_blocks import RECENT_ACTIONS, ServiceBlock, crop_actions

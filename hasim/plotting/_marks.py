@@ -204,16 +204,12 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
     """Draw each distinct mark once, and return the artists."""
     em, sets, artists = get_font_size(), [set(marks) for marks in moments], []
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
+    draw_mark = _draw_reusable_mark if len(moments) > 1 else _draw_mark
     for mark in dict.fromkeys(mark for marks in moments for mark in marks):
-        artist: Artist
-        if isinstance(mark, Edge | VertexLabel) or (isinstance(mark, Label | Box) and transform is ax.transData):
-            artist = (_draw_reusable_part if len(moments) > 1 else _draw_graph_part)(ax, mark, em)
-            if artist.axes is None:
-                artist.set_clip_path(clip_path)
-                ax.add_artist(artist)
-        else:
-            artist = _create_artist(mark, em)
+        artist = draw_mark(ax, mark, em)
+        if not isinstance(mark, Edge | VertexLabel):
             artist.set_transform(transform)
+        if artist.axes is None:
             artist.set_clip_path(clip_path)
             ax.add_artist(artist)
         artist.set_clip_on(False)
@@ -265,11 +261,13 @@ def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
     return artist
 
 
-def _draw_graph_part(ax: Axes, mark: Edge | VertexLabel | Label | Box, em: float) -> Artist:
-    if isinstance(mark, Label | Box):
-        return _create_artist(mark, em)
-    return _draw_edge(ax, mark, em) if isinstance(mark, Edge) else _draw_vertex_label(ax, mark, em)
+def _draw_mark(ax: Axes, mark: Mark, em: float) -> Artist:
+    if isinstance(mark, Edge):
+        return _draw_edge(ax, mark, em)
+    if isinstance(mark, VertexLabel):
+        return _draw_vertex_label(ax, mark, em)
+    return _create_artist(mark, em)
 
 
-_draw_reusable_part: Final = lru_cache(maxsize=256)(_draw_graph_part)
-"""The Board empties and reuses its Axes for each step, and most of the graph stays the same."""
+_draw_reusable_mark: Final = lru_cache(maxsize=1024)(_draw_mark)
+"""The Board empties and reuses its Axes for each step, and many marks stay the same."""

@@ -38,8 +38,8 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks, list_state_marks
 from hasim.plotting._time_scale import Span, TimeScale
-from hasim.replay.history.actions import HistoryAction
-from hasim.replay.history.timeline import Timeline, WaitInterval
+from hasim.replay.history.actions import HistoryAction, WaitInterval
+from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.views.states import SERVICE_STATES, StateStyle
