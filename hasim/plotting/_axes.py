@@ -201,8 +201,12 @@ def get_min_font_size() -> float:
 
 def measure_text(text: str, size: float, *, bold: bool = False) -> float:
     """Return the width in points of one line of text in the current font."""
-    family = tuple(mpl.rcParams["font.family"])
-    return size * sum(_measure_character(character, family, bold) for character in text)
+    return size * _measure_line(text, tuple(mpl.rcParams["font.family"]), bold)
+
+
+@lru_cache(maxsize=4096)
+def _measure_line(text: str, family: tuple[str, ...], bold: bool) -> float:
+    return sum(_measure_character(character, family, bold) for character in text)
 
 
 def shorten_text(text: str, width: float, size: float, *, bold: bool = False) -> str:
