@@ -237,8 +237,8 @@ def build_blocks(
         for node, state in states.items():
             names = [name for name in others if (name, node) in failures]
             if is_single or (primitive, node) in placed or (primitive, node) in failures:
-                names.insert(0, primitive)
-            lanes += [_build_lane(timeline, name, node, state) for name in names]
+                names.append(primitive)
+            lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
         client = ClientSeries(service, _BLANK, _BLANK)
         if is_single or service in timeline.services:
             client = build_client_series(timeline, service)

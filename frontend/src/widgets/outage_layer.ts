@@ -46,7 +46,7 @@ export function createOutageLayer(hint: string, signal: AbortSignal) {
       card.hidden = false;
       card.replaceChildren(...listCardParts(outage));
       // The card opens above a strip if there is no room below it.
-      const cardHeight = card.offsetHeight / element.offsetHeight;
+      const cardHeight = card.offsetHeight / (card.offsetParent?.clientHeight ?? Infinity);
       const below = axis.top + height * outage.bottom;
       const above = axis.top + height * outage.top - cardHeight;
       const top = below + cardHeight > 1 && above >= 0 ? above : Math.min(below, Math.max(0, 1 - cardHeight));
