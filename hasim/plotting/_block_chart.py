@@ -167,6 +167,17 @@ class BlockChart(LaneChart):
         outage = max(filter(None, outages), default=None)
         return compress_time(state.list_times(), self.list_spans(state), starts, end, self.width, outage)
 
+    def compress_latest(self) -> TimeScale:
+        """Return the scale of the last page. The clock is omitted if a short session then fits on that page."""
+        scale = self.compress(self.timeline.end)
+        if self.has_clock and len(self.actions) <= RECENT_ACTIONS / 2 and self.has_earlier(scale):
+            self.has_clock = False
+            without_clock = self.compress(self.timeline.end)
+            if not self.has_earlier(without_clock):
+                return without_clock
+            self.has_clock = True
+        return scale
+
     def list_spans(self, state: ChartState) -> list[Span]:
         """Return the room that the labels need."""
         action_spans = list(self.list_action_spans(state.actions, state.list_changes(), has_clock=self.has_clock))

@@ -14,6 +14,7 @@ from matplotlib.axes import Axes
 
 from hasim.core.cib import INFINITY
 from hasim.i18n import translate
+from hasim.i18n.display import format_duration
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
@@ -40,7 +41,7 @@ from hasim.views.timeline_series import (
 
 LANE_GAP_EM: Final = 0.4
 _BAR_HEIGHT_EM, _THIN_BAR_HEIGHT_EM = 1.2, 0.4
-_FAILURE_TIMEOUT_EM: Final = 7
+_EXPIRY_EM, _SHORT_EXPIRY_EM = 11, 7
 """The least width of the time in which a fail count waited to expire."""
 _EXPIRY_SIGN: Final = "▼"
 _PALE_ROLES: Final = ("unpromoted", "workers")
@@ -158,11 +159,17 @@ class LaneChart(TimeChart):
             if end == inf:
                 texts = self.label_current_count(block, lane)[:1]
             if end in lane.expiries:
-                yield Span(start, end, _FAILURE_TIMEOUT_EM)
+                yield Span(start, end, _SHORT_EXPIRY_EM if self.has_several_services else _EXPIRY_EM)
             counts += [Span(start, end, measure_label(text, bold=True) + padding) for text in texts]
         yield from counts
+        current_width = sum(count.width for count in counts if count.end == inf)
         for start, end, state in lane.state.list_periods():
-            beside = sum(count.width for count in counts if count.start < end and count.end > start)
+            # The label of the current count is at the right edge, and the others are where their count begins.
+            beside = sum(count.width for count in counts if count.end < inf and count.start < end and count.end > start)
+            if end == inf:
+                beside += current_width
+            elif state != "online":
+                yield Span(end, inf, current_width)
             width = measure_label(self._label_state(state)) + padding + beside if state != "online" else 0.3
             yield Span(start, end, width, is_period=state != "online")
 
@@ -255,19 +262,24 @@ class LaneChart(TimeChart):
                     heights = row.locate(count), row.floor
                     self.add_bar(scene, scale, (since, until), heights, fill, f"failcount:{lane.node}", 1.6)
             if end in lane.expiries and scale.start <= end <= scale.times[-1]:
-                self._label_expiry(scene, rect)
+                self._label_expiry(scene, rect, end - start)
             if end == inf:
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 self.label_bar(scene, rect, current_labels, color, "right", bold=bool(count), gid=gid)
             elif count:
                 self.label_bar(scene, rect, [_abbreviate_count(count)], color, "left", gid=f"count:{lane.node}")
 
-    def _label_expiry(self, scene: Scene, bar: Rect) -> None:
+    def _label_expiry(self, scene: Scene, bar: Rect, seconds: float) -> None:
         """Mark the end of a fail count's bar, with a word if there is room."""
         right = bar.x + bar.width / 2 + measure_label(_EXPIRY_SIGN) / 2
         sign = Label(right, bar.y, _EXPIRY_SIGN, self.palette.accent, "right", gid="expiry")
-        worded = sign._replace(text=f"{translate('plot.expired', self.lang)} {_EXPIRY_SIGN}")
-        scene.add(worded if worded.rect.width + 1 < bar.width else sign)
+        texts = [translate("plot.expired", self.lang)]
+        if seconds < inf:  # Otherwise, the failure precedes the timeline.
+            texts.insert(
+                0, translate("plot.expired_after", self.lang, duration=format_duration(round(seconds), self.lang))
+            )
+        labels = [sign._replace(text=f"{text} {_EXPIRY_SIGN}") for text in texts]
+        scene.add(next((label for label in labels if label.rect.width + 1 < bar.width), sign))
 
     def _add_thresholds(self, scene: Scene, scale: TimeScale, lane: Lane, row: _LaneHeights) -> None:
         error = self.palette.error

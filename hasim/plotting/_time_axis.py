@@ -289,7 +289,7 @@ class TimeChart:
             scene.place(Label(scale.width, y, reason, error, "right", gid="reason") for y in rows if reason)
         texts = [format_outage(outage, self.timeline.start, self.lang) for outage in outages]
         numbered = list(enumerate(outages))
-        if self.is_crowded(scale):  # The longest outages come first, instead of the latest.
+        if scale.is_linear:  # Not every label may fit, so the longest outages come first.
             brief = self._find_brief_outages(scale, client)
             numbered = [(index, outage) for index, outage in numbered if outage.start not in brief]
             numbered.sort(key=lambda item: item[1].end - item[1].start)

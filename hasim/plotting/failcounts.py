@@ -113,7 +113,7 @@ def plot_recent_failcounts(
     views: Sequence[ClusterView | None] = [moment.view for moment in moments] or [None]
     ax.set_axis_off()
     chart = BlockChart(ax, timeline, lang, indent, blocks, selected=selected)
-    scales = [chart.compress(timeline.end)]
+    scales = [chart.compress_latest()]
     alt_text = describe_failcounts(timeline, lang, blocks, scales[0].start)
     earliest = min((moment.time / 1000 for moment in moments), default=inf)
     if len(timeline.actions) > RECENT_ACTIONS and earliest < scales[0].start:

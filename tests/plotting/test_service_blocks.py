@@ -1,4 +1,4 @@
-"""The timeline has a block for each service that failed or was down, and never drops a failure silently."""
+"""The timeline has a block for each service that failed or total down, and never drops a failure silently."""
 
 import re
 from random import Random
@@ -101,7 +101,7 @@ def test_blocks_keep_their_order_and_actions_cross_only_their_own(cluster: Clust
     for name in ("queue", "web", "web"):
         cluster.kill(name)
     ax = cluster.plot.failcounts()
-    assert read_strips(ax) == {"web": "was down 10.3 s", "queue": "was down 5.1 s"}
+    assert read_strips(ax) == {"web": "total down 10.3 s", "queue": "total down 5.1 s"}
     assert read_lanes(ax, "count") == {"web@a": "2", "queue@c": "1"}
     lines = [line.get_gid() for line in ax.lines]
     assert (lines.count("action:web"), lines.count("action:queue")) == (2, 1)
@@ -145,7 +145,7 @@ def test_wait_for_expiry_is_labeled_and_not_compressed(cluster: Cluster) -> None
     cluster.kill("web")
     cluster.wait(90)
     ax = plot_board(cluster)
-    assert read_labels(ax, "expiry") == ["expired ▼"]
+    assert read_labels(ax, "expiry") in (["expired after 60 s ▼"], ["expired after 61 s ▼"])
     assert " ".join(read_labels(ax, "wait")) == "wait 90 s"
     ((start, end),) = read_extents(ax, "failcount:a")
     assert end - start > 0.2
