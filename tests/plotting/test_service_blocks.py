@@ -171,3 +171,19 @@ def test_default_resource_is_the_one_that_changed_last(cluster: Cluster) -> None
     assert choose_resource(cluster.replay.timeline()) == "queue"
     cluster.standby(NODES["db"])
     assert choose_resource(cluster.replay.timeline()) == "db"
+
+
+@pytest.mark.slow
+def test_bundle_that_was_created_during_session_is_plotted() -> None:
+    session = Session("two-servers")
+    for node in session.nodes:
+        session.run(node, "dnf install -y podman")
+    for line in (
+        "property set stonith-enabled=false",
+        "resource bundle create box container podman image=web network ip-range-start=192.168.0.50",
+        "resource create app ocf:pacemaker:Dummy bundle box",
+    ):
+        session.run("node1", f"pcs {line}")
+        session.settle()
+    session.kill("app")
+    assert read_lanes(session.plot().axes[-1], "count") == {"app@box-0": "1"}

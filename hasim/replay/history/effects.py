@@ -462,8 +462,8 @@ def _find_restarts(before: World, step: Step, make: Callable[..., Effect]) -> It
     """Describe reboots and shutdowns by the user, which take effect some time after the command."""
     forced = _list_forced_nodes(step)
     for name, new in step.world.machines.items():
-        old = before.machines[name]
-        if name in forced or not old.on or _is_same_boot(old, new):
+        old = before.machines.get(name)  # A bundle adds a machine for each container.
+        if name in forced or old is None or not old.on or _is_same_boot(old, new):
             continue
         key = "machine.off" if new.power == "off" else "machine.restarted"
         effect = make(key, nodes=(name,))
