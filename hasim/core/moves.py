@@ -58,19 +58,29 @@ def is_clearable(constraint: Element) -> bool:
     return constraint.id == format_preference_id(resource) or constraint.id.startswith(format_ban_id(resource, ""))
 
 
-def add_move(cib: Cib, resource: str, node: str, away_from: Iterable[str] = ()) -> Cib:
+def add_move(cib: Cib, resource: str, node: str, away_from: Iterable[str] = (), role: str = "Started") -> Cib:
     """Prefer `node` and lift any ban from it. As with ``--force``, also ban the resource from the nodes `away_from`."""
     cib = remove_constraints(cib, [format_preference_id(resource), format_ban_id(resource, node)])
-    cib = append(cib, "constraints", build_preference(resource, node))
+    cib = append(cib, "constraints", build_preference(resource, node, role))
     for other in away_from:
-        cib = add_ban(cib, resource, other)
+        cib = add_ban(cib, resource, other, role)
     return cib
 
 
-def add_ban(cib: Cib, resource: str, node: str) -> Cib:
+def add_ban(cib: Cib, resource: str, node: str, role: str = "Started") -> Cib:
     """Ban a resource from a node."""
-    ban = build_ban(resource, node)
+    ban = build_ban(resource, node, role)
     return append(remove_constraints(cib, [ban.id]), "constraints", ban)
+
+
+def read_destinations(cib: Cib) -> dict[str, str]:
+    """Return the node that each moved resource still prefers. Moves with a lifetime are left out."""
+    destinations = {}
+    for location in cib.constraints.all("rsc_location"):
+        resource, node = location.get("rsc"), location.get("node")
+        if resource and node and location.id == format_preference_id(resource):
+            destinations[resource] = node
+    return destinations
 
 
 def list_clearable(cib: Cib, resource: str) -> list[str]:

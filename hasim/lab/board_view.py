@@ -9,7 +9,7 @@ from uuid import uuid4
 import ipywidgets as widgets
 
 from hasim.i18n import translate
-from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_menu_items
+from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_cleanup_items, list_menu_items
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.kill_and_move_targets import list_movable
@@ -33,6 +33,8 @@ from hasim.views.cluster import Selection
 
 OVERFLOW = "overflow"
 """The pseudo-selection that identifies the toolbar's overflow menu button."""
+CLEANUP = "cleanup"
+"""The pseudo-selection that identifies the toolbar's Clean up button."""
 INVESTIGATION_KEYS = ("u", "r", "s", "l")
 """The shortcuts that reveal nothing about the cluster: undo, redo, settle and the clock."""
 
@@ -56,7 +58,7 @@ class BoardView:
         self.panels = PanelArea(controller, self._create_panel)
         controller.observe(lambda _: self._update_scores(), ["scored", "ticks"])
         controller.observe(self._on_refresh, "revision")  # Update the diagram before the controls.
-        self.toolbar = Toolbar(controller, self._toggle_terminal)
+        self.toolbar = Toolbar(controller, self._toggle_terminal, self._clean_up)
         controller.observe(lambda _: self.panels.refresh(), "revision")
         pictures = [self.cluster_widget, self.plots.widget.add_class("hasim-plots-pane"), self.panels.widget]
         layout = self.panels.widget.layout
@@ -181,11 +183,23 @@ class BoardView:
     def _list_items(self, pick: str) -> list[MenuItem]:
         if pick == OVERFLOW:
             return list_overflow_items(self.controller, MENU_PANELS, self._open_panel)
+        if pick == CLEANUP:
+            return list_cleanup_items(self.controller, self.controller.selected)
         # Reuse the items of the open menu, because listing them inspects every process and would delay the click.
         key, world = (pick, self.controller.revision), self.controller.session.world
         if self._menu is None or self._menu[0] != key or self._menu[1] is not world:
             self._menu = key, world, list_menu_items(self.controller, Selection.parse(pick))
         return self._menu[2]
+
+    def _clean_up(self) -> None:
+        """Clean up the selected resource, or ask where if it has failed on several nodes."""
+        controller, items = self.controller, self._list_items(CLEANUP)
+        if controller.has_hidden_steps:  # The failed nodes would reveal the result.
+            controller.call_from_widget(controller.cleanup, controller.selected)
+        elif len(items) == 1:
+            controller.call_from_widget(items[0].action)
+        else:
+            self._listener.show_menu(CLEANUP, controller.selected, items, controller.lang)
 
     def _open_panel(self, key: str) -> None:
         self.panels.open(key)

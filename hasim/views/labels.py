@@ -104,8 +104,8 @@ def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str
     return list(labels.values())
 
 
-def list_bans(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
-    """Return an (ID, label) pair for each constraint that bans a resource from `node`.
+def list_bans(view: ClusterView, node: str) -> list[tuple[str, str]]:
+    """Return a (resource ID, constraint ID) pair for each constraint that bans a resource from `node`.
 
     Fence devices are left out, because they are routinely banned from the node that they fence.
     """
@@ -119,7 +119,7 @@ def list_bans(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
     for constraint, (first_path, *other_paths) in paths.items():
         # The row names the innermost resource that contains all the banned primitives.
         shared = [name for name in first_path if all(name in path for path in other_paths)]
-        bans.append((shared[-1], translate("caption.banned", lang, constraint=constraint)))
+        bans.append((shared[-1], constraint))
     return bans
 
 

@@ -11,6 +11,7 @@ from itertools import combinations
 from typing import Final
 
 from hasim.core.cib import INFINITY
+from hasim.core.moves import read_destinations
 from hasim.core.properties import get_flag
 from hasim.replay.editing.settings import has_fence_device
 from hasim.simulator.linux.network.state import Network
@@ -151,6 +152,9 @@ class Mechanisms:
         A watchdog counts as a device.
     quorum_policy : str
         ``no-quorum-policy``, or "" if the cluster is not running.
+    maintenance_mode : bool
+    moves : mapping of str to str
+        The destination of each resource whose move has not been cleared.
     failures : tuple of FatalFailure
     watchdogs : mapping of str to WatchdogView
     disks, mounts, replicas : tuple of DiskView, MountView and ReplicaView
@@ -169,6 +173,8 @@ class Mechanisms:
     fencing_enabled: bool = True
     has_fence_device: bool = False
     quorum_policy: str = ""
+    maintenance_mode: bool = False
+    moves: Mapping[str, str] = field(default_factory=dict)
     failures: tuple[FatalFailure, ...] = ()
     watchdogs: Mapping[str, WatchdogView] = field(default_factory=dict)
     disks: tuple[DiskView, ...] = ()
@@ -189,6 +195,7 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
     networks = world.network.links[:link_count] if link_count else world.network.links
     # The cluster options are those of the first node that has a report.
     fencing_enabled = next((get_flag(read_cluster_options(sim, node), "stonith-enabled") for node in reports), True)
+    maintenance = next((get_flag(read_cluster_options(sim, node), "maintenance-mode") for node in reports), False)
     quorum_policy = next((get_cluster_option(sim, node, "no-quorum-policy") for node in reports), "")
     cib = get_current_cib(world)
     return Mechanisms(
@@ -203,6 +210,8 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
         fencing_enabled=fencing_enabled,
         has_fence_device=cib is not None and has_fence_device(cib),
         quorum_policy=quorum_policy,
+        maintenance_mode=maintenance,
+        moves=read_destinations(cib) if cib else {},
         failures=tuple(_collect_failures(sim, reports)),
         watchdogs=dict(_collect_watchdogs(sim)),
         disks=tuple(_collect_disks(world.storage)),

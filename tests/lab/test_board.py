@@ -42,6 +42,7 @@ def test_kill_clean_up_and_move_buttons_change_cluster_and_both_plots(board: Boa
         (toolbar._kill, "node1", 2),
         (toolbar._kill, "node2", 3),
         (toolbar._cleanup, "node2", 0),
+        (toolbar._move, "node2", 0),
         (toolbar._move, "node1", 0),
     ]:
         button.click()
@@ -82,7 +83,10 @@ def test_power_off_fails_over_and_power_on_rejoins(board: Board) -> None:
 @pytest.mark.parametrize("resource", ["web", "httpd"])
 def test_ban_is_drawn_and_is_cleared_from_its_menu(board: Board, resource: str) -> None:
     board.move(resource, "node2", force=True)
-    assert get_restrictions(board) == {"node1": [f"{resource}: banned by cli-ban-{resource}-on-node1"]}
+    assert get_restrictions(board) == {
+        "node1": [f"{resource}: banned by cli-ban-{resource}-on-node1"],
+        "node2": [f"{resource}: move constraint"],
+    }
     board.view.run_menu_item(f"resource:{resource}@node1", "unmove")
     assert get_restrictions(board) == {}
     assert "cli-" not in board.session.run("node1", "cibadmin -Q").stdout
@@ -269,12 +273,19 @@ def test_toolbar_does_not_default_to_a_fence_device() -> None:
         ("true", "node2", True),
         ("crm resource meta web set resource-stickiness 1", "node2", False),
         ("crm node standby node2", "node1", False),
+        ("crm configure property maintenance-mode=true", "node1", False),
+        ("crm configure location never httpd -inf: node2", "node1", False),
     ],
 )
-def test_move_button_adds_ban_only_when_needed(board: Board, command: str, node: str, is_forced: bool) -> None:
+def test_force_is_offered_only_if_it_helps(board: Board, command: str, node: str, is_forced: bool) -> None:
     board.session.run("node1", command)
     board.session.settle()
     board.view.toolbar._on_move()
+    assert "cli-ban" not in board.session.run("node1", "cibadmin -Q").stdout
+    assert (board.view.toolbar._move.description == "Force move") == is_forced
+    assert ("force:node2" in [item.key for item in board.view._list_items("resource:web")]) == is_forced
+    if is_forced:
+        board.view.toolbar._on_move()
     assert board.session.running()["httpd"] == [node]
     assert ("cli-ban" in board.session.run("node1", "cibadmin -Q").stdout) == is_forced
 

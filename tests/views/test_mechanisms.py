@@ -304,10 +304,13 @@ def test_overlay_shows_scores() -> None:
 
 
 @pytest.mark.slow
-def test_group_member_has_negative_score_only_where_it_cannot_run() -> None:
+def test_group_member_shows_the_totals_of_its_group() -> None:
     session = Session("tutorial")
-    healthy = build_score_overlay(session.world, "httpd", "en")["nodes"]["node2"]
-    assert healthy == {"total": "", "negative": False, "chosen": False, "terms": [["", "follows vip in its group"]]}
+    session.configure(stickiness=50)
+    session.add_location("web", "node2", 80)
+    overlay = build_score_overlay(session.world, "httpd", "en")
+    assert overlay["title"] == "Score of web"
+    assert {node: score["total"] for node, score in overlay["nodes"].items()} == {"node1": "100", "node2": "80"}
     session.move("web", "node2", force=True)
     banned = build_score_overlay(session.world, "httpd", "en")["nodes"]["node1"]
     assert (banned["total"], banned["negative"]) == ("−INF", True)

@@ -155,6 +155,7 @@ export interface DiagramLabels {
   up: string;
   link: string;
   why: string;
+  unmove: string;
   rebooted: string;
 }
 
@@ -349,6 +350,7 @@ export interface RestrictionData {
   id: string;
   note: string;
   allowed: boolean;
+  can_unmove: boolean;
   selection: string;
 }
 

@@ -8,10 +8,11 @@ import type { ViewContext } from "./view";
 
 const SELECTABLE = "[data-hasim-selection]";
 const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
-const LINK = "[data-hasim-link]"; // opens the panel that explains it
+const LINK = "[data-hasim-link], [data-hasim-item]"; // opens a panel, or runs a menu item of the selection around it
 const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, .hasim-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
+const MENU_BUTTONS: Record<string, string> = { [OVERFLOW]: ".hasim-action-more", cleanup: ".hasim-action-cleanup" };
 const TERMINAL_KEY = "m";
 const WAITING = "data-hasim-waiting";
 const MENU_CLOSE_DELAY_MS = 60; // the longest that a menu waits for the first frame of the chosen action
@@ -112,9 +113,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
 
   const findView = () => root.querySelector<HTMLElement>(".hasim-board");
   const findElement = (selection: string) =>
-    root.querySelector<HTMLElement>(
-      selection === OVERFLOW ? ".hasim-action-more" : `[data-hasim-selection="${CSS.escape(selection)}"]`,
-    );
+    root.querySelector<HTMLElement>(MENU_BUTTONS[selection] ?? `[data-hasim-selection="${CSS.escape(selection)}"]`);
   const getTarget = (event: Event) => (event.target instanceof Element ? event.target : null);
   const consume = (event: Event) => {
     event.preventDefault();
@@ -248,14 +247,16 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     if (target?.closest(".hasim-panel-close, .hasim-terminal-close, .hasim-what-if-adopt")) leavePanel();
     const clicked = target?.closest<HTMLElement>(CLICKABLE);
     const link = target?.closest<HTMLElement>(LINK);
-    if (link) send({ link: link.dataset.hasimLink });
-    else if (clicked) send({ selection: clicked.dataset.hasimSelection || clicked.dataset.hasimDefaultSelection });
+    const selection = clicked?.dataset.hasimSelection || clicked?.dataset.hasimDefaultSelection;
+    if (link?.dataset.hasimItem) send({ selection, item: link.dataset.hasimItem });
+    else if (link) send({ link: link.dataset.hasimLink });
+    else if (selection) send({ selection });
   }
 
   /** Open the same menu as a left click, instead of the menu of JupyterLab or the browser. */
   function onContextMenu(event: MouseEvent) {
     const target = getTarget(event);
-    if (event.shiftKey || !root.contains(target) || !target?.closest(CLICKABLE)) return;
+    if (event.shiftKey || !root.contains(target) || !target?.closest(CLICKABLE) || target.closest(LINK)) return;
     consume(event);
     onClick(event);
   }

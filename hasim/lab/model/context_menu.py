@@ -6,18 +6,25 @@ from functools import partial
 from itertools import groupby
 from typing import Final
 
-from hasim.core.cib import Cib
-from hasim.core.moves import is_clearable
+from hasim.core.moves import list_clearable
 from hasim.i18n import join_sentences, translate
 from hasim.lab.model.controller import BoardController
-from hasim.lab.model.kill_and_move_targets import find_web_server, list_killable, list_movable
+from hasim.lab.model.kill_and_move_targets import (
+    find_forcible_target,
+    find_top_level_id,
+    find_web_server,
+    list_failed_nodes,
+    list_killable,
+    list_movable,
+)
 from hasim.lab.model.partition_choices import MAX_ENUMERATED_NODES, list_partitions
+from hasim.replay.log.admin_node import read_resources
+from hasim.replay.log.board_actions import is_placed
 from hasim.replay.log.partitions import Sides, read_sides
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, get_parent_disk
 from hasim.simulator.stack.daemons.freezing import can_freeze_corosync
 from hasim.views.cluster import Selection
 from hasim.views.labels import format_sides
-from hasim.views.resource_hierarchy import list_primitives
 
 _MIN_NODES_FOR_SUBMENUS: Final = 4
 
@@ -151,13 +158,16 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
     if node and resource in list_killable(session, node):
         yield _create_kill_item(controller, resource, node)
         yield from _iter_stop_failure_items(controller, resource, node)
-    yield MenuItem("cleanup", translate("board.cleanup", lang), lambda: controller.cleanup(resource))
-    top_level_id = find_top_level_id(cib, resource)
+    yield from list_cleanup_items(controller, resource, node)
+    top_level_id = find_top_level_id(session, resource)
+    definition = read_resources(session.world).get(top_level_id)
+    forcible = find_forcible_target(session, top_level_id)
     for target in session.nodes:
-        if target != node:
-            yield from _iter_move_items(controller, top_level_id, target)
-    constrained = {item.get("rsc") for item in cib.constraints.children if is_clearable(item)}
-    if moved := next((name for name in (resource, top_level_id) if name in constrained), None):
+        if definition and not is_placed(definition, target):
+            key = "force" if target == forcible else "move"
+            label = translate(f"menu.{key}", lang, resource=top_level_id, node=target)
+            yield MenuItem(f"{key}:{target}", label, partial(controller.move, top_level_id, target, target == forcible))
+    if moved := next((name for name in (resource, top_level_id) if list_clearable(cib, name)), None):
         yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(moved))
     toggle = partial(controller.toggle_scores, resource)
     yield MenuItem("scores", translate("menu.scores", lang), toggle, checked=controller.scored == resource)
@@ -176,10 +186,18 @@ def _iter_stop_failure_items(controller: BoardController, resource: str, node: s
         yield MenuItem("fail-stop", label, partial(controller.freeze, node, server.name, resource))
 
 
-def _iter_move_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:
-    for key, force in (("move", False), ("force", True)):
-        label = translate(f"menu.{key}", controller.lang, resource=resource, node=node)
-        yield MenuItem(f"{key}:{node}", label, partial(controller.move, resource, node, force))
+def list_cleanup_items(controller: BoardController, resource: str, clicked: str = "") -> list[MenuItem]:
+    """Return a cleanup for the clicked node and each failed one. Unless there is just one, add one for all nodes."""
+    nodes = [clicked] if clicked else []
+    nodes += [node for node in list_failed_nodes(controller.session, resource) if node != clicked]
+    items = []
+    for node in nodes:
+        label = translate("menu.cleanup", controller.lang, node=node)
+        items.append(MenuItem(f"cleanup:{node}", label, partial(controller.cleanup, resource, node)))
+    if len(nodes) != 1:
+        label = translate("menu.cleanup.all", controller.lang)
+        items.append(MenuItem("cleanup", label, partial(controller.cleanup, resource)))
+    return items
 
 
 def _iter_host_items(controller: BoardController, host: str) -> Iterator[MenuItem]:
@@ -252,11 +270,3 @@ def _create_fault_item(controller: BoardController, kind: str, link: int = 0, **
         return MenuItem(kind, label, lambda: controller.fault(kind, **where))
     label = translate("menu.second_link", controller.lang, what=label)
     return MenuItem(f"{kind}:{link}", label, lambda: controller.fault(kind, link=link, **where))
-
-
-def find_top_level_id(cib: Cib, resource: str) -> str:
-    """Return the id of the outermost group or clone that contains a resource, or else the resource's id."""
-    for primitive in list_primitives(cib):
-        if resource in (element.id for element in primitive.lineage):
-            return primitive.lineage[-1].id
-    return resource

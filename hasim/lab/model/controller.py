@@ -20,7 +20,7 @@ from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.replay.editing.config_editor import pause_before_kill
-from hasim.replay.log.board_actions import FREEZE_SBD_COMMAND, choose_installed_tools
+from hasim.replay.log.board_actions import FREEZE_SBD_COMMAND, build_admin_command, choose_installed_tools
 from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
 from hasim.replay.log.partitions import find_partition_changes
 from hasim.session import CommandResult, Session, SessionError, Step
@@ -191,6 +191,12 @@ class BoardController(ObservableBoardState):
     def unmove(self, resource: str) -> None:
         """Call `Session.unmove` and show the result."""
         self._apply(lambda: self.session.unmove(resource, settle=False, tools=self.tools))
+
+    def set_maintenance_mode(self, on: bool) -> None:
+        """Set the cluster property ``maintenance-mode`` and show the result."""
+        option = {"name": "maintenance-mode", "value": str(on).lower()}
+        node, line = build_admin_command(self.session.world, "cluster.property", self.tools, self.lang, **option)
+        self._apply(lambda: self.session.run(node, line))
 
     def edit_configuration(self, change: Callable[[Session], None]) -> None:
         """Call a building method such as `Session.add_resource`, and log its commands. The open panel stays open."""

@@ -1,7 +1,12 @@
 """Queries for the resources of a session that can be killed or moved."""
 
+from dataclasses import replace
+
+from hasim.core.moves import add_move, read_destinations
 from hasim.core.resource import Primitive
+from hasim.core.roles import Role
 from hasim.replay.log.admin_node import read_resources
+from hasim.replay.log.board_actions import is_placed
 from hasim.session import Session
 from hasim.simulator.linux.process import Process
 from hasim.simulator.stack.faults.kill_commands import find_kill_targets
@@ -9,6 +14,7 @@ from hasim.simulator.stack.faults.targets import find_fault_target
 from hasim.views import timeline_series
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
+from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
 
 
 def list_killable(session: Session, *nodes: str) -> list[str]:
@@ -68,13 +74,55 @@ def choose_move_target(session: Session, resource: str) -> str:
     return min(session.nodes, key=rank)
 
 
+def find_forcible_target(session: Session, name: str) -> str | None:
+    """Return the destination of a move that has had no effect, if the scheduler would obey a forced move."""
+    current, resource = find_scheduler_input(session), read_resources(session.world).get(name)
+    if current is None or resource is None:
+        return None
+    target = read_destinations(current.cib).get(name)
+    if target is None or is_placed(resource, target) or _is_assigned(current, name, target):
+        return None
+    sources = [node.name for node in resource.active_on if is_placed(resource, node.name)]
+    if len(sources) != 1:  # Force bans only a single current node.
+        return None
+    forced = add_move(current.cib, name, target, sources, "Promoted" if resource.promotable else "Started")
+    return target if _is_assigned(replace(current, cib=forced), name, target) else None
+
+
+def _is_assigned(source: SchedulerInput, name: str, node: str) -> bool:
+    """Return whether the scheduler assigns all active members of a resource, or its promoted role, to a node."""
+    resource = source.decision.cluster.resource(name)
+    if resource is None:
+        return False
+    assigned = [leaf for leaf in resource.leaves() if leaf.assigned and leaf.assigned.name == node]
+    if resource.promotable:
+        return any(leaf.next_role is Role.PROMOTED for leaf in assigned)
+    active = {leaf.configured_id for leaf in resource.leaves() if leaf.active_on}
+    return active <= {leaf.configured_id for leaf in assigned}
+
+
+def find_top_level_id(session: Session, resource: str) -> str:
+    """Return the id of the outermost group or clone that contains a resource, or else the resource's id."""
+    definition = read_resources(session.world).get(resource)
+    return definition.top.configured_id if definition else resource
+
+
+def list_failed_nodes(session: Session, resource: str) -> list[str]:
+    """Return the nodes with a fail count that a cleanup would clear. It covers the resource's whole group."""
+    top_level_id = find_top_level_id(session, resource)
+    members = [item for item in build_cluster_view(session).resources if top_level_id in (item.id, *item.parents)]
+    return sorted({node for member in members for node in member.fail_counts})
+
+
 def choose_resource(session: Session, selected: str) -> str | None:
     """Return the resource to select after the list has changed, choosing a fence device only as a last resort."""
     options, resources = list_movable(session), read_resources(session.world)
     if options and not selected and session.history:
         selected = timeline_series.choose_resource(session.replay.timeline())
     devices = {name for name, resource in resources.items() if all(leaf.is_fence_device for leaf in resource.leaves())}
-    candidates = [name for name in (selected, *list_killable(session, *session.nodes), *options) if name in options]
+    failed = [item.id for item in build_cluster_view(session).resources if item.fail_counts]
+    preferred = (selected, *failed, *list_killable(session, *session.nodes), *options)
+    candidates = [name for name in preferred if name in options]
     return min(candidates, key=lambda name: name in devices, default=None)
 
 

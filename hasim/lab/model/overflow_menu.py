@@ -8,6 +8,7 @@ from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from hasim.lab.model.context_menu import MenuItem
 from hasim.lab.model.controller import BoardController
+from hasim.views.cluster_builder import build_cluster_view
 
 SUBMENU_KEYS: Final = ("events", "plots", "keys", "hidden")
 """The items that no lesson needs, which share a submenu."""
@@ -37,6 +38,11 @@ def list_overflow_items(
             for name, key in modes.items()
         ),
     ]
+    view = build_cluster_view(controller.session)
+    if view.has_status:
+        is_on = view.mechanisms.maintenance_mode
+        switch = partial(controller.set_maintenance_mode, not is_on)
+        items.append(MenuItem("maintenance", translate("diagram.maintenance", lang), switch, checked=is_on))
     submenu = tuple(item for item in items if item.key in SUBMENU_KEYS)
     other = MenuItem("other", translate("menu.other", lang), submenu=submenu)
     return [*(item for item in items if item not in submenu), other]

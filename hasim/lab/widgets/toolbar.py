@@ -7,40 +7,36 @@ from html import escape
 
 import ipywidgets as widgets
 
-from hasim.core.cib import INFINITY
 from hasim.i18n import join_sentences, translate
 from hasim.lab.model.autosave import Autosave
-from hasim.lab.model.context_menu import find_top_level_id
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import (
     choose_move_target,
     choose_resource,
     find_active_nodes,
+    find_forcible_target,
     find_kill_node,
+    find_top_level_id,
     list_movable,
 )
 from hasim.lab.widgets.base import ClickHandler, ObservingView, create_button, set_disabled, set_options
-from hasim.replay.log.admin_node import read_resources
-from hasim.session import SessionError
 from hasim.views.palette import THEME
-from hasim.views.session_protocol import find_scheduler_input
 
 
 class Toolbar(ObservingView):
     """A toolbar for killing, cleaning up or moving the selected resource, with undo, terminal and menu buttons."""
 
-    def __init__(self, controller: BoardController, toggle_terminal: ClickHandler) -> None:
+    def __init__(self, controller: BoardController, toggle_terminal: ClickHandler, clean_up: ClickHandler) -> None:
         super().__init__(controller)
         self._is_refreshing = False
         self._target = controller.session.nodes[0]
+        self._is_forced = False
         # Each layout and style is a model that the page must load, so the controls share them.
         self._layout, self._style = widgets.Layout(), widgets.ButtonStyle()
         self._resource = self._create_dropdown("resource")
         self._resource.observe(self._on_resource_chosen, "value")
         self._kill = self._create_button("toolbar.kill", self._on_kill, button_style="danger", icon="bolt")
-        self._cleanup = self._create_button(
-            "toolbar.cleanup", lambda: controller.call_from_widget(controller.cleanup, self._selected)
-        )
+        self._cleanup = self._create_button("toolbar.cleanup", clean_up)
         self._move = self._create_button("toolbar.move", self._on_move)
         self._what_if = self._create_button("panel.what_if", controller.toggle_what_if)
         self._undo = self._create_button("board.undo", controller.undo, icon="undo")
@@ -95,30 +91,9 @@ class Toolbar(ObservingView):
             self._controller.kill, self._selected, find_kill_node(self._controller.session, self._selected)
         )
 
-    def _find_moved_resource(self) -> str:
-        """Return the group or clone of the selected resource, or else the resource itself."""
-        cib = self._controller.session.cib()
-        return find_top_level_id(cib, self._selected) if cib is not None else self._selected
-
     def _on_move(self) -> None:
-        resource, node = self._find_moved_resource(), self._target
-        self._controller.call_from_widget(self._controller.move, resource, node, self._needs_force(resource, node))
-
-    def _needs_force(self, name: str, node: str) -> bool:
-        """Return whether a move must be forced because of stickiness and would then succeed. Forcing leaves a ban."""
-        trial = self._controller.session.fork()
-        resource = read_resources(trial.world).get(name)
-        if resource is None or sum(leaf.stickiness for leaf in resource.leaves()) < INFINITY:
-            return False
-        if any(active.name == node for active in resource.active_on):
-            return False
-        try:
-            trial.move(name, node, force=True, settle=False, tools=self._controller.tools)
-        except SessionError:
-            return False
-        scheduled = find_scheduler_input(trial)
-        moved = scheduled.decision.cluster.resource(name) if scheduled else None
-        return moved is not None and any(assigned.name == node for assigned in moved.assigned_nodes)
+        resource = find_top_level_id(self._controller.session, self._selected)
+        self._controller.call_from_widget(self._controller.move, resource, self._target, self._is_forced)
 
     def refresh(self) -> None:
         """Update the controls, except those that would reveal a hidden result."""
@@ -145,29 +120,39 @@ class Toolbar(ObservingView):
             return
         self._is_refreshing = True
         try:
-            self._update_targets()
+            self._update_resources()
         finally:
             self._is_refreshing = False
         no_resource = "" if self._selected else translate("disabled.resource", lang)
         for control in (self._resource, self._cleanup):
             set_disabled(control, no_resource)
-        moved = self._find_moved_resource()
-        is_everywhere = self._target in find_active_nodes(controller.session, moved)
-        no_target = translate("disabled.move", lang, resource=moved) if is_everywhere else ""
-        set_disabled(self._move, no_resource or no_target, tip=translate("toolbar.move.tip", lang))
+        self._update_move(no_resource)
         is_killable = find_kill_node(controller.session, self._selected) is not None
         no_process = "" if is_killable else translate("disabled.kill", lang, resource=self._selected)
         set_disabled(self._kill, no_resource or no_process)
 
-    def _update_targets(self) -> None:
+    def _update_resources(self) -> None:
         controller, session = self._controller, self._controller.session
         resources = list_movable(session)
         if tuple(self._resource.options) != resources or self._selected not in resources:
             controller.selected = choose_resource(session, self._selected) or ""
         set_options(self._resource, resources)
         self._resource.value = self._selected or None
-        self._target = choose_move_target(session, self._find_moved_resource())
-        self._move.description = translate("toolbar.move", controller.lang, node=self._target)
+
+    def _update_move(self, no_resource: str) -> None:
+        """Offer a move or, as the resource's menu does, to force one that has had no effect."""
+        session, lang = self._controller.session, self._controller.lang
+        moved = find_top_level_id(session, self._selected)
+        forcible = find_forcible_target(session, moved)
+        self._is_forced = forcible is not None
+        self._target = forcible or choose_move_target(session, moved)
+        key = "toolbar.force" if forcible else "toolbar.move"
+        self._move.description = translate(key, lang, node=self._target)
+        self._move.button_style = "warning" if forcible else ""
+        is_everywhere = not forcible and self._target in find_active_nodes(session, moved)
+        no_target = translate("disabled.move", lang, resource=moved) if is_everywhere else ""
+        tip_key = "toolbar.force.tip" if forcible else "toolbar.move.tip"
+        set_disabled(self._move, no_resource or no_target, tip=translate(tip_key, lang, node=self._target))
 
 
 NOTE_STYLE = (
@@ -274,7 +259,8 @@ class LectureBar(ObservingView):
         }
         for control, visible in shown.items():
             control.layout.display = None if visible else "none"
-        set_disabled(self._back, "" if position or off_script else translate("disabled.first_scene", controller.lang))
+        no_back = "" if position or off_script else translate("disabled.first_scene", controller.lang)
+        set_disabled(self._back, no_back, tip=self._back.description)
         set_disabled(self._next, translate("disabled.last_scene", controller.lang) if position == last else "")
         where = translate("lecture.position", controller.lang, position=position, last=last)
         self._position.value = escape(where)

@@ -28,11 +28,12 @@ class InstanceData(TypedDict):
 
 
 class RestrictionData(TypedDict):
-    """The failures of a resource on a node where it no longer runs."""
+    """The failures of a resource on a node where it no longer runs, a ban from the node, or a move to it."""
 
     id: str
     note: str
     allowed: bool
+    can_unmove: bool
     selection: str
 
 
@@ -224,6 +225,7 @@ class DiagramLabels(TypedDict):
     up: str
     link: str
     why: str
+    unmove: str
     rebooted: str
 
 

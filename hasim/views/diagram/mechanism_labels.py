@@ -60,7 +60,7 @@ def _uses_settings(view: ClusterView) -> bool:
     """Return whether fencing and quorum matter. They do not in an intact cluster that has turned both off."""
     mechanisms = view.mechanisms
     are_both_off = not mechanisms.fencing_enabled and mechanisms.quorum_policy == "ignore"
-    return not are_both_off or len(view.nodes) > 2 or _is_membership_disturbed(view)
+    return mechanisms.maintenance_mode or not are_both_off or len(view.nodes) > 2 or _is_membership_disturbed(view)
 
 
 def add_deciding_facts(scene: MechanismsData, shown: ClusterView, hidden: ClusterView, lang: str) -> None:
@@ -94,6 +94,9 @@ def _serialize_monitors(view: ClusterView, lang: str) -> dict[str, CountdownData
 def serialize_settings(view: ClusterView, lang: str) -> list[SettingData]:
     """Return the state of fencing and the quorum policy, or nothing unless a running cluster has several nodes."""
     mechanisms = view.mechanisms
+    if mechanisms.maintenance_mode:  # It suspends both settings, so it takes their place.
+        label, value = translate("diagram.maintenance", lang), translate("setting.value.true", lang)
+        return [{"label": label, "value": value, "option": "maintenance-mode=true", "tone": "maintenance"}]
     policy = mechanisms.quorum_policy
     if not policy or len(view.nodes) < 2:
         return []

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from typing import Final
 
 from hasim.core.breakdown import describe_score_cause
 from hasim.core.cib import INFINITY
-from hasim.core.resource import Resource
+from hasim.core.resource import Group, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
@@ -25,7 +25,8 @@ _RECENT: Final[deque[tuple[SchedulerInput, Decision]]] = deque(maxlen=1)
 def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData | None:
     """Run the scheduler and describe a resource's placement, or return None if the cluster has no such resource.
 
-    A group is represented by its first member, and a promotable clone by its promotion scores.
+    A group is represented by its first member, and a promotable clone by its promotion scores. The other
+    members show the scores of their group, unless they cannot follow it.
     """
     current = find_scheduler_input(world)
     if current is None:
@@ -34,6 +35,9 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
     leaves = _list_leaves(decision, name)
     if not leaves:
         return None
+    first, group = leaves[0], leaves[0].parent
+    if isinstance(group, Group) and name == first.configured_id and first.assigned is group.children[0].assigned:
+        return build_score_overlay(world, group.configured_id, lang)
     top = leaves[0].top
     members = list(dict.fromkeys(leaf.configured_id for leaf in leaves))
     instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]  # Those of the first member.
@@ -45,7 +49,6 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
         title = translate("diagram.scores", lang, resource=name)
         records = _find_scores(decision, instances)
         winners = instances
-    records |= _find_group_bans(decision, instances, records)
     chosen = {winner.assigned.name for winner in winners if winner.assigned}
     return {"title": title, "members": members, "nodes": _serialize_scores(decision, records, chosen, lang)}
 
@@ -58,19 +61,6 @@ def _list_leaves(decision: Decision, name: str) -> list[Resource]:
             if resource.configured_id == name:
                 leaves += resource.leaves()
     return leaves
-
-
-def _find_group_bans(
-    decision: Decision, instances: Sequence[Resource], records: Mapping[str, ScoreRecord]
-) -> dict[str, ScoreRecord]:
-    """Return the record of the group's first member for each node where a ban on the group excludes `instances`."""
-    # A ban on a group is a score of its first member, which the other members merely follow.
-    leaders = [next(iter(instance.parent.leaves())) for instance in instances if instance.parent]
-    return {
-        node: record
-        for node, record in _find_scores(decision, leaders).items()
-        if record.score <= -INFINITY and node in records and _follows_group(records[node])
-    }
 
 
 def _serialize_scores(
@@ -130,9 +120,6 @@ def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> ScoreData:
     if record.score <= -INFINITY:  # Nothing outweighs a ban, so show only one, preferably not that of the group.
         bans = [cause for cause in causes if cause.score <= -INFINITY]
         causes = sorted(bans, key=_is_group_colocation)[:1]
-    if _follows_group(record):  # The node is usable, but the member has no choice of its own.
-        only_term = ["", _describe_term(causes[0], lang)]
-        return {"total": "", "negative": False, "chosen": chosen, "terms": [only_term]}
     terms = [[_format_signed(cause.score, plus="+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]
     if len(causes) > MAX_TERMS:
         terms.append(["", "…"])
@@ -142,12 +129,6 @@ def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> ScoreData:
 def _is_group_colocation(cause: ScoreCause) -> bool:
     """Return whether a cause is the implicit constraint between two members of a group."""
     return cause.kind is CauseKind.COLOCATION and cause.id.startswith("#")
-
-
-def _follows_group(record: ScoreRecord) -> bool:
-    """Return whether a node is excluded only because the previous member of the group is not on it."""
-    bans = [cause for cause in record.causes if cause.score <= -INFINITY]
-    return record.score <= -INFINITY and bool(bans) and all(map(_is_group_colocation, bans))
 
 
 def _describe_term(cause: ScoreCause, lang: str) -> str:

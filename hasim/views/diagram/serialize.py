@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from hasim.core.moves import is_from_move
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.views import cluster
 from hasim.views.captions.context import CaptionContext, format_nodes
@@ -144,18 +145,23 @@ def _serialize_node(
 
 
 def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
-    """Serialize a node's rows for the resources that have failed there or are banned from it."""
+    """Serialize a node's rows for the resources that have failed there, are banned from it, or were moved to it."""
     allowed = {item.id for item in view.resources if node in item.fail_counts and not item.has_reached_threshold(node)}
-    rows = [(name, note, name in allowed) for name, note in list_restrictions(view, node, lang)]
-    rows += [(name, note, False) for name, note in list_bans(view, node, lang)]
+    rows = [(name, note, name in allowed, False) for name, note in list_restrictions(view, node, lang)]
+    for name, constraint in list_bans(view, node):
+        rows.append((name, translate("caption.banned", lang, constraint=constraint), False, is_from_move(constraint)))
+    for name, destination in view.mechanisms.moves.items():
+        if destination == node:
+            rows.append((name, translate("diagram.move", lang), True, True))
     return [
         {
             "id": name,
             "note": note,
             "allowed": is_allowed,
+            "can_unmove": can_unmove,
             "selection": str(cluster.Selection("resource", (name, node))),
         }
-        for name, note, is_allowed in rows
+        for name, note, is_allowed, can_unmove in rows
     ]
 
 
@@ -216,5 +222,6 @@ def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
         "up": translate("diagram.up", lang),
         "link": translate("diagram.link", lang, number="#"),
         "why": translate("panel.why", lang),
+        "unmove": translate("board.unmove", lang),
         "rebooted": translate("diagram.rebooted", lang),
     }

@@ -110,6 +110,8 @@ def test_move_button_shows_its_command_and_constraints_can_be_cleared(lab_page: 
     page.set_viewport_size({"width": 1366, "height": 680})
     lab_page.open_lab(lang="ja")
     lab_page.wait_for_board()
+    page.click(".hasim-action-move")
+    page.wait_for_selector(".hasim-action-move.mod-warning")
     lab_page.click(".hasim-action-move")
     lab_page.wait_for_text(".hasim-log", "crm resource move web node2 force")
     lab_page.wait_for_text(".hasim-action-move", "node1")

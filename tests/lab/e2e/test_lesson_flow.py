@@ -159,7 +159,8 @@ def test_open_card_and_move_label_stay_in_view(lab_page: LabPage) -> None:
     move = page.locator(".hasim-action-move")
     width = move.bounding_box()["width"]
     move.click()
-    held = page.wait_for_selector("[data-hasim-held-label$=node2]")
+    page.click(".hasim-action-move.mod-warning")
+    held = page.wait_for_selector("[data-hasim-held-label^=Force]")
     assert held.bounding_box()["width"] == pytest.approx(width, abs=2)
     lab_page.save_screenshot("moving")
     assert card.bounding_box()["y"] > 0

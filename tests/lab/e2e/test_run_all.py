@@ -81,7 +81,9 @@ def test_buttons_act_on_the_cluster_of_the_example(lab_page: LabPage) -> None:
         counts = "[cluster.fail_count('web', node) for node in cluster.nodes]"
         lab_page.click(".hasim-action-kill")
         assert browser.evaluate_in_kernel(page, counts) == [3, 1, 0]
-        lab_page.click(".hasim-action-cleanup")
+        page.click(".hasim-action-cleanup")
+        page.wait_for_selector(".hasim-menu")
+        lab_page.click("[data-hasim-menu-item=cleanup]")
         assert browser.evaluate_in_kernel(page, counts) == [0, 0, 0]
         target = page.inner_text(".hasim-action-move").split()[-1]
         assert browser.evaluate_in_kernel(page, "cluster.running()['web']") != [target]

@@ -35,6 +35,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
     for action, node, counts in (
         ("kill", "node1", "0 → 1"),
         ("cleanup", "node1", "0 → 1 → 0"),
+        ("move", "node1", "0 → 1 → 0"),
         ("move", "node2", "0 → 1 → 0"),
     ):
         lab_page.click(f".hasim-action-{action}")
@@ -47,7 +48,7 @@ def test_kill_cleanup_and_move_update_both_plots(lab_page: LabPage) -> None:
         assert f"value={counts[-1]}" in browser.evaluate_in_kernel(page, query)
         assert page.locator(".hasim-plot").bounding_box() == pytest.approx(box, abs=1)
         images.add(read_plot(lab_page, "innerHTML"))
-    assert len(images) == 4
+    assert len(images) == 5
     lab_page.save()
     page.reload()
     assert read_plot(lab_page) == alt

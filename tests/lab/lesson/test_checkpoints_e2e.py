@@ -21,6 +21,8 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     lab_page.wait_for_board()
 
     # A click is kept as an experiment, which one click brings back.
+    page.click(".hasim-action-move")
+    page.wait_for_selector(".hasim-action-move.mod-warning")
     lab_page.click(".hasim-action-move")
     output = lab_page.run_cell("kill-1")
     output.locator(NOTICE, has_text=translate("lesson.restored.kept", lang)).wait_for()

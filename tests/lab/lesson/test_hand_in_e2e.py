@@ -19,7 +19,7 @@ from tests.support.lesson_kernel import read_code_cells
 TASK, QUIZ = "failover/bring-back", "failover/one-more"
 SOLUTION = ("crm resource cleanup httpd", "crm node standby node2", "crm node online node2")
 KILL = "pkill -9 httpd"
-BUTTONS = {"kill-2": "kill", "move-force": "move"}
+BUTTONS = {"kill-2": ["kill"], "move-force": ["move", "move.mod-warning"]}
 COMMANDS = {"kill-node2-2": [KILL, KILL], "unmove": ["crm resource clear web"]}
 SHOWN_STEP, INTERRUPTED_STEP = "cleanup-node1", "unmove"
 RESULTS = {
@@ -84,7 +84,8 @@ def follow_lesson(lab_page: LabPage, cells: dict[str, str]) -> None:
             card.locator(".hasim-predict-choice").first.click()
         elif name in BUTTONS:
             card.wait_for()
-            page.click(f".hasim-action-{BUTTONS[name]}")
+            for button in BUTTONS[name]:
+                page.click(f".hasim-action-{button}")
         elif name == SHOWN_STEP:
             card.locator(".hasim-step-show").click()
         elif name in COMMANDS:

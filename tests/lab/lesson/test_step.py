@@ -53,7 +53,7 @@ OWN_SOLUTIONS: dict[str, Callable[[Board], object]] = {
     "kill-2": lambda board: board.view.toolbar._kill.click(),
     "kill-node2-2": lambda board: type_commands(board, "node2", "killall -9 httpd", "crm_mon -1", "pkill -KILL httpd"),
     "cleanup-node1": lambda board: board.view.toolbar._cleanup.click(),
-    "move-force": lambda board: board.view.toolbar._move.click(),
+    "move-force": lambda board: [board.view.toolbar._move.click() for _ in range(2)],
     "unmove": lambda board: type_commands(board, "node2", "crm_resource --clear -r web"),
 }
 
@@ -153,7 +153,7 @@ def test_cluster_is_switched_before_question_is_asked(lesson: LessonKernel) -> N
 def test_extra_failure_is_kept_until_lesson_needs_the_fail_count(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "move-force")
     lesson.board.kill("httpd")
-    lesson.board.view.toolbar._move.click()
+    OWN_SOLUTIONS["move-force"](lesson.board)
     assert panel.status == "done"
     assert "fail count of httpd on node2 to be 0, and yours was 1" in lesson.run("trap-3")
 

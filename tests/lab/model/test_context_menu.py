@@ -49,13 +49,34 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
 
 @pytest.mark.slow
 def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
-    expected = ["why", "kill:httpd", "fail-stop", "cleanup", "move:node2", "force:node2", "scores"]
+    expected = ["why", "kill:httpd", "fail-stop", "cleanup:node1", "move:node2", "scores"]
     assert keys(board, "resource:httpd@node1") == expected
+    board.view.run_menu_item("resource:httpd@node1", "move:node2")
     board.view.run_menu_item("resource:httpd@node1", "force:node2")
     assert board.session.running()["httpd"] == ["node2"]
     assert "unmove" in keys(board, "resource:httpd@node2")
     board.view.run_menu_item("resource:httpd@node2", "unmove")
     assert "unmove" not in keys(board, "resource:httpd@node2")
+
+
+@pytest.mark.slow
+def test_cleanup_acts_on_the_chosen_node(board: Board) -> None:
+    for _ in range(4):
+        board.kill("httpd")
+    offered = [key for key in keys(board, "resource:httpd@node2") if "cleanup" in key]
+    assert offered == ["cleanup:node2", "cleanup:node1", "cleanup"]
+    for key, counts in zip(offered, ([3, 0], [0, 1], [0, 0]), strict=True):
+        board.view.run_menu_item("resource:httpd@node2", key)
+        assert [board.session.fail_count("httpd", node) for node in board.session.nodes] == counts
+        board.undo()
+
+
+@pytest.mark.slow
+def test_maintenance_mode_is_switched_and_drawn(board: Board) -> None:
+    for options in (["maintenance-mode=true"], []):
+        board.view.run_menu_item("overflow", "maintenance")
+        settings = board.view.cluster_widget.view_data["frames"][-1]["settings"]
+        assert [setting["option"] for setting in settings] == options
 
 
 @pytest.mark.slow

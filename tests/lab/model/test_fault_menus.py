@@ -90,7 +90,7 @@ def test_failed_stop_blocks_without_fencing_until_resume_and_cleanup() -> None:
     assert "httpd is blocked" in caption
     caption, _ = click(board, "resource:httpd@node1", "resume")
     assert caption.startswith("httpd resumed on node1")
-    click(board, "resource:httpd@node1", "cleanup")
+    click(board, "resource:httpd@node1", "cleanup:node1")
     assert board.session.running()["httpd"] == ["node1"]
 
 

@@ -2,7 +2,7 @@
 // Selectable elements have `data-hasim-selection`, and containers that forward clicks to one have
 // `data-hasim-default-selection`. input_listener.ts handles their mouse and keyboard events.
 
-import { type Child, createBox, createElement, createText } from "../../dom";
+import { type Child, createBox, createButton, createElement, createText } from "../../dom";
 import type {
   CountdownData,
   DeviceData,
@@ -118,14 +118,22 @@ function createResources(node: NodeData, context: RenderContext) {
   return container;
 }
 
-/** Create the row of a resource that has failed on a node and no longer runs there. */
-function createRestriction({ id, note, allowed, selection }: RestrictionData) {
+/** Create the row of a resource that has failed on a node, is banned from it, or was moved to it. */
+function createRestriction(restriction: RestrictionData, labels: DiagramLabels) {
+  const { id, note, allowed, selection, can_unmove: canUnmove } = restriction;
+  const text = createElement("span", "", allowed ? `${id} ` : `⊘ ${id} `);
+  text.append(createElement("span", "hasim-resource-note", note));
   const row = createBox(
     `hasim-restriction ${allowed ? "allowed" : ""}`,
-    createText("", allowed ? id : `⊘ ${id}`),
-    createText("hasim-resource-note", note),
+    makeSelectable(text, selection, `${id}: ${note}`),
   );
-  return makeSelectable(row, selection, `${id}: ${note}`);
+  row.dataset.hasimDefaultSelection = selection;
+  if (canUnmove) {
+    const button = createButton("hasim-unmove", labels.unmove);
+    button.dataset.hasimItem = "unmove";
+    row.append(" ", button);
+  }
+  return row;
 }
 
 const createFact = ({ icon, tone, text, countdown }: FactData) =>
@@ -203,7 +211,7 @@ function createNode(node: NodeData, context: RenderContext, hasLetter = false): 
     createBox(
       "hasim-node-body",
       createResources(node, context),
-      ...node.restrictions.map(createRestriction),
+      ...node.restrictions.map((restriction) => createRestriction(restriction, labels)),
       ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, context)),
     ),
     footer,

@@ -71,7 +71,8 @@
 .hasim-toolbar > .jupyter-button { width: auto; padding: 0 8px; border-radius: 5px; }
 .hasim-toolbar > .jupyter-button:not(.mod-danger) { background: var(--hasim-surface); box-shadow: inset 0 0 0 1px var(--hasim-divider); }
 .hasim-toolbar > .jupyter-button[aria-pressed="true"] { background: var(--hasim-accent-surface); box-shadow: inset 0 0 0 1px var(--hasim-accent); }
-.hasim-toolbar > .jupyter-button.hasim-action-move { max-width: calc(12 * var(--jp-widgets-font-size)); }
+.hasim-toolbar > .jupyter-button.hasim-action-move { min-width: calc(8.2 * var(--jp-widgets-font-size)); max-width: calc(12 * var(--jp-widgets-font-size)); }
+.hasim-toolbar > .jupyter-button.hasim-action-move.mod-warning { color: var(--hasim-background); background: var(--hasim-warning); }
 .hasim-toolbar > .jupyter-button[data-hasim-held-label] {
   display: flex; align-items: center; font-size: 0; pointer-events: none;
   &::after { content: attr(data-hasim-held-label); font-size: var(--jp-widgets-font-size); }
@@ -347,6 +348,8 @@
   border-radius: 10px; font-size: 20px; text-align: center; padding: 20px; }
 .hasim-setting { color: var(--hasim-muted); }
 .hasim-setting > b { color: var(--hasim-ok); white-space: nowrap; }
+.hasim-setting.maintenance { width: fit-content; padding: .1em .3em; border-radius: 4px; color: var(--hasim-background); background: var(--hasim-warning); }
+.hasim-setting.maintenance > b { color: inherit; }
 .hasim-setting.warning > b { color: var(--hasim-warning); }
 .hasim-cluster-view .hasim-diagram {
   /* The scripts override these properties. */
@@ -434,7 +437,10 @@
   & .hasim-node :is(.hasim-resource, .hasim-vacancy).helper { order: 1; align-self: start; margin: 0; padding: 0 .2em; border: 0; box-shadow: none; background: none;
     color: var(--hasim-muted); font-size: var(--hasim-small-text); font-weight: 400; }
   & .helper > :is(.hasim-icon, .hasim-tag, .hasim-previous-node, .hasim-resource-note, .hasim-countdown) { display: none; }
-  & .hasim-restriction { display: flex; flex-wrap: wrap; gap: 0 .5em; padding: 0 .3em; color: var(--hasim-error); font-size: var(--hasim-small-text); overflow-wrap: anywhere; }
+  & .hasim-restriction { padding: 0 .3em; color: var(--hasim-error); font-size: var(--hasim-small-text); overflow-wrap: anywhere; }
+  & .hasim-restriction .hasim-resource-note { margin-left: .2em; }
+  & .hasim-restriction.allowed:has(.hasim-unmove)::before { content: "→ " / ""; }
+  & .hasim-unmove { padding: 0 .3em; border: 0; border-radius: 4px; box-shadow: inset 0 0 0 1px; color: var(--hasim-accent); background: var(--hasim-background); font: inherit; cursor: pointer; }
   & .hasim-restriction.allowed { color: var(--hasim-warning); }
   & .hasim-inactive { display: flex; gap: .2em .5em; flex-wrap: wrap; justify-content: center; max-height: 100%; overflow: hidden auto; font-weight: 600; }
   & .hasim-inactive-resource { border: 1px var(--hasim-state-line) var(--hasim-state-color); border-radius: .4em; padding: 0 .5em; }
@@ -606,19 +612,29 @@
 .hasim-large .hasim-note-bar { grid-area: note; font-size: var(--hasim-large-font-size); }
 .hasim-large > * { margin: 0; }
 .hasim-large.hasim-controls > :is(.hasim-pictures, .hasim-status-bar) { display: contents; }
-.hasim-large :is(.hasim-autosave, .hasim-action-cleanup, .hasim-action-move) { display: none !important; }
+.hasim-large .hasim-autosave { display: none !important; }
 .hasim-large .hasim-diagram-pane { display: flex; }
 .hasim-large.hasim-controls .jupyter-button { height: var(--jp-widgets-inline-height); line-height: var(--jp-widgets-inline-height); padding: 0 .8em; }
 /* The toolbar lies over the gap between the lecture's navigation and its two icons. */
 .hasim-large.hasim-controls :is(.hasim-lecture, .hasim-toolbar) {
   --jp-widgets-font-size: clamp(20px, 1.56vw, var(--hasim-min-font-size));
   grid-area: bar; align-self: start; justify-content: end; font-size: var(--jp-widgets-font-size);
-  & > .jupyter-button { padding: 0 calc(.5 * var(--jp-widgets-font-size)); border-radius: 5px; }
+  & > .jupyter-button { padding: 0 calc(.35 * var(--jp-widgets-font-size)); border-radius: 5px; }
 }
-.hasim-large.hasim-controls > .hasim-toolbar { z-index: 1; margin: 0 5.2em 0 23em; padding: 0; }
+.hasim-large.hasim-controls > .hasim-toolbar { z-index: 1; margin: 0 4.4em 0 19.5em; padding: 0; }
 .hasim-large.hasim-controls > .hasim-toolbar > * { margin: 2px; }
 .hasim-large .hasim-toolbar > .widget-dropdown { flex-basis: 6em; }
-.hasim-large .hasim-lecture > :is(.hasim-lecture-both, .hasim-lecture-text) {
+/* The toolbar is aligned to the right, so a longer label would shift the buttons before it. */
+.hasim-large .hasim-toolbar > .hasim-action-move { width: calc(8.2 * var(--jp-widgets-font-size)); }
+@media (width >= 1200px) {
+  .hasim-large.hasim-controls:not(.hasim-scripted) > .hasim-toolbar { margin-left: 15em; }
+}
+@container (width < 800px) {
+  .hasim-large .hasim-toolbar > .hasim-action-terminal { display: flex; align-items: center; font-size: 0; }
+  .hasim-large .hasim-toolbar > .jupyter-button.hasim-action-terminal > i { display: block; margin: 0; }
+  .hasim-large .hasim-toolbar > .hasim-action-kill > i { display: none; }
+}
+.hasim-large .hasim-lecture > :is(.hasim-lecture-back, .hasim-lecture-both, .hasim-lecture-text) {
   display: flex; align-items: center; font-size: 0;
   & > i { margin: 0; font-size: var(--jp-widgets-font-size); }
 }
@@ -629,13 +645,12 @@
 .hasim-large .hasim-lecture-position { flex: 1 1 0; min-width: 6.5em; height: auto; margin-inline: .6em; }
 .hasim-large .hasim-lecture-position > .widget-html-content { align-self: center; line-height: 1.2; }
 .hasim-large .hasim-note { margin: 0; padding-block: 0; line-height: 1.2; }
-/* A short command fits in the reserved height. More takes room from the plot, never from the diagram. */
-.hasim-large .hasim-output { grid-area: log; margin: 0; min-height: 11.5vh; max-height: 36vh; overflow: auto; display: flex; flex-direction: column-reverse; }
+/* The height is fixed, so that output takes no room from the plot. A click opens all of it in a panel. */
+.hasim-large .hasim-output { grid-area: log; margin: 0; height: 11.5vh; overflow: auto; display: flex; flex-direction: column-reverse; }
 .hasim-large .hasim-log { padding: .2em .6em; border: 1px solid var(--hasim-divider); border-radius: 4px; background: var(--hasim-surface);
   white-space: pre-wrap; overflow-wrap: anywhere; font-size: var(--hasim-min-font-size); line-height: 1.2; }
-/* Long output scrolls below its command. */
-.hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 36vh; overflow: auto; }
-.hasim-large .hasim-log > samp { display: flex; flex-direction: column-reverse; overflow: auto; }
+.hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 11.5vh; overflow: auto; }
+.hasim-large .hasim-log > samp { flex: none; }
 .hasim-large .hasim-page:not(.hasim-page-terminal, .hasim-page-what_if) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
 .hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
 
@@ -947,5 +962,5 @@
     & > .hasim-what-if-result { align-self: start; align-items: start; max-height: 100%; overflow-y: auto; }
   }
 }
-`,""]),i.d(e,{},{A:o})},87(a,e,i){var t=i(88),s=i.n(t),r=i(89),o=i.n(r),n=i(90),m=i(91),h=i(92),l=i(93),d=i(94),p=i(95),c=i(96),g=i(99),u=i(100),f=i(101),x=i(102),v=i(103),b=i(104),w=i(105),y=o()(s());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(p.A),y.i(c.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([a.id,`
-`,""]),i.d(e,{},{A:y})},89(a){a.exports=function(a){var e=[];return e.toString=function(){return this.map(function(e){var i="",t=void 0!==e[5];return e[4]&&(i+="@supports (".concat(e[4],") {")),e[2]&&(i+="@media ".concat(e[2]," {")),t&&(i+="@layer".concat(e[5].length>0?" ".concat(e[5]):""," {")),i+=a(e),t&&(i+="}"),e[2]&&(i+="}"),e[4]&&(i+="}"),i}).join("")},e.i=function(a,i,t,s,r){"string"==typeof a&&(a=[[null,a,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<a.length;h++){var l=[].concat(a[h]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),e.push(l))}},e}},97(a){a.exports=function(a,e){return(e||(e={}),a&&(a=String(a.__esModule?a.default:a),/^['"].*['"]$/.test(a)&&(a=a.slice(1,-1)),e.hash&&(a+=e.hash),/["'() \t\n]|(%20)/.test(a)||e.needQuotes))?'"'.concat(a.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):a}},88(a){a.exports=function(a){return a[1]}},110(a,e,i){var t=i(81),s=i.n(t),r=i(82),o=i.n(r),n=i(83),m=i.n(n),h=i(84),l=i.n(h),d=i(85),p=i.n(d),c=i(86),g=i.n(c),u=i(111),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},106(a,e,i){var t=i(81),s=i.n(t),r=i(82),o=i.n(r),n=i(83),m=i.n(n),h=i(84),l=i.n(h),d=i(85),p=i.n(d),c=i(86),g=i.n(c),u=i(107),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},108(a,e,i){var t=i(81),s=i.n(t),r=i(82),o=i.n(r),n=i(83),m=i.n(n),h=i(84),l=i.n(h),d=i(85),p=i.n(d),c=i(86),g=i.n(c),u=i(109),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},80(a,e,i){var t=i(81),s=i.n(t),r=i(82),o=i.n(r),n=i(83),m=i.n(n),h=i(84),l=i.n(h),d=i(85),p=i.n(d),c=i(86),g=i.n(c),u=i(87),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=p(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},81(a){var e=[];function i(a){for(var i=-1,t=0;t<e.length;t++)if(e[t].identifier===a){i=t;break}return i}function t(a,t){for(var s={},r=[],o=0;o<a.length;o++){var n=a[o],m=t.base?n[0]+t.base:n[0],h=s[m]||0,l="".concat(m," ").concat(h);s[m]=h+1;var d=i(l),p={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)e[d].references++,e[d].updater(p);else{var c=function(a,e){var i=e.domAPI(e);return i.update(a),function(e){e?(e.css!==a.css||e.media!==a.media||e.sourceMap!==a.sourceMap||e.supports!==a.supports||e.layer!==a.layer)&&i.update(a=e):i.remove()}}(p,t);t.byIndex=o,e.splice(o,0,{identifier:l,updater:c,references:1})}r.push(l)}return r}a.exports=function(a,s){var r=t(a=a||[],s=s||{});return function(a){a=a||[];for(var o=0;o<r.length;o++){var n=i(r[o]);e[n].references--}for(var m=t(a,s),h=0;h<r.length;h++){var l=i(r[h]);0===e[l].references&&(e[l].updater(),e.splice(l,1))}r=m}}},83(a){var e={};a.exports=function(a,i){var t=function(a){if(void 0===e[a]){var i=document.querySelector(a);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(a){i=null}e[a]=i}return e[a]}(a);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},85(a){a.exports=function(a){var e=document.createElement("style");return a.setAttributes(e,a.attributes),a.insert(e,a.options),e}},84(a,e,i){a.exports=function(a){var e=i.nc;e&&a.setAttribute("nonce",e)}},82(a){a.exports=function(a){if("u"<typeof document)return{update:function(){},remove:function(){}};var e=a.insertStyleElement(a);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),a.styleTagTransform(t,e,a.options)},remove:function(){var a;null===(a=e).parentNode||a.parentNode.removeChild(a)}}}},86(a){a.exports=function(a,e){if(e.styleSheet)e.styleSheet.cssText=a;else{for(;e.firstChild;)e.removeChild(e.firstChild);e.appendChild(document.createTextNode(a))}}},79(a,e,i){i.r(e),i(80),i(106),i(108),i(110)},98(a){a.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
+`,""]),i.d(e,{},{A:o})},87(a,e,i){var t=i(88),s=i.n(t),r=i(89),o=i.n(r),n=i(90),m=i(91),h=i(92),l=i(93),d=i(94),c=i(95),p=i(96),g=i(99),u=i(100),f=i(101),x=i(102),v=i(103),b=i(104),w=i(105),y=o()(s());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(c.A),y.i(p.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([a.id,`
+`,""]),i.d(e,{},{A:y})},89(a){a.exports=function(a){var e=[];return e.toString=function(){return this.map(function(e){var i="",t=void 0!==e[5];return e[4]&&(i+="@supports (".concat(e[4],") {")),e[2]&&(i+="@media ".concat(e[2]," {")),t&&(i+="@layer".concat(e[5].length>0?" ".concat(e[5]):""," {")),i+=a(e),t&&(i+="}"),e[2]&&(i+="}"),e[4]&&(i+="}"),i}).join("")},e.i=function(a,i,t,s,r){"string"==typeof a&&(a=[[null,a,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<a.length;h++){var l=[].concat(a[h]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),e.push(l))}},e}},97(a){a.exports=function(a,e){return(e||(e={}),a&&(a=String(a.__esModule?a.default:a),/^['"].*['"]$/.test(a)&&(a=a.slice(1,-1)),e.hash&&(a+=e.hash),/["'() \t\n]|(%20)/.test(a)||e.needQuotes))?'"'.concat(a.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):a}},88(a){a.exports=function(a){return a[1]}},110(a,e,i){var t=i(81),s=i.n(t),r=i(82),o=i.n(r),n=i(83),m=i.n(n),h=i(84),l=i.n(h),d=i(85),c=i.n(d),p=i(86),g=i.n(p),u=i(111),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},106(a,e,i){var t=i(81),s=i.n(t),r=i(82),o=i.n(r),n=i(83),m=i.n(n),h=i(84),l=i.n(h),d=i(85),c=i.n(d),p=i(86),g=i.n(p),u=i(107),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},108(a,e,i){var t=i(81),s=i.n(t),r=i(82),o=i.n(r),n=i(83),m=i.n(n),h=i(84),l=i.n(h),d=i(85),c=i.n(d),p=i(86),g=i.n(p),u=i(109),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},80(a,e,i){var t=i(81),s=i.n(t),r=i(82),o=i.n(r),n=i(83),m=i.n(n),h=i(84),l=i.n(h),d=i(85),c=i.n(d),p=i(86),g=i.n(p),u=i(87),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},81(a){var e=[];function i(a){for(var i=-1,t=0;t<e.length;t++)if(e[t].identifier===a){i=t;break}return i}function t(a,t){for(var s={},r=[],o=0;o<a.length;o++){var n=a[o],m=t.base?n[0]+t.base:n[0],h=s[m]||0,l="".concat(m," ").concat(h);s[m]=h+1;var d=i(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)e[d].references++,e[d].updater(c);else{var p=function(a,e){var i=e.domAPI(e);return i.update(a),function(e){e?(e.css!==a.css||e.media!==a.media||e.sourceMap!==a.sourceMap||e.supports!==a.supports||e.layer!==a.layer)&&i.update(a=e):i.remove()}}(c,t);t.byIndex=o,e.splice(o,0,{identifier:l,updater:p,references:1})}r.push(l)}return r}a.exports=function(a,s){var r=t(a=a||[],s=s||{});return function(a){a=a||[];for(var o=0;o<r.length;o++){var n=i(r[o]);e[n].references--}for(var m=t(a,s),h=0;h<r.length;h++){var l=i(r[h]);0===e[l].references&&(e[l].updater(),e.splice(l,1))}r=m}}},83(a){var e={};a.exports=function(a,i){var t=function(a){if(void 0===e[a]){var i=document.querySelector(a);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(a){i=null}e[a]=i}return e[a]}(a);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},85(a){a.exports=function(a){var e=document.createElement("style");return a.setAttributes(e,a.attributes),a.insert(e,a.options),e}},84(a,e,i){a.exports=function(a){var e=i.nc;e&&a.setAttribute("nonce",e)}},82(a){a.exports=function(a){if("u"<typeof document)return{update:function(){},remove:function(){}};var e=a.insertStyleElement(a);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),a.styleTagTransform(t,e,a.options)},remove:function(){var a;null===(a=e).parentNode||a.parentNode.removeChild(a)}}}},86(a){a.exports=function(a,e){if(e.styleSheet)e.styleSheet.cssText=a;else{for(;e.firstChild;)e.removeChild(e.firstChild);e.appendChild(document.createTextNode(a))}}},79(a,e,i){i.r(e),i(80),i(106),i(108),i(110)},98(a){a.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
