@@ -309,5 +309,6 @@ class BoardView:
         modes |= {"terminal-open": controller.terminal_open, "what-if-open": controller.what_if_open}
         modes |= {"project": controller.is_project, "nothing-to-plot": self.has_nothing_to_plot}
         modes |= {"scripted": bool(controller.lecture.scenes), "bilingual": controller.lecture.bilingual}
+        modes["on-script"] = bool(controller.lecture.scene_starts)
         for name, is_on in modes.items():
             (self.widget.add_class if is_on else self.widget.remove_class)(f"hasim-{name}")

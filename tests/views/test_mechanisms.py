@@ -310,6 +310,7 @@ def test_group_member_shows_the_totals_of_its_group() -> None:
     session.add_location("web", "node2", 80)
     overlay = build_score_overlay(session.world, "httpd", "en")
     assert overlay["title"] == "Score of web"
+    assert ["+50", "from member httpd"] in overlay["nodes"]["node1"]["terms"]
     assert {node: score["total"] for node, score in overlay["nodes"].items()} == {"node1": "100", "node2": "80"}
     session.move("web", "node2", force=True)
     banned = build_score_overlay(session.world, "httpd", "en")["nodes"]["node1"]

@@ -120,6 +120,8 @@ def _serialize_score(record: ScoreRecord, chosen: bool, lang: str) -> ScoreData:
     if record.score <= -INFINITY:  # Nothing outweighs a ban, so show only one, preferably not that of the group.
         bans = [cause for cause in causes if cause.score <= -INFINITY]
         causes = sorted(bans, key=_is_group_colocation)[:1]
+    elif causes and causes[0].score >= INFINITY:  # Further terms do not change the total.
+        causes = causes[:1]
     terms = [[_format_signed(cause.score, plus="+"), _describe_term(cause, lang)] for cause in causes[:MAX_TERMS]]
     if len(causes) > MAX_TERMS:
         terms.append(["", "…"])
@@ -133,7 +135,8 @@ def _is_group_colocation(cause: ScoreCause) -> bool:
 
 def _describe_term(cause: ScoreCause, lang: str) -> str:
     if cause.kind is CauseKind.DEPENDENT:
-        return translate("diagram.scores.dependent", lang, resource=cause.resource)
+        key = "diagram.scores.member" if cause.id.startswith("#") else "diagram.scores.dependent"
+        return translate(key, lang, resource=cause.resource)
     if _is_group_colocation(cause):
         return translate("diagram.scores.group", lang, resource=cause.resource)
     if cause.kind is CauseKind.COLOCATION and cause.score <= -INFINITY and cause.detail is None:

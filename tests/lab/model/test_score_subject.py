@@ -16,7 +16,7 @@ def test_scores_are_shown_only_on_request(board: Board) -> None:
     board.move("web", "node2")
     board.view.open_menu("resource:vip@node1")
     assert get_title(board) == ""
-    for title in ("Score of vip", ""):
+    for title in ("Score of web", ""):
         board.view.run_menu_item("resource:vip@node1", "scores")
         assert get_title(board) == title
 

@@ -121,7 +121,7 @@ function createResources(node: NodeData, context: RenderContext) {
 /** Create the row of a resource that has failed on a node, is banned from it, or was moved to it. */
 function createRestriction(restriction: RestrictionData, labels: DiagramLabels) {
   const { id, note, allowed, selection, can_unmove: canUnmove } = restriction;
-  const text = createElement("span", "", allowed ? `${id} ` : `⊘ ${id} `);
+  const text = createElement("span", "", allowed ? `${id}: ` : `⊘ ${id}: `);
   text.append(createElement("span", "hasim-resource-note", note));
   const row = createBox(
     `hasim-restriction ${allowed ? "allowed" : ""}`,

@@ -438,7 +438,6 @@
     color: var(--hasim-muted); font-size: var(--hasim-small-text); font-weight: 400; }
   & .helper > :is(.hasim-icon, .hasim-tag, .hasim-previous-node, .hasim-resource-note, .hasim-countdown) { display: none; }
   & .hasim-restriction { padding: 0 .3em; color: var(--hasim-error); font-size: var(--hasim-small-text); overflow-wrap: anywhere; }
-  & .hasim-restriction .hasim-resource-note { margin-left: .2em; }
   & .hasim-restriction.allowed:has(.hasim-unmove)::before { content: "→ " / ""; }
   & .hasim-unmove { padding: 0 .3em; border: 0; border-radius: 4px; box-shadow: inset 0 0 0 1px; color: var(--hasim-accent); background: var(--hasim-background); font: inherit; cursor: pointer; }
   & .hasim-restriction.allowed { color: var(--hasim-warning); }
@@ -651,6 +650,12 @@
   white-space: pre-wrap; overflow-wrap: anywhere; font-size: var(--hasim-min-font-size); line-height: 1.2; }
 .hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 11.5vh; overflow: auto; }
 .hasim-large .hasim-log > samp { flex: none; }
+/* A scene omits routine output. The audience is meant to read the rest, so it gets the room that it needs. */
+.hasim-large.hasim-on-script {
+  & .hasim-output { height: auto; min-height: 11.5vh; }
+  & :is(.hasim-output, .hasim-log) { max-height: 36vh; }
+  & .hasim-log > samp { display: flex; flex: initial; flex-direction: column-reverse; overflow: auto; }
+}
 .hasim-large .hasim-page:not(.hasim-page-terminal, .hasim-page-what_if) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
 .hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
 

@@ -1,0 +1,55 @@
+"""Tests for the choice of the resource and the node that the toolbar acts on."""
+
+from random import Random
+
+import pytest
+
+from hasim.lab.model.kill_and_move_targets import choose_resource, find_forcible_target
+from hasim.replay.log.board_actions import get_resource, is_placed
+from hasim.session import Session
+
+pytestmark = pytest.mark.slow
+
+SERVICES = [
+    "primitive app Dummy",
+    "primitive ip Dummy\nprimitive db Dummy\ngroup app ip db",
+    "primitive db ocf:pacemaker:Stateful\nclone app db meta promotable=true",
+]
+OBSTACLES = [
+    "true",
+    "crm configure location pin app inf: {source}",
+    "crm configure location never app -inf: {target}",
+    "crm node standby {target}",
+    "crm resource unmanage app",
+]
+
+
+def is_on(session: Session, node: str) -> bool:
+    return is_placed(get_resource(session.world, "app", "en"), node)
+
+
+@pytest.mark.parametrize("seed", range(60))
+def test_force_is_offered_exactly_if_only_force_works(seed: int) -> None:
+    random = Random(seed)
+    stickiness = random.choice(["1", "INFINITY", "INFINITY"])
+    text = f"{random.choice(SERVICES)}\nproperty stonith-enabled=false\nrsc_defaults resource-stickiness={stickiness}"
+    session = Session.from_config(text, nodes=["a", "b", "c"])
+    source = next(node for node in session.nodes if is_on(session, node))
+    target = random.choice([node for node in session.nodes if node != source])
+    session.run(source, random.choice(OBSTACLES).format(source=source, target=target))
+    session.settle()
+    session.move("app", target, settle=False)
+    session.settle()
+    offered, expected = find_forcible_target(session, "app"), None
+    if not is_on(session, target):
+        session.move("app", target, force=True, settle=False)
+        session.settle()
+        expected = target if is_on(session, target) else None
+    assert offered == expected
+
+
+def test_failed_resource_is_chosen_before_a_running_one() -> None:
+    session = Session("tutorial")
+    for _ in range(6):
+        session.kill("httpd")
+    assert choose_resource(session, "deleted") == "httpd"
