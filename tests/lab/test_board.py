@@ -246,6 +246,13 @@ def test_rejected_action_raises_in_python_and_is_logged_on_click(board: Board) -
 
 
 @pytest.mark.slow
+def test_rejected_move_names_maintenance_mode(board: Board) -> None:
+    board.controller.set_maintenance_mode(True)
+    board.view.toolbar._move.click()
+    assert "maintenance mode" in board.view._log.value
+
+
+@pytest.mark.slow
 def test_power_off_fault_causes_failover(board: Board) -> None:
     board.fault("power-off", node="node1")
     assert (board.controller.outcome.error, where(board, "httpd")) == ("", ["node2"])

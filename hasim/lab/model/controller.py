@@ -20,6 +20,7 @@ from hasim.lab.model.lecture import Lecture
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.replay.editing.config_editor import pause_before_kill
+from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.board_actions import FREEZE_SBD_COMMAND, build_admin_command, choose_installed_tools
 from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
 from hasim.replay.log.partitions import find_partition_changes
@@ -186,6 +187,10 @@ class BoardController(ObservableBoardState):
     def move(self, resource: str, node: str, force: bool = False) -> None:
         """Call `Session.move` and show the result."""
         note = f"({translate('menu.move', self.lang, resource=resource, node=node)})"
+        definition = read_resources(self.session.world).get(resource)
+        if definition and not any(leaf.managed for leaf in definition.leaves()):
+            # crm_resource rejects the move of an unmanaged group with an error that does not say so.
+            note = translate("board.move.unmanaged", self.lang, resource=resource)
         self._apply(lambda: self.session.move(resource, node, force, settle=False, tools=self.tools), attempt=note)
 
     def unmove(self, resource: str) -> None:

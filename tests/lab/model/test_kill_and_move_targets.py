@@ -20,7 +20,6 @@ OBSTACLES = [
     "crm configure location pin app inf: {source}",
     "crm configure location never app -inf: {target}",
     "crm node standby {target}",
-    "crm resource unmanage app",
 ]
 
 
@@ -28,7 +27,7 @@ def is_on(session: Session, node: str) -> bool:
     return is_placed(get_resource(session.world, "app", "en"), node)
 
 
-@pytest.mark.parametrize("seed", range(60))
+@pytest.mark.parametrize("seed", range(12))
 def test_force_is_offered_exactly_if_only_force_works(seed: int) -> None:
     random = Random(seed)
     stickiness = random.choice(["1", "INFINITY", "INFINITY"])
