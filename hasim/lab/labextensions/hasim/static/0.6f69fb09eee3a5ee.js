@@ -625,10 +625,10 @@
 .hasim-large .hasim-toolbar > .widget-dropdown { flex-basis: 6em; }
 /* The toolbar is aligned to the right, so a longer label would shift the buttons before it. */
 .hasim-large .hasim-toolbar > .hasim-action-move { width: calc(8.2 * var(--jp-widgets-font-size)); }
-@media (width >= 1200px) {
-  .hasim-large.hasim-controls:not(.hasim-scripted) > .hasim-toolbar { margin-left: 15em; }
+@media (width >= 1240px) {
+  .hasim-large.hasim-controls:not(.hasim-scripted) > .hasim-toolbar { margin-left: 14em; }
 }
-@container (width < 800px) {
+@container (width < 42em) {
   .hasim-large .hasim-toolbar > .hasim-action-terminal { display: flex; align-items: center; font-size: 0; }
   .hasim-large .hasim-toolbar > .jupyter-button.hasim-action-terminal > i { display: block; margin: 0; }
   .hasim-large .hasim-toolbar > .hasim-action-kill > i { display: none; }
@@ -638,7 +638,7 @@
   & > i { margin: 0; font-size: var(--jp-widgets-font-size); }
 }
 .hasim-large .hasim-lecture > .hasim-lecture-reveal { margin-right: auto; }
-@media (width < 1200px) {
+@media (width < 1240px) {
   .hasim-large.hasim-controls > .hasim-toolbar { margin: calc(var(--jp-widgets-inline-height) + 4px) 0 0; }
 }
 .hasim-large .hasim-lecture-position { flex: 1 1 0; min-width: 6.5em; height: auto; margin-inline: .6em; }
