@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
@@ -25,6 +26,8 @@ from hasim.simulator.stack.agents.node_attributes import (
     iter_tested_attributes,
 )
 
+_MEASURED_ATTRIBUTE = re.compile(r"(?<![a-z])ping|^#health")
+
 
 def blame_attribute(
     cluster: WorkingSet, constraint: Element, rule: Element | None, node: Node, facts: RuntimeFacts
@@ -39,8 +42,12 @@ def blame_attribute(
         return None
     name, value, alternative = deciding
     edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value=alternative)
+    fixes = _suggest_value(cluster, node, name, alternative)
     if value is None:
-        return _blame_unset_attribute(cluster, constraint, name, node, edit, facts)
+        cause = _blame_unset_attribute(cluster, constraint, name, node, edit, facts)
+        if cause.key == "attribute-unset":
+            return replace(cause, remedies=(*fixes, *cause.remedies))
+        return cause
 
     fields = {"name": name, "id": constraint.id, "value": value}
     if limit := _find_misordered_limit(rule, name, value):
@@ -48,10 +55,6 @@ def blame_attribute(
         removal = changes.remove_constraint(constraint)
         return Cause("attribute-string", fields, edit, (node.name,), (removal,), elements=(constraint.id,))
 
-    fixes: tuple[changes.RemedyChange, ...] = ()
-    is_permanent = name in node.permanent and name not in node.transient
-    if is_permanent and alternative is not None:
-        fixes = (changes.set_node_attribute(node.name, name, alternative),)
     writer = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
     if writer is None:
         return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
@@ -68,6 +71,20 @@ def blame_attribute(
         reconnect = changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost_hosts)}, edit)
         fixes = (reconnect, *fixes)
     return Cause(key, fields, edit, (node.name,), fixes, elements=(constraint.id, writer.configured_id))
+
+
+def _suggest_value(cluster: WorkingSet, node: Node, name: str, value: str | None) -> tuple[changes.RemedyChange, ...]:
+    """Suggest setting a node attribute, unless that would fake what an agent measures."""
+    if value is None:
+        return ()
+    is_permanent = name in node.permanent and name not in node.transient
+    is_published = any(item.name == name for item in iter_published_attributes(cluster.cib))
+    # A rule about connectivity or health needs its agent, even if none is configured yet.
+    if not is_permanent and (is_published or _MEASURED_ATTRIBUTE.search(name)):
+        return ()
+    if not is_permanent and any(name in other.transient for other in cluster.nodes):
+        return (changes.set_transient_attribute(node.name, name, value),)
+    return (changes.set_node_attribute(node.name, name, value),)
 
 
 def _blame_unset_attribute(
@@ -197,8 +214,8 @@ def find_deciding_attribute(
 
 
 def _iter_alternative_values(rule: Element) -> Iterator[tuple[str, str | None]]:
-    """Yield (attribute, value) pairs that may change the result of a rule."""
-    for expression in rule.walk():
+    """Yield (attribute, value) pairs that may change the result of a rule, starting with those that it names."""
+    for expression in sorted(rule.walk(), key=lambda each: each.get("value") is None):
         name, value = expression.get("attribute"), expression.get("value") or ""
         if expression.tag != "expression" or not name or name in BUILT_IN_ATTRIBUTES:
             continue

@@ -48,7 +48,7 @@ def find_fencing_prevention(
 def _find_longer_timeout(world: World, resource: str, node: str) -> RemedyChange | None:
     viewpoint = find_viewpoint(world)
     retest = retest_failure(world, viewpoint, resource, node, must_stop=True) if viewpoint else None
-    repair = retest.repair if retest else None
+    repair = retest.repairs[0] if retest and retest.repairs else None
     return repair if repair and repair.key.startswith("timeout") else None
 
 

@@ -23,6 +23,7 @@ from hasim.explain.causes.resource import list_single_remedies
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
 from hasim.explain.live.forecast import PLANS, verify_plan
+from hasim.explain.live.installation import suggest_power_switch
 from hasim.explain.live.outage import explain_outage
 from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
@@ -30,6 +31,7 @@ from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 from hasim.explain.live.trial import Trial, TrialStep, is_failure, list_start_steps, run_trial
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, changes
+from hasim.explain.remedies.candidates import CandidateGenerator
 from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
@@ -51,7 +53,7 @@ _CORRECTIONS = frozenset({"cleanup.all", "colocate", "repair.order", "timeout"})
 """The steps that show that a remedy corrects the configuration behind a failure."""
 _NODE_SITUATIONS = ("node", "missing", "no-cluster", "electing")
 _UNMONITORED = frozenset({"unmonitored", "monitor-disabled", "monitor-idle"})
-_PLACEHOLDER = re.compile(r"[=:](ADDRESS|PLUG)\b")
+_PLACEHOLDER = re.compile(r"[=:]PLUG\b")
 
 Goal = Callable[[Remedy, Trial], bool]
 """A test of whether a remedy has done its job in a trial."""
@@ -174,7 +176,7 @@ class Verifier:
         working: dict[str, set[str]] = defaultdict(set)
         for cleanup in cleanups[:MAX_RETESTS]:
             retest = self._retest(cleanup)
-            if retest and not retest.repair:
+            if retest and retest.has_worked:
                 working[cleanup.fields["resource"]].add(cleanup.fields["node"])
         statements = []
         for resource in sorted(working):
@@ -256,6 +258,8 @@ class Verifier:
             return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
         if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
             return (replace(change, key="reconnect.firewall"),)
+        if change.key == "fence-device" and self._viewpoint:
+            return suggest_power_switch(self._world, self._viewpoint.cib, self._viewpoint.node)
         if _PLACEHOLDER.search(change.crm):  # The user has to fill in a value.
             return (_remove_commands(change),)
         return (change,)
@@ -321,6 +325,9 @@ class Verifier:
     def _select_repairs(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
         candidates = self._prepare([*self._list_detections(explanation), *explanation.remedies])
+        if "no-fence-device" in explanation.cause_keys and (decision := _run_scheduler(self._world)):
+            for change in CandidateGenerator(decision.cluster).suggest_disabling_fencing():
+                candidates.append(Remedy((replace(change, key="property.lab"),), risk="data", lang=self._lang))
         name = explanation.primitive
         if explanation.symptom and self._viewpoint:
             found = self._filter(candidates, _is_served, name)

@@ -9,19 +9,22 @@ from shlex import quote
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import Node
 from hasim.core.resource import Group, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.explain.causes.agent_error import read_logged_error
 from hasim.explain.causes.failed_operation import list_missing_constraints
+from hasim.explain.live.installation import suggest_installation
 from hasim.explain.live.trial import Trial, TrialStep, run_trial
 from hasim.explain.mistakes.dependencies import find_later_storage
 from hasim.explain.remedies import RemedyChange, changes
 from hasim.explain.remedies.candidates import iter_lineage
-from hasim.explain.scheduling.reason_text import AGENT_MISSING, TIMED_OUT, describe_result
+from hasim.explain.scheduling.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.simulator.stack.agents import ocf
+from hasim.simulator.stack.agents.base import find_agent
 from hasim.simulator.stack.observation import Observation
 from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.simulator.stack.status.records import OperationResultRecord
@@ -39,11 +42,12 @@ _PROBE_ERROR = ("monitor", 0, ocf.ERROR, 0)
 class Retest:
     """The result of running a resource on a node again after a cleanup.
 
-    `repair` is None if the resource worked. `error` is what its agent saw, if anything.
+    `repairs` is empty if the resource worked, or if no repair is known. `error` is what its agent saw, if anything.
     """
 
-    repair: RemedyChange | None = None
+    repairs: tuple[RemedyChange, ...] = ()
     error: Observation | None = None
+    has_worked: bool = False
 
 
 def retest_failure(
@@ -63,7 +67,7 @@ def retest_failure(
     trial = run_trial(world, steps)
     failures = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
     if not failures:
-        return Retest() if _has_run(trial, resource, node, must_stop=must_stop) else None
+        return Retest(has_worked=True) if _has_run(trial, resource, node, must_stop=must_stop) else None
     failed = failures[0]
     error = _find_error(trial.world, leaf, failed)
     was_probe = failed.operation == "monitor" and not failed.interval
@@ -73,8 +77,8 @@ def retest_failure(
         has_probed = was_probe and repaired.list_results(resource, node)
         has_run = has_probed or _has_run(repaired, resource, node, must_stop=must_stop)
         if has_run and not _list_decisive_failures(repaired, resource, node, must_stop=must_stop):
-            return Retest(repair, reason)
-    return _suggest_repair(leaf, failed, error)
+            return Retest((repair,), reason)
+    return _suggest_repair(world, leaf, failed, error)
 
 
 def _has_failed_to_stop(leaf: Primitive, host: Node) -> bool:
@@ -88,6 +92,9 @@ def _has_failed_to_stop(leaf: Primitive, host: Node) -> bool:
 def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_stop: bool) -> list[TrialStep]:
     """Return the steps that clean up a primitive, force it onto a node and, if `must_stop`, stop it there."""
     lines = [f"crm_resource --cleanup --resource {leaf.configured_id} --node {host.name}"]
+    for failure in leaf.cluster.failures:  # This error on any node keeps all instances of a clone stopped.
+        if leaf.in_clone and failure.resource.top is leaf.top and failure.operation.rc == ocf.NOT_CONFIGURED:
+            lines = [f"crm_resource --cleanup --resource {leaf.configured_id}"]
     if host.standby:
         lines.append(f"crm_standby --node {host.name} --delete")
     if not _has_failed_to_stop(leaf, host):
@@ -216,17 +223,18 @@ def _find_error(world: World, leaf: Primitive, failed: OperationResultRecord) ->
     return Observation("error", logged) if logged else None
 
 
-def _suggest_repair(leaf: Primitive, failed: OperationResultRecord, error: Observation | None) -> Retest:
-    """Return the repair for an operation that has failed again, and that no change of the configuration has helped.
+def _suggest_repair(world: World, leaf: Primitive, failed: OperationResultRecord, error: Observation | None) -> Retest:
+    """Return the repair for an operation that has failed again, and that no change of the configuration has helped."""
 
-    Known kinds of errors get specific advice, and the others a manual repair.
-    """
-
-    def advise(key: str, text: str, command: str = "") -> RemedyChange:
+    def advise(key: str, text: str, command: str = "") -> tuple[RemedyChange]:
         fields = {"node": failed.node, "resource": leaf.configured_id, "text": text}
-        return changes.advise(key, fields, lambda cib: cib, command)
+        return (changes.advise(key, fields, lambda cib: cib, command),)
 
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
+    if failed.rc == NOT_INSTALLED or failed.status == AGENT_MISSING:
+        missing = leaf.type if failed.status == AGENT_MISSING else text
+        if installation := suggest_installation(world, failed.node, missing):
+            return Retest(installation, error)
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
         return Retest(advise("install.agent", f"ocf:{leaf.provider}:{leaf.type}"), error)
     # The advice names a prerequisite only if no other is possible.
@@ -236,31 +244,43 @@ def _suggest_repair(leaf: Primitive, failed: OperationResultRecord, error: Obser
         return Retest(advise("repair.order", reason.text), reason)
     if error and error.kind == "directory":
         return Retest(advise("repair.directory", text, f"mkdir -p {quote(text)}"), error)
-    return Retest(advise(_choose_manual_repair(failed, error), text), error)
+    if error and (key := _choose_manual_repair(error)):
+        return Retest(advise(key, text), error)
+    return Retest(_suggest_clone(leaf), error)
 
 
-def _choose_manual_repair(failed: OperationResultRecord, error: Observation | None) -> str:
-    """Return the message key of the advice for a failure that no command repairs."""
-    if error is None:
-        has_reason = failed.reason and failed.status != TIMED_OUT
-        return "repair.manually" if has_reason else "repair.unknown"
+def _choose_manual_repair(error: Observation) -> str:
+    """Return the message key of the advice for an error that no command repairs, or "" if there is none."""
     if error.kind == "status.200":
         return "repair.testregex"
     if error.kind.startswith("status."):
         return "repair.status"
     if error.kind in ("subnet", "unit-timeout"):
         return f"repair.{error.kind}"
-    return "repair.manually"
+    return ""
+
+
+def _suggest_clone(leaf: Primitive) -> tuple[RemedyChange, ...]:
+    """Suggest the promotable clone or the notifications that a primitive lacks, if its agent has their actions."""
+    agent = find_agent(leaf.agent_class, leaf.provider or "", leaf.type)
+    if agent is None or not {"promote", "notify"} <= agent.actions().keys():
+        return ()
+    if not leaf.top.promotable:
+        clone = leaf.top.id if leaf.in_clone else ""
+        return (changes.make_promotable(leaf.cluster.cib, leaf.configured_id, clone),)
+    if not is_true(leaf.top.meta.get("notify")):
+        return (changes.set_meta_attribute(leaf.top.id, "notify", "true"),)
+    return ()
 
 
 def convert_cleanup(change: RemedyChange, retest: Retest) -> tuple[RemedyChange, ...]:
-    """Return what a cleanup or repair has to be: the cleanup alone, a manual repair, or a change and the cleanup."""
+    """Return what a cleanup or repair has to be: the cleanup alone, a repair and the cleanup, or nothing."""
     cleanup = replace(change, key="cleanup", fields={name: change.fields[name] for name in ("resource", "node")})
-    if retest.repair is None:
+    if retest.has_worked:
         return (cleanup,)
-    if retest.repair.is_manual or retest.repair.key == "colocate":  # These include the cleanup.
-        return (retest.repair,)
-    if retest.repair.node:
-        return retest.repair, cleanup
-    # The configuration was at fault, so a failure that is left on another node would only prevent a failover.
-    return retest.repair, changes.clean_up_everywhere(change.fields["resource"])
+    if all(repair.is_manual or repair.key == "colocate" for repair in retest.repairs):  # These include the cleanup.
+        return retest.repairs
+    if retest.repairs[0].key == "repair.directory":
+        return *retest.repairs, cleanup
+    # The repair applies to all nodes, so a failure that is left on another node would only prevent a failover.
+    return *retest.repairs, changes.clean_up_everywhere(change.fields["resource"])

@@ -77,6 +77,11 @@ class CandidateGenerator:
         if not self.cluster.quorate and options.no_quorum_policy != "ignore":
             offline = [node for node in self.cluster.nodes if not node.online and not node.is_remote]
             yield from (changes.start_node(node.name) for node in offline)
+        yield from self.suggest_disabling_fencing()
+
+    def suggest_disabling_fencing(self) -> Iterator[RemedyChange]:
+        """Yield the change that does without a missing fence device, unless there is shared data to corrupt."""
+        options = self.cluster.options
         if options.fencing_enabled and not self.cluster.has_fence_device and not self._has_shared_data():
             yield changes.set_property(find_effective_name(options.values, "stonith-enabled"), "false")
 

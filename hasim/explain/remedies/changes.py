@@ -224,6 +224,7 @@ def ban(resource: str, node: str) -> RemedyChange:
 _META_KEYS = {
     "target-role": "start",
     "is-managed": "manage",
+    "notify": "option.notify",
     "maintenance": "end-maintenance",
     "migration-threshold": "threshold",
     "resource-stickiness": "stickiness",
@@ -314,6 +315,13 @@ def set_node_attribute(node: str, name: str, value: str, key: str = "attribute")
     fields = {"node": node, "name": name, "value": value}
     edit = partial(cib_edits.set_node_attribute, node=node, name=name, value=value)
     return _build(key, "remedy.attribute", edit, fields, target=node, pair=f"{name}={value}")
+
+
+def set_transient_attribute(node: str, name: str, value: str) -> RemedyChange:
+    """Set a node attribute that lasts until the node leaves the cluster, and overrides a permanent one."""
+    command = f"crm_attribute --node {quote(node)} --name {quote(name)} --update {quote(value)} --lifetime reboot"
+    edit = partial(cib_edits.override_node_attribute, node=node, name=name, value=value)
+    return RemedyChange("attribute", command, command, edit, {"node": node, "name": name, "value": value}, pcs=command)
 
 
 def set_capacity(node: str, name: str, value: str) -> RemedyChange:
@@ -439,6 +447,23 @@ def move_before(group: str, resource: str, other: str) -> RemedyChange:
     """Move a member of a group in front of another. Only a trial can test this change, so it has no edit."""
     fields = {"group": group, "resource": resource, "other": other}
     return _build("colocate.reorder", "remedy.reorder", _keep, fields, target=group)
+
+
+def make_promotable(cib: Cib, resource: str, clone: str) -> RemedyChange:
+    """Run a primitive as a promotable clone with notifications. `clone` is its present clone, or ""."""
+    fields = {"resource": resource}
+    if clone:
+        names = ("promotable", "notify")
+        steps = [_build("option", "remedy.meta", _keep, {}, target=clone, name=name, value="true") for name in names]
+        return _join_steps("option.promotable", steps, fields)
+    name, id_ = quote(resource), quote(cib_edits.find_free_id(cib, f"{resource}-clone"))
+    if infer_dialect(cib).has_master_role_names:
+        crm = f"crm configure ms {id_} {name} meta notify=true"
+        pcs = f"pcs resource master {id_} {name} notify=true"
+    else:
+        crm = f"crm configure clone {id_} {name} meta promotable=true notify=true"
+        pcs = f"pcs resource promotable {name} meta notify=true"
+    return RemedyChange("option.promotable", crm, crm, _keep, fields, pcs=pcs)
 
 
 def _keep(cib: Cib) -> Cib:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
+from itertools import groupby
 
 from hasim.explain.remedies.changes import DESTRUCTIVE, RemedyChange
 from hasim.i18n import format_list, translate
@@ -101,7 +102,8 @@ class Remedy:
 
     def describe(self, lang: str) -> str:
         """Return the changes and their risk as a sentence without a final period, in the language `lang`."""
-        text = translate("check.then", lang).join(change.describe(lang, self.tools) for change in self.changes)
+        steps = groupby(change.describe(lang, self.tools) for change in self.changes)  # Nodes can share a step.
+        text = translate("check.then", lang).join(step for step, _ in steps)
         return text + self.describe_risk(lang)
 
     def describe_risk(self, lang: str) -> str:

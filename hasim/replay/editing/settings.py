@@ -14,6 +14,7 @@ from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.stack.sbd.watchdog_checks import read_configured_timeout
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 
+SWITCH_AGENT: Final = "fence_apc"
 FENCE_DELAY_SECONDS: Final = 5
 """The delay that keeps the two nodes of a split cluster from fencing each other at once."""
 
@@ -50,9 +51,8 @@ def choose_fence_delay(world: World, favored: str, other: str) -> tuple[str, str
     return "pcmk_delay_base", f"{favored}:{FENCE_DELAY_SECONDS}s;{other}:0s"
 
 
-def add_fence_device(cib: Cib, world: World) -> Cib:
-    """Add a device for the power switch to which all simulated machines are connected."""
-    id = configuration.choose_id(cib, "power-switch")
+def build_switch_parameters(world: World) -> dict[str, str]:
+    """Return the parameters with which `SWITCH_AGENT` can fence every simulated machine."""
     user, password = world.network.power_switch_login or ("apc", "apc")
     parameters = {
         "ip": world.network.power_switch,
@@ -65,9 +65,16 @@ def add_fence_device(cib: Cib, world: World) -> Cib:
     if len(world.nodes) == 2:
         name, value = choose_fence_delay(world, *world.nodes)
         parameters[name] = value
+    return parameters
+
+
+def add_fence_device(cib: Cib, world: World) -> Cib:
+    """Add a device for the power switch to which all simulated machines are connected."""
+    id = configuration.choose_id(cib, "power-switch")
+    parameters = build_switch_parameters(world)
     children = (
         configuration.build_set("instance_attributes", f"{id}-instance_attributes", parameters),
         Element("operations", {}, (configuration.build_monitor(id, 60),)),
     )
-    device = Element("primitive", {"id": id, "class": "stonith", "type": "fence_apc"}, children)
+    device = Element("primitive", {"id": id, "class": "stonith", "type": SWITCH_AGENT}, children)
     return configuration.append(cib, "resources", device)

@@ -1,0 +1,70 @@
+"""Tests that a beginner's first errors have a remedy that works when it is typed."""
+
+import pytest
+
+from hasim import Cluster, Session
+
+pytestmark = pytest.mark.slow
+
+NO_FENCING = "pcs property set stonith-enabled=false"
+
+
+def type_lines(session: Session, *lines: str, node: str = "node1") -> None:
+    for line in lines:
+        result = session.run(node, line)
+        assert not result.exit, (line, result.stderr)
+        session.settle()
+
+
+def check_first_remedy(session: Session, resource: str, text: str) -> None:
+    assert not session.running()[resource]
+    remedy = session.remedies(resource)[0]
+    assert text in str(remedy)
+    assert not remedy.risk
+    for tools in ("crm", "pcs"):
+        copy = session.fork()
+        for change in remedy.changes:
+            type_lines(copy, change.get_command(tools), node=change.node or "node1")
+        assert copy.running()[resource]
+        type_lines(copy, "crm_standby --node node2 --update on")
+        assert copy.running()[resource] == ["node1"]
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("os", "agent", "package"),
+    [("el9", "systemd:mariadb", "mariadb-server"), ("ubuntu", "systemd:nginx", "nginx"), ("el7", "mysql", "mariadb")],
+)
+def test_missing_package_is_installed(os: str, agent: str, package: str) -> None:
+    session = Session("two-servers", os=os)
+    type_lines(session, NO_FENCING, f"pcs resource create app {agent} --force")
+    check_first_remedy(session, "app", f"install the package {package}")
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("os", ["el7", "el9", "el10", "ubuntu"])
+def test_fence_device_comes_before_unsafe_alternative(os: str) -> None:
+    session = Session("two-servers", os=os)
+    type_lines(session, "pcs resource create job ocf:pacemaker:Dummy")
+    check_first_remedy(session, "job", "fence device")
+    assert [remedy.risk for remedy in session.remedies("job")] == ["", "data"]
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.filterwarnings("ignore::UserWarning")
+@pytest.mark.parametrize(
+    ("clone", "text"), [("", "promotable"), ("clone c disk", "promotable"), ("ms c disk", "notif")]
+)
+def test_agent_gets_clone_that_it_needs(clone: str, text: str) -> None:
+    primitive = "primitive disk ocf:linbit:drbd params drbd_resource=r0 op monitor interval=40s"
+    check_first_remedy(Session.from_config(f"{primitive}\n{clone}\nproperty stonith-enabled=false"), "disk", text)
+
+
+@pytest.mark.parametrize("lifetime", ["", "reboot", "forever"])
+def test_attribute_gets_value_that_rule_needs(lifetime: str) -> None:
+    cluster = Cluster(["node1", "node2"])
+    cluster.add_resource("job")
+    type_lines(cluster, "crm configure location gate job rule -inf: not_defined fuel or fuel lt 5")
+    if lifetime:
+        type_lines(cluster, f"crm_attribute -l {lifetime} -N node1 -n fuel -v 1")
+    check_first_remedy(cluster, "job", "fuel to 6 on node1")
