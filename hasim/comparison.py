@@ -26,8 +26,9 @@ class Comparison(Generic[ReplayT]):
         Independent sessions, which you can inspect, continue, save, or show on a Board.
     resource : str
         The resource that differs most, which the outcomes, the explanation, and the summary describe. Its final state
-        counts most, then whether it ever ran on too many nodes, and then its downtime or its final node. It is a group
-        or clone only if it differs more than any member, or if no such member has the same downtime.
+        counts most, then whether it ever ran on too many nodes, then whether you acted on it, and then its downtime or
+        its final node. It is a group or clone only if it differs more than any member, or if no such member has the
+        same downtime.
     primitive : str
         The primitive that the plot shows: `resource`, or one of its members.
     commands : tuple of str
@@ -35,10 +36,9 @@ class Comparison(Generic[ReplayT]):
     outcomes : tuple of str
         One line for the original and one for the alternative.
     explanation : str
-        What differs, the first decision at which the sessions part with the reason in each, any risk that only one of
-        them takes, and the other resources that differ. It starts with "No difference" only if the same nodes are
-        fenced, and every resource ends on the same nodes after the same downtime and time on too many nodes, to within
-        half a second.
+        The first decision about `resource` at which the sessions part, its reason, and any risk that only one of them
+        takes, in at most 50 English words. It starts with "No difference" only if the same nodes are fenced, and every
+        resource ends on the same nodes after the same downtime and time on too many nodes, to within half a second.
     needs_quorum : bool
         Whether ``no-quorum-policy=ignore`` defeats added nodes: with ``stop``, the resource ends up running, with less
         duplication or fewer fenced nodes. The explanation then starts with that, and gives the result with ``stop``.
@@ -74,7 +74,7 @@ class Comparison(Generic[ReplayT]):
         self.outcomes = writer.describe_outcomes()
         sentences = writer.explain_ignored_quorum(quorum_trial) if quorum_trial else []
         self.needs_quorum = bool(sentences)
-        self.explanation = join_sentences(dict.fromkeys(sentences or writer.explain()), lang)
+        self.explanation = join_sentences(sentences or writer.explain(), lang)
         self.notes = tuple(comparison.list_notes(builder, lang))
         self.action_times = tuple((each.original.time / 1000, each.alternative.time / 1000) for each in builder.actions)
         self.original, self.alternative = builder.original.fork(), builder.alternative.fork()

@@ -5,12 +5,11 @@ from __future__ import annotations
 from typing import Any, Final
 
 from hasim.core.cib.score import format_score
-from hasim.explain.cause import format_names
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
-from hasim.replay.editing.divergence import Branch, find_divergence
-from hasim.replay.editing.settings import has_fence_device, read_setting
+from hasim.replay.editing.divergence import find_divergence
+from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.serialization import ReplayT
@@ -26,7 +25,10 @@ from hasim.views.differences import (
 )
 from hasim.views.timeline_series import choose_resource, format_action
 
+MAX_EXPLANATION_WORDS: Final = 50
 _MAX_COMMAND_CHARACTERS: Final = 60
+_MIN_PHASE_SHARE: Final = 0.25
+"""The least share of a difference in downtime that a phase needs to explain it."""
 ENFORCE_QUORUM: Final = SettingChange("no_quorum_policy", "stop")
 """The change that is tried if a cluster with more nodes ignores the loss of quorum."""
 
@@ -149,7 +151,7 @@ class ComparisonWriter:
         if not summary.resource:
             return self._say("outcome.empty")
         lang = self._lang
-        parts = [self._describe_state("outcome", summary, timeline)]
+        parts = [self._describe_state(summary, timeline)]
         if summary.duplicated:
             key = "outcome.still_duplicated" if summary.state == "duplicated" else "outcome.overlap"
             parts.append(self._say(key, time=format_duration(summary.duplicated, lang)))
@@ -163,8 +165,8 @@ class ComparisonWriter:
             parts.append(self._say("outcome.fenced", nodes=format_list(summary.fenced, lang)))
         return translate("list.separator", lang).join(parts)
 
-    def _describe_state(self, prefix: str, summary: ResourceOutcome, timeline: Timeline) -> str:
-        """Return where and how a resource ends up running. `prefix` selects the group of messages."""
+    def _describe_state(self, summary: ResourceOutcome, timeline: Timeline) -> str:
+        """Return where and how a resource ends up running."""
         state = summary.state
         is_partitioned = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)
         if state == "duplicated" and is_partitioned:
@@ -173,65 +175,69 @@ class ComparisonWriter:
         unpromoted = format_list([node for node in summary.nodes if node not in summary.promoted], self._lang)
         if state == "promoted" and unpromoted:
             state = "promoted.partly"
-        return self._say(f"{prefix}.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
+        return self._say(f"outcome.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
 
     def explain(self) -> list[str]:
-        """Return sentences that say what differs most, why, and what else changes. Some may be empty or repeated."""
-        builder = self._builder
-        is_unchanged = not builder.commands and builder.original.nodes == builder.alternative.nodes
-        if is_unchanged:
-            return [self._say("unchanged")]
-        kinds = [difference.kind for difference in list_differences(self.before, self.after)]
-        others = self._list_others()
-        sentences = [self._describe_difference(kind) for kind in kinds]
-        if not kinds:
-            old_nodes, new_nodes = (
-                sorted(event.node for event in each.fencings) for each in (self._first, self._second)
-            )
-            sentences.append(self._say("same.services" if others or old_nodes != new_nodes else "same"))
+        """Return the fullest explanation that is short enough. English decides, so that all languages say the same."""
+        versions = english = self._list_versions()
+        if self._lang != "en":
+            english = ComparisonWriter(self._builder, "en", is_on_board=self._is_on_board)._list_versions()
+        for version, sentences in zip(versions, english, strict=True):
+            if len(" ".join(sentences).split()) <= MAX_EXPLANATION_WORDS:
+                return version
+        return versions[-1]
 
+    def _list_versions(self) -> list[list[str]]:
+        """Return the sentences, some of them empty, of each way to explain the first difference. The best is first."""
+        builder, lang = self._builder, self._lang
+        if not builder.commands and builder.original.nodes == builder.alternative.nodes:
+            return [[self._say("unchanged")]]
+        same, risk = self._describe_sameness(), self._warn()
         members = self._first.list_members(self.resource)
         branches = find_divergence(builder, [self.primitive]) or find_divergence(builder, members)
-        if "downtime" in kinds and self.before.outages == self.after.outages:
-            sentences += self._explain_downtime(has_diverged=bool(branches))
-        sentences += self._warn()  # A risk directly follows the gain, because a small panel shows only a few lines.
-        if branches and "absent" not in (self.before.state, self.after.state):
-            sentences += self._explain_divergence(*branches)
+        if not branches:
+            reason = self._explain_downtime() or self._explain_same_decisions()
+            return [[same, reason, risk], [same, self._say("why.same_decisions", resource=self.resource), risk]]
+
+        original, alternative = branches
+        lead = reasons.locate_divergence(original, alternative, lang)
+        old, old_reason = reasons.explain_branch(original, alternative, self.primitive, lang)
+        new, new_reason = reasons.explain_branch(alternative, original, self.primitive, lang)
+        if old == new:  # Only the reason differs, as when a delay has decided a fence race.
+            other, explained = "", self._say("why.alternative", text=new)
         else:
-            sentences += self._explain_same_decisions()
-        sentences.append(self._describe_added_device())
-        if others_with_clients := [name for name in others if name in self._with_clients]:
-            sentences.append(self._say("others", names=format_names(others_with_clients, self._lang)))
-        return sentences
+            other, explained = self._say("why.original", text=old), self._say("why.alternative", text=new)
+        if not new_reason.full:
+            other, explained = explained, other
+        full, brief = new_reason if new_reason.full else old_reason
+        return [
+            [same, lead, other, explained, full, risk],
+            [same, lead, other, explained, brief or full, risk],
+            [same, other, explained, brief or full, risk],
+            [same, other, explained, risk],
+        ]
 
-    def _explain_divergence(self, original: Branch, alternative: Branch) -> list[str]:
-        """Say what each session did where they first differ and why, and what is wrong at its end."""
-        sentences = [reasons.locate_divergence(original, alternative, self._lang)]
-        sides = ("alternative", alternative, original, self.after), ("original", original, alternative, self.before)
-        for side, branch, other, summary in sides:
-            text = reasons.explain_branch(branch, other, self.primitive, self._lang)
-            problem = "" if summary.is_healthy else reasons.explain_problem(branch.session, self.primitive, self._lang)
-            if problem and problem not in text:
-                text = self._say("why.end", text=text, problem=problem) if text else problem
-            if text:
-                sentences.append(self._say(f"why.{side}", text=text))
-        has_more_nodes = len(self._second.nodes) > len(self._first.nodes)
-        if has_more_nodes and reasons.list_inquorate(self._first) and not reasons.list_inquorate(self._second):
-            sentences.append(self._say("why.quorum.kept"))
-        return sentences
+    def _describe_sameness(self) -> str:
+        """Say that the results are the same, or return ""."""
+        if list_differences(self.before, self.after):
+            return ""
+        has_other_difference = any(list_differences(*pair) for pair in self._summaries.values())
+        old_nodes, new_nodes = (sorted(event.node for event in each.fencings) for each in (self._first, self._second))
+        return self._say("same.services" if has_other_difference or old_nodes != new_nodes else "same")
 
-    def _explain_same_decisions(self) -> list[str]:
-        """Say why the changes have altered no decision, and what keeps the resource down nevertheless."""
+    def _explain_same_decisions(self) -> str:
+        """Say why the changes have altered no decision, or else what keeps the resource down nevertheless."""
         builder, lang = self._builder, self._lang
-        sentences = []
-        if self.after.state in ("stopped", "blocked"):
-            sentences.append(reasons.explain_problem(builder.alternative, self.primitive, lang))
         changes_preference = any(change.name == "preferred_node" for change in builder.changes)
         if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
-            return [*sentences, self._say("no_actions")]
+            return self._say("no_actions")
         for change in builder.changes:
-            sentences.append(reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board))
-        return sentences if any(sentences) else [self._say("why.same_decisions", resource=self.resource)]
+            if fact := reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board):
+                return fact
+        obstacle = (
+            "" if self.after.is_healthy else reasons.explain_state(builder.alternative, self.primitive, lang).full
+        )
+        return obstacle or self._say("why.same_decisions", resource=self.resource)
 
     def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""
@@ -246,52 +252,33 @@ class ComparisonWriter:
             return []
         added_count = len(self._second.nodes) - len(self._first.nodes)
         inquorate = format_list(reasons.list_inquorate(self._second), lang)
-        sentences = [self._say("why.quorum.defeats", count=added_count, nodes=inquorate)]
-        # If both end in a split brain, its duration depends only on when they happen to end.
-        both_end_split = ends_split and self.before.state == "duplicated"
-        if not both_end_split or not list_differences(self.before, self.after):
-            # Keep only what differs. The reason has been given above.
-            sentences.append(self.explain()[0])
-        trial_outcome = self._describe_outcome(enforced, trial_timeline)
-        return [*sentences, self._say("why.quorum.enforced", outcome=trial_outcome)]
+        return [
+            self._say("why.quorum.defeats", count=added_count, nodes=inquorate),
+            self._say("why.quorum.enforced", outcome=self._describe_outcome(enforced, trial_timeline)),
+        ]
 
-    def _explain_downtime(self, *, has_diverged: bool) -> list[str]:
-        """Give the figures of each part of the downtime that has changed, except those that other decisions explain."""
+    def _explain_downtime(self) -> str:
+        """Give the figures of the phase that accounts for most of a difference in downtime, or return ""."""
+        added = self.after.downtime - self.before.downtime
         parts = compare_phases(self._first, self._second, self.resource)
-        added_seconds = {part: new - old for part, (old, new) in parts.items()}
-        min_seconds = max(TOLERANCE_SECONDS / 2, abs(self.after.downtime - self.before.downtime) / 10)
-        notable = [part for part, seconds in added_seconds.items() if abs(seconds) > min_seconds]
         # Waiting is no reason, because it depends on what ends it, which may be the user's next action.
-        ignored = ("waiting", "recovery", "chance") if has_diverged else ("waiting",)
-        notable = [part for part in notable if part not in ignored]
-        changed_settings = {change.name for change in self._builder.changes}
-        if changed_settings.isdisjoint(("monitor_interval", "node_count", COMMAND)):
-            # No other change affects detection. The outage has only begun at another moment.
-            notable = [part for part in notable if part != "detection"]
-        sentences = []
-        # The largest change comes first, and the part that no setting decides comes last.
-        for part in sorted(notable, key=lambda part: (part == "chance", -abs(added_seconds[part]))):
-            old, new = self._format_durations(*parts[part])
-            sentences.append(self._say(f"part.{part}", before=old, after=new))
-        if "detection" in notable:
-            sentences.append(reasons.describe_intervals(self._first, self._second, self._lang))
-        added_nodes = len(self._second.nodes) - len(self._first.nodes)
-        # The token timeout grows with the number of nodes, which explains a change in the same direction.
-        if "detection" in notable and added_nodes * added_seconds["detection"] > 0:
-            sentences.append(self._say("why.token"))
-        return sentences
-
-    def _describe_difference(self, kind: str) -> str:
-        """Return a sentence with the two figures of a difference."""
-        before, after = self.before, self.after
-        if kind == "placement":
-            old = self._describe_state("state", before, self._first)
-            new = self._describe_state("state", after, self._second)
-        elif kind == "outages":
-            old, new = str(before.outages), str(after.outages)
-        else:  # "downtime" and "duplicated" are also the fields of a summary that hold the seconds.
-            old, new = self._format_durations(getattr(before, kind), getattr(after, kind))
-        return self._say(f"differs.{kind}", resource=self.resource, before=old, after=new, count=after.outages)
+        parts.pop("waiting", None)
+        if not any(change.name in ("monitor_interval", "node_count", COMMAND) for change in self._builder.changes):
+            parts.pop("detection", None)  # No other change affects it. The outage has only begun at another moment.
+        if abs(added) <= TOLERANCE_SECONDS or not parts:
+            return ""
+        shares = {part: (new - old) / added for part, (old, new) in parts.items()}
+        part = max(shares, key=lambda name: shares[name])
+        if shares[part] < _MIN_PHASE_SHARE:
+            return ""
+        old, new = self._format_durations(*parts[part])
+        reason = ""
+        if part == "detection":
+            reason = reasons.describe_intervals(self._first, self._second, self._lang)
+            # The token timeout grows with the number of nodes, which explains a change in the same direction.
+            if not reason and (len(self._second.nodes) - len(self._first.nodes)) * added > 0:
+                reason = self._say("why.token")
+        return join_sentences([self._say(f"part.{part}", before=old, after=new), reason], self._lang)
 
     def _format_durations(self, *seconds: float) -> list[str]:
         """Format durations for comparison, in seconds if they would otherwise look the same."""
@@ -301,41 +288,14 @@ class ComparisonWriter:
         # The unit is too large to show the difference.
         return [translate("duration.seconds", self._lang, number=format_seconds(number)) for number in seconds]
 
-    def _warn(self) -> list[str]:
+    def _warn(self) -> str:
         """Keep a session from looking better because it ran a resource twice, or did without a safeguard."""
-        original, alternative, lang = self._builder.original, self._builder.alternative, self._lang
-        before, after = self.before, self.after
-        sentences = []
-        old_nodes, new_nodes = map(reasons.list_acting_without_quorum, (original, alternative))
-        if bool(old_nodes) != bool(new_nodes):
-            side = "alternative" if new_nodes else "original"
-            sentences.append(self._say(f"risk.quorum.{side}", nodes=format_list(old_nodes or new_nodes, lang)))
-        is_split_in_one = (before.state == "duplicated") != (after.state == "duplicated")
-        if before.state == "duplicated" and after.is_healthy and after.duplicated:
-            # The alternative ends the duplication, but does not prevent it.
-            sentences.append(self._say("why.overlap", time=format_duration(after.duplicated, lang)))
-        elif is_split_in_one or any(each.kind == "duplicated" for each in list_differences(before, after)):
-            sentences.append(self._say("why.duplicates"))
-        looks_safe = before.is_healthy and not before.duplicated and reasons.is_unprotected(original, alternative)
-        if looks_safe or (after.is_healthy and reasons.is_unprotected(alternative, original)):
-            sentences.append(self._say("risk.fencing"))
-        return sentences
-
-    def _describe_added_device(self) -> str:
-        """Say that a node was fenced with a device that enabling fencing has added, or return ""."""
-        cib = self._builder.original.cib()
-        had_no_device = cib and not has_fence_device(cib)
-        if not had_no_device or not self.after.fenced or SettingChange("fencing", True) not in self._builder.changes:
-            return ""
-        # With two nodes, it has a delay so that they do not fence each other.
-        return self._say("why.device.delayed" if len(self._second.nodes) == 2 else "why.device")
-
-    def _list_others(self) -> list[str]:
-        """Return the other resources that differ. A group or clone is left out if a member stands for it."""
-        differing = [name for name, pair in self._summaries.items() if list_differences(*pair)]
-        others = []
-        for name in differing:
-            members = set(self._second.configuration.members.get(name, ())) - {name}
-            if name != self.resource and members.isdisjoint(differing):
-                others.append(name)
-        return others
+        original, alternative = self._builder.original, self._builder.alternative
+        if bool(self.before.duplicated) != bool(self.after.duplicated):
+            return self._say("risk.duplicates")
+        if reasons.has_acted_without_quorum(original) != reasons.has_acted_without_quorum(alternative):
+            return self._say("risk.quorum")
+        looks_safe = self.before.is_healthy and reasons.is_unprotected(original, alternative)
+        if looks_safe or (self.after.is_healthy and reasons.is_unprotected(alternative, original)):
+            return self._say("risk.fencing")
+        return ""

@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import takewhile
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
-from hasim.explain.causes.resource import explain_resource
-from hasim.explain.explanation import Explanation
+from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.forecast import PLANS
-from hasim.explain.live.history import format_time, to_epoch
+from hasim.explain.live.history import format_time
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction, describe_triggers
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
@@ -24,7 +23,6 @@ from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.differences import find_longest_interval
@@ -34,6 +32,13 @@ FAILURE_SETTINGS: Final = list_topic("failures")
 """The settings that are about the failures of resources."""
 _JOIN_SECONDS: Final = 10
 """A node that has just booted has no quorum for up to this long, until it meets the others."""
+
+
+class Reason(NamedTuple):
+    """The two wordings of a reason. Either is "" if there is none."""
+
+    full: str = ""
+    brief: str = ""
 
 
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
@@ -47,101 +52,92 @@ def _explain_present(session: Replay, resource: str, lang: str) -> Explanation |
     return explanation
 
 
-def explain_problem(session: Replay, resource: str, lang: str) -> str:
-    """Say what keeps a resource down, or why it runs twice. "" means unknown."""
+def explain_state(session: Replay, resource: str, lang: str) -> Reason:
+    """Return what keeps a resource on its node, keeps it down, or lets it run twice."""
     present = _explain_present(session, resource, lang)
     if present is None:
-        return ""
-    if present.situation == "running":
-        reaction = add_reaction(present, session.replay.timeline().episodes, session.world).reaction
-        if reaction or len(session.running().get(resource, ())) > 1:  # Its place would not explain a second copy.
-            return reaction.decider if reaction else ""
-    return present.cause
+        return Reason()
+    episodes = session.replay.timeline().episodes
+    explainer = ReactionExplainer(episodes, session.world, lang)
+    if present.situation != "running":
+        clauses = explainer.list_obstacles(present)
+    elif len(session.running().get(resource, ())) == 1:
+        clauses = explainer.list_reasons_to_stay(present)
+    else:
+        return _get_reason(add_reaction(present, episodes, session.world).reaction)
+    return Reason(explainer.format_sentence(clauses), explainer.format_sentence(clauses, brief=True))
 
 
-def explain_state(session: Replay, resource: str, lang: str) -> str:
-    """Say what keeps a resource on its node, or else what is wrong with it. "" means unknown."""
-    present = _explain_present(session, resource, lang)
-    running = session.running().get(resource, [])
-    if present is None or present.situation != "running" or len(running) != 1:
-        return explain_problem(session, resource, lang)
-    explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
-    reasons = explainer.format_sentence(explainer.list_reasons_to_stay(present))
-    return join_sentences(
-        [translate("what_if.decision.stays", lang, resource=resource, node=running[0]), reasons], lang
-    )
+def _get_reason(reaction: Reaction | None) -> Reason:
+    return Reason(reaction.decider, reaction.brief) if reaction else Reason()
 
 
 def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
-    """Say when two sessions first differ and after which event, by the clock of the one that decided first."""
+    """Say after which event two sessions first differ, or return "" if there is none."""
     decisions = [branch.decision for branch in (original, alternative) if branch.decision]
     if not decisions:
-        return translate("what_if.first.start", lang)
+        return ""
     _, time, episode, event = min(decisions, key=lambda decision: decision.time)
     if isinstance(event, Outcome):
         triggers = episode.find_triggers(event)
     else:
         triggers = [trigger for trigger in episode.triggers if trigger.time <= time]
-    trigger = describe_triggers(triggers, lang)
-    key = "what_if.first.trigger" if trigger else "what_if.first.time"
-    return translate(key, lang, when=format_time(original.session.world, time), trigger=trigger)
+    trigger = describe_triggers(triggers[-1:], lang)
+    return translate("what_if.first.trigger", lang, trigger=trigger) if trigger else ""
 
 
-def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> str:
+def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> tuple[str, Reason]:
     """Say what a session did where it first differs from the other, and why. `resource` is the subject by default."""
-    session, timeline = branch.session, branch.session.replay.timeline()
+    session = branch.session
     if branch.decision is None:
         return _explain_omission(branch, other.decision.event if other.decision else None, resource, lang)
     event, episode = branch.decision.event, branch.decision.episode
     if isinstance(event, Outcome):
-        reason = ReactionExplainer(timeline.episodes, session.world, lang).explain_outcome(episode, event).decider
+        explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
         text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
-        return join_sentences([text, reason], lang)
+        return text, _get_reason(explainer.explain_outcome(episode, event))
     if isinstance(event, Fencing):
-        return _explain_fencing(session, episode, event, lang)
-    return _explain_failed_start(timeline, episode, event, lang)
+        return translate("what_if.decision.fenced", lang, node=event.node), _explain_fencing(
+            session, episode, event, lang
+        )
+    starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
+    attempts = sum((each.resource, each.node) == (event.resource, event.node) for each in starts)
+    name = event.resource.partition(":")[0]
+    return translate("what_if.decision.failed", lang, resource=name, node=event.node, count=attempts), Reason()
 
 
 def _explain_omission(
     branch: Branch, omitted: Outcome | Fencing | OperationRecord | None, resource: str, lang: str
-) -> str:
-    """Say what became of a resource or node in a session that did not do what the other one did."""
+) -> tuple[str, Reason]:
+    """Say what became of a resource or node in a session that did not do what the other one did, and why."""
     past = branch.session.fork()
     past.replay.seek(branch.end)
     timeline = past.replay.timeline()
     if isinstance(omitted, Outcome | OperationRecord):
         resource = omitted.resource.partition(":")[0]
     elif omitted and all(each.node != omitted.node for each in timeline.fencings):
-        return translate("what_if.decision.not_fenced", lang, node=omitted.node)
+        return translate("what_if.decision.not_fenced", lang, node=omitted.node), Reason()
     if isinstance(omitted, Outcome) and omitted.kind == "stopped" and omitted.node in list_inquorate(timeline):
-        runs_twice = resource not in timeline.cloned and len(past.running().get(resource, ())) > 1
-        if not runs_twice:  # The explanation of a second copy names the policy itself.
-            return _describe_policy(past, lang)
-    return explain_state(past, resource, lang)
+        text = translate("what_if.decision.not_stopped", lang, resource=resource, node=omitted.node)
+        return text, Reason(_describe_policy(past, lang))
+    if isinstance(omitted, Outcome) and omitted.kind == "promoted":
+        return translate("what_if.decision.not_promoted", lang, resource=resource, node=omitted.node), Reason()
+    nodes = past.running().get(resource, [])
+    key = "stays" if omitted else "starts_out"
+    if not nodes:
+        key = "down"
+    text = translate(f"what_if.decision.{key}", lang, resource=resource, node=format_list(nodes, lang))
+    return text, explain_state(past, resource, lang)
 
 
-def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: str) -> str:
-    """Say that a node is fenced and why, regardless of the later rounds of a fence loop."""
+def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: str) -> Reason:
+    """Return why a node is fenced, regardless of the later rounds of a fence loop."""
     records = takewhile(lambda each: each.time <= fencing.time or each.kind != FenceRequestRecord.kind, episode.records)
     explainer = ReactionExplainer([replace(episode, records=tuple(records))], session.world, lang)
     reaction = explainer.explain_fencing(fencing.node)
-    text = translate("what_if.decision.fenced", lang, node=fencing.node)
     if reaction and fencing.decision and not is_outside_partition(fencing.decision.cib, fencing.node):
-        text = reaction.event  # The node is still a member, so this names the failure that called for fencing.
-    return join_sentences([text, reaction.decider if reaction else ""], lang)
-
-
-def _explain_failed_start(timeline: Timeline, episode: Episode, start: OperationRecord, lang: str) -> str:
-    """Say how often a start failed on a node in an episode, and which fail count allowed the attempt `start`."""
-    name, node = start.resource.partition(":")[0], start.node
-    starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
-    attempts = sum((each.resource, each.node) == (start.resource, node) for each in starts)
-    sentences = [translate("what_if.decision.failed", lang, resource=name, node=node, count=attempts)]
-    counts = [row for row in timeline.fail_counts if (row.resource, row.node) == (name, node)]
-    earlier = [row.fail_count for row in counts if row.time < start.time / 1000]
-    if earlier and earlier[-1]:
-        sentences.append(translate("what_if.why.retry", lang, failures=earlier[-1]))
-    return join_sentences(sentences, lang)
+        return Reason(reaction.event)  # The node is still a member, so this names the failure that called for fencing.
+    return _get_reason(reaction)
 
 
 def is_unprotected(session: Replay, other: Replay) -> bool:
@@ -150,13 +146,13 @@ def is_unprotected(session: Replay, other: Replay) -> bool:
     return bool(has_omitted_fencing) and not read_setting(session.world, "fencing").get("")
 
 
-def list_acting_without_quorum(session: Replay) -> list[str]:
-    """Return the nodes that decided without quorum to take over a resource or to fence another node."""
+def has_acted_without_quorum(session: Replay) -> bool:
+    """Return whether a node decided without quorum to take over a resource or to fence another node."""
     decisions = []
     for episode in session.replay.timeline().episodes:
         decisions += [each.decision for each in episode.outcomes if each.kind in ("started", "moved", "promoted")]
         decisions += [each.decision for each in episode.fencings if each.decision and each.decision.node != each.node]
-    return sorted({each.node for each in decisions if each.cib.root.get("have-quorum") == "0"})
+    return any(each.cib.root.get("have-quorum") == "0" for each in decisions)
 
 
 def describe_setting(
@@ -171,10 +167,8 @@ def describe_setting(
     match change.name:
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
-        case "stickiness" | "preferred_node":
-            place = "" if resource in alternative.cloned else _explain_place(session, resource, lang)
-            rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" else ""
-            return join_sentences([rule, place], lang)
+        case "stickiness" | "preferred_node" if resource not in alternative.cloned:
+            return _explain_place(session, resource, lang, is_sticky=change.name == "stickiness" and change.value > 0)
         case "fencing" if not original.fencings and not alternative.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
@@ -184,25 +178,21 @@ def describe_setting(
             return _describe_threshold(counts, change.value, lang)
         case "failure_timeout":
             return _describe_failure_timeout(builder, change, counts, resource, lang, is_on_board)
-        case "monitor_interval":
-            return describe_intervals(original, alternative, lang)
     return ""
 
 
-def _explain_place(session: Replay, resource: str, lang: str) -> str:
-    """Say which preference last moved a resource or, if none did, what keeps it on its node."""
-    outcomes = [each for episode in session.replay.timeline().episodes for each in episode.outcomes]
-    own = [each for each in outcomes if each.resource == resource and each.kind != "restarted"]
-    if own and own[-1].kind == "moved":
-        # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
-        move, world = own[-1], session.world
-        decided_at, zone = to_epoch(world, move.decision.time), get_timezone(world.timezone)
-        for cause in explain_resource(move.decision.cib, decided_at, resource, lang=lang, zone=zone).causes[:1]:
-            if cause.key == "preferred" and move.origin in cause.nodes:
-                return translate(
-                    "what_if.why.scores", lang, resource=resource, node=move.node, cause=cause.describe(lang)
-                )
-    return explain_state(session, resource, lang)
+def _explain_place(session: Replay, resource: str, lang: str, *, is_sticky: bool) -> str:
+    """Say why a resource moves despite the change, or else what keeps it on its node."""
+    episodes = session.replay.timeline().episodes
+    moves = [(episode, each) for episode in episodes for each in episode.outcomes if each.kind == "moved"]
+    for episode, move in reversed(moves):
+        # After a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
+        if move.resource == resource and (is_sticky or episode is episodes[-1]):
+            reason = ReactionExplainer(episodes, session.world, lang).explain_outcome(episode, move).decider
+            return join_sentences(
+                [translate("what_if.why.moves", lang, resource=resource, node=move.node), reason], lang
+            )
+    return explain_state(session, resource, lang).full
 
 
 def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang: str) -> str:
@@ -273,8 +263,6 @@ def _describe_policy(session: Replay, lang: str) -> str:
     """Say which nodes lost quorum, and what no-quorum-policy made of that."""
     timeline, policy = session.replay.timeline(), read_setting(session.world, "no_quorum_policy").get("")
     key = policy if policy in ("ignore", "freeze", "stop") else "other"
-    if policy == "ignore" and timeline.fencings:
-        key = "ignore.fencing"
     nodes = format_list(list_inquorate(timeline), lang)
     return translate(f"what_if.why.quorum.{key}", lang, nodes=nodes, policy=policy)
 
@@ -289,6 +277,4 @@ def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_c
     has_two_node = any(stack.corosync and stack.corosync.two_node for stack in world.stacks.values())
     if has_two_node and any(row.state in ("split", "off") for row in timeline.node_states):
         return translate("what_if.why.two_node", lang)  # A node was alone, but two_node let it keep quorum.
-    if list_inquorate(builder.original.replay.timeline()):
-        return translate("what_if.why.quorum.kept", lang)  # The change has prevented the loss.
     return translate("what_if.why.quorate", lang) if is_policy_changed else ""

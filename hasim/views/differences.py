@@ -160,7 +160,10 @@ def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Di
 
 
 def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, preferred: str) -> str:
-    """Return the resource with clients that differs most. A tie, or no difference at all, favors `preferred`."""
+    """Return the resource with clients that differs most. A tie, or no difference at all, favors `preferred`.
+
+    Of equally severe differences, those of a service that the user acted on come first.
+    """
     members = timeline.configuration.members
     service_of: dict[str, str] = {}  # The service of each member, and of the service itself.
     for service in timeline.configuration.services:
@@ -180,6 +183,11 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
             largest[name] = differences[0]
     if not largest:
         return preferred if is_typical(preferred) else service_of[preferred]
+    targets = {name for action in timeline.actions for name in action.targets if name not in timeline.cloned}
+    services = {service_of.get(name, name) for name in targets}
+    acted_on = {name: each for name, each in largest.items() if service_of.get(name) in services}
+    if acted_on and max(acted_on.values()).severity == max(largest.values()).severity:
+        largest = acted_on
     top = max(largest.values())
 
     def rank(name: str) -> tuple[bool, ...]:
