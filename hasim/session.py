@@ -1212,7 +1212,7 @@ class Session(Replay):
         >>> session.downtime("web")[["detection", "fencing", "recovery", "waiting"]].round().to_numpy().tolist()
         [[5.0, 0.0, 0.0, 0.0]]
         """
-        from hasim.explain.live.reactions import describe_triggers
+        from hasim.explain.live.triggers import describe_triggers
         from hasim.replay.history.outage_phases import PHASES
 
         timeline = self.replay.timeline()

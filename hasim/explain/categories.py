@@ -11,7 +11,7 @@ UNFENCED = {"unfenced", "unfenced-unknown", "unfenced-level", "unfenced-failed",
             "unfenced-no-watchdog-timeout"}
 UNCLEAN = {"unclean", "unclean-unknown", "unclean-level", "unclean-failed", "unclean-unanswered", "unclean-banned",
            "unclean-opt-in", "unclean-unusable", "unclean-disabled", "unclean-no-agent", "unclean-no-watchdog-timeout",
-           "unclean-no-fencing", "unclean-no-device", *FENCING_NEEDS_QUORUM}
+           "unclean-no-fencing", "unclean-no-device", "unclean-maintenance", *FENCING_NEEDS_QUORUM}
 DEVICE_FAILURE = {"start-failed", "unclean-failed", "unclean-unanswered", "unclean-unusable", "unfenced-failed",
                   "unfenced-unanswered", "unfenced-unusable"}
 ATTRIBUTE = {"attribute", "attribute-string", "attribute-stale", "attribute-unset", "attribute-misnamed",

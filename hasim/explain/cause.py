@@ -9,7 +9,19 @@ from enum import IntEnum
 from hasim.explain import categories
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.explain.scheduling.what_if import CibEdit, compose_edits
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, has_message, translate
+
+_SHARED_BRIEF_KEYS = {
+    **dict.fromkeys(categories.AWAITS_FENCING - {"unclean", "unfenced"}, "cannot-fence"),
+    **dict.fromkeys(categories.LACKS_QUORUM, "no-quorum"),
+    **dict.fromkeys(categories.ATTRIBUTE | {"unreachable.some", "reachable", "no-hosts"}, "attribute"),
+    "unclean-maintenance": "maintenance-mode",
+    "unclean-no-device": "no-fence-device",
+    "unclean-no-fencing": "split_brain",
+    "location-negative": "location",
+    "opt-in.rule": "opt-in",
+}
+"""The causes that differ only in details, and the key of their brief wording."""
 
 
 class CauseDepth(IntEnum):
@@ -41,15 +53,6 @@ class ResourceDependency:
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
-    """An option that decided an outcome. If no cause describes its effect, the message ``setting.<key>`` does."""
-
-    name: str
-    key: str = ""
-    fields: Mapping[str, str] = field(default_factory=dict)
-
-
-@dataclass(frozen=True, slots=True)
 class Cause:
     """A fact that affects a resource. Its message is ``explain.<key>``, formatted with `fields`.
 
@@ -66,7 +69,7 @@ class Cause:
     links: tuple[ResourceDependency, ...] = ()
     elements: tuple[str, ...] = field(default=(), compare=False)
     depth: CauseDepth = CauseDepth.STATE
-    settings: tuple[Setting, ...] = field(default=(), compare=False)
+    settings: tuple[str, ...] = field(default=(), compare=False)
 
     @property
     def identity(self) -> tuple[object, ...]:
@@ -78,10 +81,13 @@ class Cause:
         """Whether the cause depends on a value that hasim does not know."""
         return self.key in categories.UNCERTAIN
 
-    def describe(self, lang: str) -> str:
-        """Describe the cause as a clause."""
+    def describe(self, lang: str, *, brief: bool = False) -> str:
+        """Describe the cause as a clause. With `brief`, use the message ``brief.<key>`` if there is one."""
+        key = f"brief.{_SHARED_BRIEF_KEYS.get(self.key, self.key)}"
+        if not (brief and has_message(key)):
+            key = f"explain.{self.key}"
         fields = {"count": len(self.nodes), **self.fields}
-        return translate(f"explain.{self.key}", lang, **fields, nodes=format_names(self.nodes, lang))
+        return translate(key, lang, **fields, nodes=format_names(self.nodes, lang))
 
     def with_link(self, link: ResourceDependency) -> Cause:
         """Return a copy with `link` prepended to the dependency chain. Consecutive links within a group are merged."""

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from hasim.explain import categories
-from hasim.explain.cause import Cause, Setting
+from hasim.explain.cause import Cause
 from hasim.explain.remedies import Remedy
 from hasim.explain.statement import (
     ACTUAL_STATE,
@@ -22,12 +22,16 @@ from hasim.explain.statement import (
     Statement,
     StatementRole,
 )
-from hasim.i18n import get_template, join_sentences, translate
+from hasim.explain.summary import count_words
+from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import display_text, truncate
 from hasim.replay.history.effects import Effect
 
-MAX_HEADLINE_LENGTH = 240
-"""The maximum length of the causes in the first line, in characters."""
+MAX_SUMMARY_WORDS = 50
+MAX_CAUSES = 3
+MAX_CAUSE_WORDS = 34
+"""The room for causes in the sentence about a situation."""
+MAX_REPR_LENGTH = 240
 EXPECTED_SITUATIONS = (
     *("running", "moves", "starts", "restarts", "reloads", "promotes", "demotes"),
     *("instance.leaves", "node-", "removed"),
@@ -57,12 +61,15 @@ class Reaction:
         The Pacemaker options that decided.
     triggers : tuple of hasim.replay.history.effects.Effect
         What set it off. A single trigger is stated as the cause, and several only as what came before.
+    brief : str
+        `decider` in a few words, or "" if it has no such wording.
     """
 
     event: str
     decider: str = ""
     settings: tuple[str, ...] = ()
     triggers: tuple[Effect, ...] = ()
+    brief: str = ""
 
 
 @dataclass(frozen=True)
@@ -92,11 +99,7 @@ class Explanation:
         The nodes on which the cluster reports the primitive as running.
     targets : tuple of str
         The nodes of the action that the situation announces, if any.
-    cited : tuple of Cause
-        The causes that ``fields["reason"]`` describes.
-    lasting_cause : Cause or None
-        If `actual_state` only says that a failure needs a cleanup, the first cause that a cleanup would not remove.
-    event_settings : tuple of Setting
+    event_settings : tuple of str
         The options that decided something other than the causes, such as a fence race. They lead `settings`.
     is_outdated : bool
         Whether the situation rests on a status that differs from what runs, so it is worded as the cluster's view.
@@ -123,9 +126,7 @@ class Explanation:
     primitive: str = ""
     nodes: tuple[str, ...] = ()
     targets: tuple[str, ...] = ()
-    cited: tuple[Cause, ...] = ()
-    lasting_cause: Cause | None = None
-    event_settings: tuple[Setting, ...] = ()
+    event_settings: tuple[str, ...] = ()
     is_outdated: bool = False
     reaction: Reaction | None = None
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
@@ -207,10 +208,8 @@ class Explanation:
     def settings(self) -> tuple[str, ...]:
         """The names of the options that decided, such as "migration-threshold", most decisive first."""
         past = self.reaction.settings if self.reaction else ()
-        return tuple(dict.fromkeys([*past, *(setting.name for setting in self._list_settings())]))
-
-    def _list_settings(self) -> list[Setting]:
-        return [*self.event_settings, *(setting for cause in self.causes for setting in cause.settings)]
+        present = [setting for cause in self.causes for setting in cause.settings]
+        return tuple(dict.fromkeys([*past, *self.event_settings, *present]))
 
     @property
     def is_requested(self) -> bool:
@@ -222,19 +221,18 @@ class Explanation:
 
     @property
     def headline(self) -> list[Statement]:
-        """The statements of the first line."""
-        statements = select_statements(self, SYMPTOM, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
-        reaction = self.reaction or Reaction("")
-        is_placed = self.situation == "running"
-        sentences = [reaction.event]
-        if is_placed or not self.primitive:  # The situation of a resource that is down already names the obstacle.
-            sentences.append(reaction.decider)
-        statements += [Statement(SITUATION, "reaction.text", {"text": text}) for text in sentences if text]
+        """The statements of `cause`."""
+        statements = select_statements(self, SYMPTOM, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE, SITUATION)
         # In these situations, the mistake is all that there is to say.
-        is_mistake = self.mistake and self.situation in ("config-error", "hazard", "unpromoted.unknown")
-        is_told_by_reaction = is_placed and self.reaction
-        if not is_mistake and not is_told_by_reaction:
-            statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
+        is_told = bool(self.mistake) and self.situation in ("config-error", "hazard", "unpromoted.unknown")
+        if self.reaction:
+            text = join_sentences([self.reaction.event, self.reaction.decider], self.lang)
+            statements.append(Statement(SITUATION, "reaction.text", {"text": text}))
+            is_told = self.situation == "running" or bool(self.primitive and self.reaction.decider)
+        if not is_told:
+            statements.append(self._state_situation())
+        if not (is_told and self.situation == "running"):
+            statements += select_statements(self, ACTUAL_STATE)
         if self.situation.startswith("running") and not self.mistake:
             # A running resource gets its first warning here, unless a mistake has been named.
             statements += select_statements(self, WARNING)[:1]
@@ -242,31 +240,51 @@ class Explanation:
 
     @property
     def cause(self) -> str:
-        """The first line: the state and its cause, and the deciding mistake or a warning about a running resource."""
+        """The state and its cause, and the deciding mistake or a warning about a running resource."""
         return join_sentences((item.describe(self.lang) for item in self.headline), self.lang)
 
     @property
+    def summary(self) -> str:
+        """The first paragraph: what happened, and the reason that decided it."""
+        return join_sentences(self._list_summary_texts(), self.lang)
+
+    def _list_summary_texts(self) -> list[str]:
+        """Describe the root of the problem, and those of its consequences for which there is room."""
+        texts: list[str] = []
+        room = MAX_SUMMARY_WORDS
+        for statement in self.headline:
+            text = statement.describe(self.lang)
+            # A symptom only introduces the reason.
+            if statement.role is SYMPTOM:
+                texts.append(text)
+                continue
+            words = count_words(text, self.lang)
+            if words <= room or room == MAX_SUMMARY_WORDS:
+                texts.append(text)
+                room -= words
+        return texts
+
+    @property
     def details(self) -> list[str]:
-        """The warnings, the notes, and the effects of settings that `cause` omits."""
-        headline = self.headline
-        settings = (item for item in self._list_settings() if item.key)
-        effects = (Statement(NOTE, f"setting.{item.key}", {"name": item.name, **item.fields}) for item in settings)
-        statements = select_statements(add_statements(self, *effects), WARNING, NOTE)
-        if self.reaction:  # The first line may have given the past instead of the present.
-            statements = [self._state_situation(), *select_statements(self, ACTUAL_STATE), *statements]
-        return [item.describe(self.lang) for item in statements if item not in headline]
+        """The further faults, the warnings, and the notes."""
+        statements = [*self.headline, *select_statements(self, WARNING, NOTE)]
+        told = self._list_summary_texts()
+        texts = dict.fromkeys(item.describe(self.lang) for item in statements)
+        return [text for text in texts if text not in told]
 
     def _state_situation(self) -> Statement:
-        """Return the sentence for the situation, with as many of its causes as fit."""
+        """Return the sentence for the situation. A cause is worded briefly if it resembles another or lacks room."""
         lang = self.lang
-        parts = _describe_leading(self.causes, lang)
-        shown = self.causes[: len(parts)]
-        omitted_count = len(self.causes) - len(shown)
-        has_room = sum(map(len, parts)) < MAX_HEADLINE_LENGTH
-        if has_room:
-            parts += describe_links(shown, lang)
-        if omitted_count:
-            parts.append(translate("explanation.more-causes", lang, count=omitted_count))
+        links = describe_links(self.causes, lang)
+        parts: list[str] = []
+        previous_key = ""
+        for cause in self.causes[:MAX_CAUSES]:
+            is_long = count_words(" ".join([*parts, cause.describe(lang), *links]), lang) > MAX_CAUSE_WORDS
+            parts.append(cause.describe(lang, brief=bool(parts) and (is_long or cause.key == previous_key)))
+            previous_key = cause.key
+        parts += links
+        if omitted := self.causes[MAX_CAUSES:]:
+            parts.append(translate("explanation.more-causes", lang, count=len(omitted)))
         causes = translate("why.separator", lang).join(parts)
         key = _OUTDATED_MESSAGES.get(self.situation, self.situation) if self.is_outdated else self.situation
         return Statement(SITUATION, f"situation.{key}", {"subject": self.subject, "causes": causes, **self.fields})
@@ -280,9 +298,11 @@ class Explanation:
             The lines of ``str()``.
         """
         lang = self.lang
-        lines = [self.cause, *self.details]
+        lines, details = [self.summary], self.details
         if not self.is_proven:
-            lines.append(translate("explanation.unproven", lang))
+            details.append(translate("explanation.unproven", lang))
+        if details:
+            lines += ["", *details]
         if self.evidence:
             lines += ["", translate("explanation.evidence", lang)]
             lines += [f"  {_abbreviate(line)}" for line in self.evidence]
@@ -297,7 +317,7 @@ class Explanation:
     _repr_pretty_ = display_text
 
     def __repr__(self) -> str:
-        return f"<Explanation: {truncate(self.cause, MAX_HEADLINE_LENGTH)}>"
+        return f"<Explanation: {truncate(self.cause, MAX_REPR_LENGTH)}>"
 
 
 def select_statements(explanation: Explanation, *roles: StatementRole) -> list[Statement]:
@@ -316,27 +336,9 @@ def add_statements(
 
 def note_omitted(explanation: Explanation, causes: Iterable[Cause]) -> list[Statement]:
     """Return a note for each of the causes that an explanation does not describe yet."""
-    # A cause may have been told in a statement, in the reason of a placement, or in the list of the first line.
-    told = [value for item in explanation.statements for value in item.fields.values() if isinstance(value, Cause)]
-    if "reason" in explanation.fields:
-        told += explanation.cited
-    elif "{causes}" in get_template(f"situation.{explanation.situation}", "en"):
-        leading = _describe_leading(explanation.causes, explanation.lang)
-        told += explanation.causes[: len(leading)]
-    known = {(cause.identity, cause.nodes) for cause in told}
-    omitted = (cause for cause in causes if (cause.identity, cause.nodes) not in known)
-    return [Statement(NOTE, "explanation.also", {"cause": cause}) for cause in omitted]
-
-
-def _describe_leading(causes: Iterable[Cause], lang: str) -> list[str]:
-    """Describe as many causes as fit into the first line."""
-    parts: list[str] = []
-    for cause in causes:
-        text = cause.describe(lang)
-        if parts and len(text) + sum(map(len, parts)) > MAX_HEADLINE_LENGTH:
-            break
-        parts.append(text)
-    return parts
+    told = [value for item in explanation.statements for value in item.fields.values()]
+    told += explanation.causes[:MAX_CAUSES]
+    return [Statement(NOTE, "explanation.also", {"cause": cause}) for cause in causes if cause not in told]
 
 
 def _abbreviate(statement: str) -> str:
@@ -345,6 +347,6 @@ def _abbreviate(statement: str) -> str:
 
 
 def describe_links(causes: Iterable[Cause], lang: str) -> list[str]:
-    """Describe up to three distinct dependencies through which the causes affect the resource."""
+    """Describe up to two distinct dependencies through which the causes affect the resource."""
     links = dict.fromkeys(link for cause in causes for link in cause.links)
-    return [link.describe(lang) for link in list(links)[:3]]
+    return [link.describe(lang) for link in list(links)[:2]]

@@ -128,6 +128,11 @@ class Board(widgets.Box):  # type: ignore[misc]
         return self.controller.session
 
     @property
+    def caption(self) -> str:
+        """The text above the diagram once the cluster rests."""
+        return self.view.animator.caption
+
+    @property
     def lang(self) -> str:
         """The language of the user interface."""
         return self.controller.lang

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from math import inf
 
-from hasim.explain.live.reactions import describe_triggers
+from hasim.explain.live.triggers import describe_triggers
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration, format_seconds
 from hasim.plotting._time_scale import TimeScale

@@ -13,9 +13,10 @@ from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation
 from hasim.explain.live.forecast import PLANS
 from hasim.explain.live.history import format_time, to_epoch
-from hasim.explain.live.reactions import ReactionExplainer, add_reaction, describe_triggers
+from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
+from hasim.explain.live.triggers import describe_triggers
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange

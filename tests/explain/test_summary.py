@@ -6,7 +6,7 @@ import pytest
 
 from hasim import Session
 from hasim.course.lessons import checkpoints
-from hasim.explain.summary import MAX_LEAD_WIDTH, split_lead, summarize_explanation
+from hasim.explain.summary import MAX_LEAD_WIDTH, split_lead
 from hasim.i18n import LANGUAGES, split_sentences
 from hasim.i18n.display import measure_width
 from hasim.lab.panels.explanation import render_answer
@@ -45,7 +45,7 @@ def test_panel_starts_with_two_short_sentences_and_folds_the_rest(line: str, exp
     assert session.why("httpd").evidence[0] in folded
     assert len(split_sentences(expected)) == 2
     for lang in LANGUAGES:
-        assert measure_width(summarize_explanation(session.why("httpd", lang=lang))) <= 1.25 * MAX_LEAD_WIDTH
+        assert measure_width(session.why("httpd", lang=lang).summary) <= 1.25 * MAX_LEAD_WIDTH
 
 
 def test_long_second_sentence_is_folded() -> None:

@@ -361,7 +361,7 @@ class Evidence:
             return all(self._has_arrived(key, name, node) for name, node in pairs)
         checks: dict[str, Callable[[], object]] = {
             "result.inactive": lambda: not any(places),
-            "result.inactive.still": lambda: is_abridged and not any(places),
+            "result.inactive.still": lambda: not any(places),
             "result.apart": lambda: places == [nodes] and nodes.isdisjoint(claim.values["holder"]),
             "result.stopped": lambda: not any(nodes <= place for place in places),
             "result.undetected": lambda: not any(places) and all(believed),

@@ -4,7 +4,6 @@ import pytest
 
 from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.demos import build_demo
-from hasim.explain.summary import summarize_explanation
 from hasim.i18n import LANGUAGES, split_sentences, translate
 from hasim.lab import Board
 from hasim.lab.panels.explanation import render_answer
@@ -59,7 +58,7 @@ def test_outage_details_name_the_response_and_add_up() -> None:
 def test_fence_race_warns_only_without_a_delay(delay: int) -> None:
     session = create_session()
     animate(session, *run_and_settle(f"crm resource param switch set pcmk_delay_base {delay}"), *CUT)
-    answer = summarize_explanation(session.why("node2"))
+    answer = session.why("node2").summary
     assert "each asked to fence the other" in answer
     assert ("either or both can lose power" in answer) == (delay == 0)
 
@@ -73,7 +72,7 @@ def test_failed_fencing_is_shown_as_retried_and_as_holding_up_recovery() -> None
         facts = serialize_view(build_cluster_view(session), "en")["facts"]["node1"]
         assert ("is retrying" in facts[-1]["text"]) == is_retry
     for lang, words in (("en", "recovery waits for the fencing of node1"), ("ja", "復旧の前にフェンシングが必要")):
-        answer = summarize_explanation(session.why("vip", lang=lang))
+        answer = session.why("vip", lang=lang).summary
         assert words in answer
         assert len(split_sentences(answer)) == 2
         assert "192.168.0.250" in answer

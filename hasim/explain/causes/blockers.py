@@ -16,7 +16,7 @@ from hasim.core.scheduler import Decision
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.history.mark_active import is_multiply_active
 from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
-from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, Setting
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency
 from hasim.explain.causes.failed_operation import FailureCauseBuilder
 from hasim.explain.causes.location_rule import blame_attribute, blame_unknown_attribute, find_unknown_attribute
 from hasim.explain.causes.lost_node import LostNodeCauseBuilder
@@ -89,11 +89,11 @@ class BlockerSearch:
 
     def _blame_missing_device(self) -> Cause:
         fix = changes.add_fence_device(self.cib)
-        return Cause("no-fence-device", {}, fix.edit, remedies=(fix,), settings=(Setting("stonith-enabled"),))
+        return Cause("no-fence-device", {}, fix.edit, remedies=(fix,), settings=("stonith-enabled",))
 
     def _blame_property(self, key: str, name: str, value: str) -> Cause:
         fix = changes.set_property(name, value)
-        return Cause(key, {}, fix.edit, remedies=(fix,), settings=(Setting(name),))
+        return Cause(key, {}, fix.edit, remedies=(fix,), settings=(name,))
 
     def _find_disabling_settings(self, leaf: Resource) -> Iterator[Cause]:
         """Yield the settings that stop or unmanage the resource."""
@@ -147,7 +147,7 @@ class BlockerSearch:
             edit = changes.combine_edits([*fixes, override])
             if any(pair.get("name") == name for pair in self.cib.rsc_defaults.walk()):
                 fixes.insert(0, changes.set_default(name, value))
-        return Cause(key, {"resource": holder}, edit, remedies=tuple(fixes), settings=(Setting(name),))
+        return Cause(key, {"resource": holder}, edit, remedies=tuple(fixes), settings=(name,))
 
     def _has_meta_attribute(self, resource: Resource, name: str, value: str | None) -> bool:
         """Return whether a meta-attribute is set to `value` directly on the resource's element."""
@@ -190,7 +190,7 @@ class BlockerSearch:
         nodes = tuple(node.name for node in first.active_on)
         fields = {"resource": first.name, "value": first.multiple_active.value}
         edit = changes.combine_edits(fixes[1:])  # Leave it running on the first node.
-        yield Cause("multiple-active", fields, edit, nodes, fixes, settings=(Setting("multiple-active"),))
+        yield Cause("multiple-active", fields, edit, nodes, fixes, settings=("multiple-active",))
 
     # -- causes on one node --
 
@@ -284,7 +284,7 @@ class BlockerSearch:
         else:
             key, fields = "opt-in", {"resource": top}
         fixes = (allow, changes.set_property("symmetric-cluster", "true"))
-        settings = (Setting("symmetric-cluster"),)
+        settings = ("symmetric-cluster",)
         yield Cause(key, fields, allow.edit, (node.name,), fixes, elements=tuple(allowing), settings=settings)
 
     def _list_opt_in_rules(self, resource: str) -> tuple[list[str], list[str]]:
@@ -437,7 +437,7 @@ class BlockerSearch:
             fixes = tuple(self.candidates.suggest_clone_limits(owner))
             fields = {"resource": clone.configured_id, "most": str(clone.clone_max), "here": str(clone.clone_node_max)}
             edit = changes.combine_edits(fixes)
-            yield Cause("limit", fields, edit, (), fixes, settings=(Setting("clone-max"),), depth=CauseDepth.RULE)
+            yield Cause("limit", fields, edit, (), fixes, settings=("clone-max",), depth=CauseDepth.RULE)
 
     # -- causes in other resources --
 

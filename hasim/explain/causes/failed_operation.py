@@ -15,7 +15,7 @@ from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.core.scores import ScoreCause
-from hasim.explain.cause import Cause, Setting
+from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
 from hasim.explain.scheduling.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
@@ -173,11 +173,11 @@ class FailureCauseBuilder:
             fields |= {"other": other.configured_id, "missing": kinds}
 
         # Name the option that chose the response to the failure.
-        settings: tuple[Setting, ...] = ()
+        settings: tuple[str, ...] = ()
         if key in _OPTION_BY_KEY:
-            settings = (Setting(_OPTION_BY_KEY[key]),)
+            settings = (_OPTION_BY_KEY[key],)
         elif policy not in (None, "restart") and policy == failure.on_fail.name.lower():
-            settings = (Setting("on-fail", "on-fail", {**fields, "policy": policy}),)
+            settings = ("on-fail",)
         return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,), settings=settings)
 
     def _suggest_constraints(self, leaf: Primitive, other: Resource, missing: tuple[str, ...]) -> changes.RemedyChange:
@@ -212,7 +212,7 @@ class FailureCauseBuilder:
         threshold = format_score(leaf.migration_threshold)
         key = "failures"
         fields = {"resource": leaf.name, "count": count, "threshold": threshold}
-        limit = Setting("migration-threshold")
+        limit = "migration-threshold"
         fix = self.candidates.suggest_cleanup(leaf, node)
 
         local = [failure for failure in self.cluster.failures if failure.node is node]
@@ -223,18 +223,15 @@ class FailureCauseBuilder:
             fix = changes.repair(fix, result)
             if failed.operation == "start":
                 if self.cluster.options.start_failure_is_fatal and count == "INFINITY":
-                    limit = Setting("start-failure-is-fatal", "start-fatal")
+                    limit = "start-failure-is-fatal"
                     setting = "start-failure-is-fatal=true"
                 else:
-                    limit = Setting("migration-threshold", "start-counted", fields)
                     setting = f"migration-threshold={threshold}"
                 key = "start-failed"
                 fields = {"resource": leaf.name, "result": result, "setting": setting}
 
-        expiry = {"resource": leaf.name, "seconds": str(leaf.failure_timeout)}
-        timeout = Setting("failure-timeout", "expires" if leaf.failure_timeout else "never-expires", expiry)
         ids = tuple(entry.id for entry in recorded)
-        return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=ids, settings=(limit, timeout))
+        return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=ids, settings=(limit, "failure-timeout"))
 
     def find_banning_failures(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the failures that ban a resource from a node regardless of its threshold."""

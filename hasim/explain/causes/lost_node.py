@@ -11,7 +11,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.explain.cause import Cause, Setting
+from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
 from hasim.explain.runtime_facts import FencingProblem, QuorumVotes, RuntimeFacts
 from hasim.explain.scheduling.what_if import compose_edits
@@ -29,19 +29,16 @@ class LostNodeCauseBuilder:
         """Return the cause for a partition without quorum."""
         offline = [node for node in self.cluster.nodes if not node.online and not node.is_remote]
         key, fields = "no-quorum", {"policy": self.cluster.options.no_quorum_policy}
-        settings = [Setting("no-quorum-policy")]
         votes = self.facts.votes
         if votes is not None:
             fields |= {"present": str(votes.present), "expected": str(votes.expected)}
             key = _classify_votes(votes)
-            if key == "no-quorum-votes" and 2 * votes.present == votes.expected:
-                settings.append(Setting("auto_tie_breaker", "tie"))
         return Cause(
             key,
             fields,
             lambda cib: cib.with_root_attributes({"have-quorum": "1"}),
             remedies=tuple(fix for node in offline for fix in self.suggest_rejoin(node)),
-            settings=tuple(settings),
+            settings=("no-quorum-policy",),
         )
 
     def suggest_rejoin(self, node: Node) -> tuple[changes.RemedyChange, ...]:
@@ -123,7 +120,8 @@ class LostNodeCauseBuilder:
     def blame_unclean(self, node: Node) -> Cause:
         """Return the cause for an unclean node, including why it has not been fenced.
 
-        The first obstacle that applies is named: disabled fencing, no device, no quorum, or a problem of the devices.
+        The first obstacle that applies is named: disabled fencing, maintenance mode, no device, no quorum, or a
+        problem of the devices.
         """
         start, problem = changes.start_node(node.name), self.facts.fencing.get(node.name)
         manual, rejoin = self._suggest_manual_fencing(node), self.suggest_rejoin(node)
@@ -131,9 +129,11 @@ class LostNodeCauseBuilder:
         is_stopped = self.facts.missing_nodes.get(node.name) == "software"
         node_fixes = rejoin + manual if is_stopped else manual + rejoin
         fixes = (*self._suggest_device_changes(node), *node_fixes)
-        settings = (Setting("stonith-enabled"),)
+        settings = ("stonith-enabled",)
         if not self.cluster.options.fencing_enabled:
             return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, settings=settings)
+        if self.cluster.options.maintenance_mode:
+            return Cause("unclean-maintenance", {}, start.edit, (node.name,), fixes, settings=("maintenance-mode",))
         if not self.cluster.has_fence_device:
             if can_fence(replace(self.cluster, has_fence_device=True), node):  # A device is useless without quorum.
                 fixes = (*fixes, changes.add_fence_device(self.cib))

@@ -8,11 +8,12 @@ from hasim.core.cib import Cib
 from hasim.core.node import Node
 from hasim.core.roles import OnFail
 from hasim.core.scheduler import Decision, schedule
-from hasim.core.scheduler.working_set import WorkingSet
-from hasim.explain.cause import Setting
+from hasim.explain import categories
+from hasim.explain.cause import CauseDepth
 from hasim.explain.causes.activity import note_fencing
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.lost_node import LostNodeCauseBuilder
+from hasim.explain.causes.preference import explain_absence
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
 from hasim.explain.remedies import Remedy
@@ -22,6 +23,8 @@ from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n import format_list
 
+_BANS = categories.FAILURE_BAN | categories.CONSTRAINT_BAN
+
 
 def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: RuntimeFacts, zone: tzinfo) -> Explanation:
     """Explain a node, given a decision that was computed with ``explain=True``. Raise KeyError for an unknown name."""
@@ -29,18 +32,19 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
     node = cluster.node(name)
     if node is None:
         raise KeyError(f"no such node: {name}")
-    causes = list(BlockerSearch(decision, facts).find_node_problems(node))
+    search = BlockerSearch(decision, facts)
+    causes = list(search.find_node_problems(node))
     notes = tuple(note_fencing(row, lang) for row in decision.summary.fencing if row.node == node.name)
     if not causes:
-        return _explain_available_node(cluster, node, notes, lang, facts)
+        return _explain_available_node(search, node, notes, lang)
     changes = adapt_changes((change for cause in causes for change in cause.remedies), cluster.cib)
     remedies = tuple(Remedy((change,), lang=lang) for change in changes)
-    settings: tuple[Setting, ...] = ()
+    settings: tuple[str, ...] = ()
     # Without fencing, nothing stops a node that is only cut off from the network.
     is_cut_off = facts.missing_nodes.get(name) == "network" and cluster.quorate
     if is_cut_off and not cluster.options.fencing_enabled:
         notes += (Statement(ACTUAL_STATE, "actual_state.unfenced.node"),)
-        settings = (Setting("stonith-enabled"),)
+        settings = ("stonith-enabled",)
     return Explanation(
         node.name,
         "node",
@@ -54,9 +58,10 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
 
 
 def _explain_available_node(
-    cluster: WorkingSet, node: Node, fencing_notes: tuple[Statement, ...], lang: str, facts: RuntimeFacts
+    search: BlockerSearch, node: Node, fencing_notes: tuple[Statement, ...], lang: str
 ) -> Explanation:
     """Explain a node that nothing keeps from running resources."""
+    cluster, facts = search.cluster, search.facts
     if facts.is_status_assumed:
         return Explanation(node.name, "node-unknown", lang=lang)
     if fencing_notes:
@@ -71,9 +76,23 @@ def _explain_available_node(
     if not cluster.quorate:
         cause = LostNodeCauseBuilder(cluster, cluster.cib, facts).blame_quorum()
         notes = (Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": cause}),)
+    elif absence := _state_absence(search, node, lang):
+        notes = (absence,)
     elif is_alone:
         notes = (Statement(ACTUAL_STATE, "actual_state.two-node"),)
     return Explanation(node.name, situation, fields, statements=notes, lang=lang)
+
+
+def _state_absence(search: BlockerSearch, node: Node, lang: str) -> Statement | None:
+    """Say why a node does not run a service. A ban comes first, and scores matter only if it runs no service."""
+    services = [leaf for leaf in search.cluster.leaves() if not leaf.in_clone and not leaf.is_fence_device]
+    absent = [leaf for leaf in services if node not in leaf.active_on and leaf.assigned is not node]
+    reasons = [(leaf, cause) for leaf in absent for cause in explain_absence(search, leaf, node, lang)[:1]]
+    reasons.sort(key=lambda reason: (reason[1].key not in _BANS, len(reason[1].links)))
+    for leaf, cause in reasons:
+        if cause.key in _BANS or (absent == services and (leaf.assigned or cause.depth is not CauseDepth.DETAIL)):
+            return Statement(ACTUAL_STATE, "actual_state.absent", {"resource": leaf.name, "cause": cause})
+    return None
 
 
 def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = UTC) -> str:

@@ -122,7 +122,6 @@ def _has_changed_parameters(cluster: WorkingSet, leaf: Primitive) -> bool:
 
 MAX_OTHER_NODES = 32
 """The maximum number of other nodes to examine, which only clusters with many remote nodes exceed."""
-MAX_HEADLINE_CAUSES = 2
 
 
 def explain_placement(
@@ -145,7 +144,7 @@ def explain_placement(
     is_driven_off = recovers and bool(state.old_nodes)
     if not (is_driven_off and _can_omit_failures(subject, causes)):
         causes = [*failures, *causes]
-        reasons = [*failures, *reasons]
+        reasons = failures[:1] or reasons
 
     # A restart gets a single reason: the failure if there is one, or else the root of the restart chain.
     restart = _explain_first_restart(search, instances, lang)
@@ -228,8 +227,7 @@ def _describe_change(
         "before": format_list(state.old_nodes, lang),
         "reason": translate("why.separator", lang).join(clauses),
     }
-    cited = tuple(reason for reason in reasons if isinstance(reason, Cause))
-    return Explanation(leaf.name, situation, fields, tuple(causes), lang=lang, targets=tuple(change.nodes), cited=cited)
+    return Explanation(leaf.name, situation, fields, tuple(causes), lang=lang, targets=tuple(change.nodes))
 
 
 def _explain_other_nodes(
@@ -250,8 +248,14 @@ def _explain_other_nodes(
         if instance.role is Role.PROMOTED:
             names = format_list([node.name for node in promoted], lang)
             clauses.append(translate("placement_reason.promoted", lang, nodes=names))
-    main = causes[:MAX_HEADLINE_CAUSES]
-    return causes, [*clauses, *main, *describe_links(main, lang)]
+    main = select_deciding(causes)
+    return causes, [*clauses, *main, *describe_links(main, lang)[:1]]
+
+
+def select_deciding(causes: Sequence[Cause]) -> Sequence[Cause]:
+    """Return the first cause of a placement and, if that is stickiness, the preference that it has beaten."""
+    keys = [cause.key for cause in causes[:2]]
+    return causes[:2] if keys in (["sticky", "tied"], ["sticky", "outweighed"]) else causes[:1]
 
 
 def _explain_absences(
@@ -307,7 +311,7 @@ def _explain_other_change(
         if row.verb == "Demote":
             blockers = merge_causes(search.reset().find_blockers(instance, promoted=True))
             if blockers:
-                return _Change(situation, nodes, blockers[:MAX_HEADLINE_CAUSES])
+                return _Change(situation, nodes, blockers[:1])
         reason = _explain_root(search, row, lang) if row.reason else translate(key, lang)
         return _Change(situation, nodes, [reason])
     # No action is planned, so any failed instance stays as it is.
@@ -335,7 +339,7 @@ def _explain_multiple_active(search: BlockerSearch, leaf: Primitive, lang: str) 
         situation, targets = "restarts.stop-unexpected", tuple(stopped)
     else:
         situation, targets = "restarts.multiple-active", (leaf.assigned.name,)
-    return Explanation(leaf.name, situation, fields, causes, lang=lang, targets=targets, cited=causes)
+    return Explanation(leaf.name, situation, fields, causes, lang=lang, targets=targets)
 
 
 def _was_restarted(cluster: WorkingSet, failure: FailedOperation) -> bool:

@@ -15,7 +15,7 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, Setting, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.remedies import changes
 from hasim.explain.scheduling.what_if import WhatIfScheduler
@@ -23,6 +23,7 @@ from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import translate
 
 MAX_TESTED_BANS = 4
+_CONSTRAINTS = (CauseKind.LOCATION, CauseKind.COLOCATION)
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,7 +152,7 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     # A term decides for the current node.
     if deciding is not None and (own.total > rival.total or wins_tie):
         key = "sticky" if deciding.kind is CauseKind.STICKINESS else "preferred"
-        score = _describe_total(own, deciding, lang)
+        score = format_score(own.total)
         causes = [blame(key, deciding, host=host.name, score=score, rival=format_score(rival.total))]
         if opposing is not None and (opposing.kind, opposing.id) != (deciding.kind, deciding.id):
             causes.append(blame("tied" if is_tie else "outweighed", opposing))
@@ -179,14 +180,14 @@ def _read_score(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bo
 
 
 def _select_terms(own: _NodeScore, rival: _NodeScore) -> tuple[ScoreCause | None, ScoreCause | None]:
-    """Return the term that speaks most for the primitive's own node, and the one that speaks most against it."""
+    """Return the term that speaks most for the primitive's own node, and the strongest constraint against it."""
     # A positive difference favors the primitive's own node.
     differences = [term for term in own.terms if term not in rival.terms]
     differences += [replace(term, score=-term.score) for term in rival.terms if term not in own.terms]
     # Strongest first. Among equals, a location constraint comes first.
     differences.sort(key=lambda term: (abs(term.score), term.kind is CauseKind.LOCATION), reverse=True)
     favoring = [term for term in differences if term.score > 0]
-    opposing = next((term for term in differences if term.score < 0), None)
+    opposing = next((term for term in differences if term.score < 0 and term.kind in _CONSTRAINTS), None)
     if not favoring:
         return None, opposing
     deciding = favoring[0]
@@ -210,11 +211,11 @@ def _blame_term(
     """Return the outcome of a comparison of scores as a cause, which names `term` if there is one."""
     fields["resource"] = leaf.name
     constraint_id = ""
-    settings: tuple[Setting, ...] = ()
+    settings: tuple[str, ...] = ()
     if term is not None:
         fields["term"] = _describe_term(term, lang)
         if term.kind is CauseKind.STICKINESS:
-            settings = (Setting("resource-stickiness"),)
+            settings = ("resource-stickiness",)
         else:
             constraint_id = term.id
     # Only a preference that a move has left behind gets a remedy.
@@ -226,15 +227,6 @@ def _blame_term(
     depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
     edit = changes.combine_edits(fixes)
     return Cause(key, fields, edit, (node.name,), fixes, elements=(constraint_id,), depth=depth, settings=settings)
-
-
-def _describe_total(score: _NodeScore, deciding: ScoreCause, lang: str) -> str:
-    """Format a total, with the share of stickiness if that is most of it although another term is named."""
-    share = sum(term.score for term in score.terms if term.kind is CauseKind.STICKINESS)
-    is_mostly_stickiness = share < score.total < min(2 * share, INFINITY)
-    if is_mostly_stickiness and deciding.kind is not CauseKind.STICKINESS:
-        return translate("term.share", lang, total=score.total, share=share)
-    return format_score(score.total)
 
 
 def _has_all_instances(leaf: Primitive) -> bool:

@@ -19,9 +19,9 @@ from hasim.explain.causes.activity import Activity, note_operations, rank_activi
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
-from hasim.explain.causes.placement import MAX_OTHER_NODES, explain_placement
+from hasim.explain.causes.placement import explain_placement
 from hasim.explain.evidence import EvidenceFinder
-from hasim.explain.explanation import Explanation, add_statements, note_omitted
+from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.mistakes.checks import add_mistakes, find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
 from hasim.explain.remedies.changes import adapt_changes, assess_risk, combine_edits
@@ -35,8 +35,8 @@ from hasim.explain.scheduling.transition_prediction import (
     resolve_primitives,
 )
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
-from hasim.explain.statement import ACTUAL_STATE, NOTE, Statement
-from hasim.i18n import format_list, translate
+from hasim.explain.statement import NOTE, Statement
+from hasim.i18n import format_list
 
 SITUATIONS = (
     "blocked",
@@ -217,8 +217,7 @@ class ResourceExplainer:
         leaf = self._status.leaf
         explanation = self._build_explanation()
         members = dict.fromkeys(other for other in self._decision.cluster.leaves() if other.configured_id in self._ids)
-        notes = self._note_other_causes(explanation)
-        notes += note_operations(self._decision, members, explanation.causes)
+        notes = note_operations(self._decision, members, explanation.causes)
         notes += self._note_simulation_limits()
         if self._facts.is_status_assumed:
             notes.append(Statement(NOTE, "explanation.no-status"))
@@ -265,21 +264,6 @@ class ResourceExplainer:
 
     def _is_resolved_in(self, prediction: TransitionPrediction) -> bool:
         return self._status.is_resolved(prediction.get_state(self._status.leaf.configured_id))
-
-    def _note_other_causes(self, explanation: Explanation) -> list[Statement]:
-        """Describe the causes that the first line omits, so that there is a reason for every node."""
-        causes = list(explanation.causes)
-        if explanation.situation in ("stopped", "stopping") and all(cause.nodes for cause in causes):
-            search = BlockerSearch(self._decision, self._facts)
-            # Add the most direct blocker of each node that no cause names.
-            covered = {name for cause in causes for name in cause.nodes}
-            unexplained = [node for node in search.cluster.nodes if node.name not in covered]
-            for node in unexplained[:MAX_OTHER_NODES]:
-                blockers = search.reset().find_blockers_on_node(self._status.leaf, node)
-                causes += sorted(blockers, key=lambda cause: cause.depth)[:1]
-        elif explanation.situation.startswith("restarts"):
-            return []
-        return note_omitted(explanation, merge_causes(causes))
 
     def _build_explanation(self) -> Explanation:
         """Return the explanation without its notes and mistakes."""
@@ -343,7 +327,6 @@ class ResourceExplainer:
             is_proven,
             lang=self._lang,
             targets=tuple(targets),
-            statements=tuple(self._state_takeover()) if situation == "stop-blocked" else (),
             find_evidence=partial(self._find_evidence, causes),
             find_remedies=partial(self._list_remedies, causes, unverifiable),
         )
@@ -390,19 +373,6 @@ class ResourceExplainer:
         if not is_due or "stop" in status.state.tasks:
             return []
         return list(find_ordering_cycle(self._decision, status.leaf, self._scheduler.try_schedule))
-
-    def _state_takeover(self) -> Iterator[Statement]:
-        """Name the nodes in standby if no other node could take over a resource that cannot stop."""
-        search, leaf, lang = BlockerSearch(self._decision, self._facts), self._status.leaf, self._lang
-        members = [node for node in search.cluster.nodes if node.online and not node.unclean]
-        others = [node for node in members if node not in leaf.active_on]
-        if leaf.in_clone or not others or not all(node.standby for node in others):
-            return
-        causes = merge_causes(cause for node in others for cause in search.find_node_problems(node))
-        text = translate("why.separator", lang).join(cause.describe(lang) for cause in causes)
-        nodes = [node.name for node in others]
-        fields = {"subject": leaf.name, "nodes": nodes, "causes": text}
-        yield Statement(ACTUAL_STATE, "actual_state.no-takeover", fields)
 
     def find_causes(self) -> tuple[list[Cause], bool]:
         """Return the causes and whether they are proven.

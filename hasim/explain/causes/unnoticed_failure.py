@@ -6,7 +6,7 @@ from hasim.core.cib import Cib
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
-from hasim.explain.cause import Cause, Setting
+from hasim.explain.cause import Cause
 from hasim.explain.context import Context
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
@@ -41,7 +41,7 @@ def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Expl
         lang=lang,
         primitive=leaf.configured_id,
         nodes=(node.name,),
-        event_settings=(Setting("on-fail"),) if leaf.failure_ignored else (),
+        event_settings=("on-fail",) if leaf.failure_ignored else (),
         find_evidence=lambda: EvidenceFinder(cluster, zone).find_lines(causes, lang),
     )
 

@@ -126,7 +126,7 @@ def add_restart(explanation: Explanation, context: Context) -> Explanation:
     if "reason" not in past.fields:
         return explanation
     reason = translate("placement_reason.restarting", context.lang, reason=past.fields["reason"])
-    return replace(explanation, cited=past.cited, fields={**explanation.fields, "reason": reason})
+    return replace(explanation, fields={**explanation.fields, "reason": reason})
 
 
 def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:

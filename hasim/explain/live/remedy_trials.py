@@ -147,11 +147,7 @@ class Verifier:
         cleanups = [change for cause in causes for change in _list_cleanups(cause)]
         errors = self._state_current_errors(explanation, cleanups)
         recoveries = self._state_recoveries(cleanups)
-        # If a cleanup makes the resource work, point out the first cause that no cleanup removes.
-        lasting = None
-        if recoveries and explanation.is_problem and not explanation.actual_state:
-            lasting = next((cause for cause in causes if not _list_cleanups(cause)), None)
-        return add_statements(replace(explanation, lasting_cause=lasting), *errors, *recoveries, replacing=AGENT_ERROR)
+        return add_statements(explanation, *errors, *recoveries, replacing=AGENT_ERROR)
 
     def _state_current_errors(self, explanation: Explanation, cleanups: Sequence[RemedyChange]) -> list[Statement]:
         """State the first error that a retest shows. Without one, the recorded errors stay unless all were tested."""

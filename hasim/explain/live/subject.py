@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from hasim.core.resource import Group
 from hasim.explain import categories
-from hasim.explain.cause import Cause, Setting, merge_causes
+from hasim.explain.cause import Cause, merge_causes
 from hasim.explain.causes import unnoticed_failure as unnoticed
 from hasim.explain.causes.agent_error import state_agent_error
 from hasim.explain.causes.blockers import BlockerSearch
@@ -31,7 +32,7 @@ from hasim.explain.explanation import Explanation, add_statements, note_omitted
 from hasim.explain.live import history
 from hasim.explain.remedies import Remedy
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
-from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
+from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, NOTE, SITUATION, WARNING, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
@@ -46,7 +47,19 @@ def explain_subject(
     """Explain a resource or node. Raises KeyError if the name is unknown or no CIB manager is running."""
     if (viewpoint := find_viewpoint(world, seen_from)) is None:
         raise KeyError("no configuration is available because the cluster is not running on any node")
-    return explain_in_context(Context(world, records, viewpoint, lang), name)
+    context = Context(world, records, viewpoint, lang)
+    return add_statements(explain_in_context(context, name), _state_group(context, name))
+
+
+def _state_group(context: Context, name: str) -> Statement | None:
+    """Say how much of a group runs, since the rest of its explanation is about the member that decides."""
+    group = context.cluster.resource(name)
+    if not isinstance(group, Group):
+        return None
+    places = [context.facts.running.get(leaf.configured_id) for leaf in group.leaves()]
+    if all(places):
+        return Statement(SITUATION, "situation.group.running", {"group": name})
+    return Statement(SITUATION, "situation.group.partial" if any(places) else "situation.group.down", {"group": name})
 
 
 def explain_in_context(context: Context, name: str) -> Explanation:
@@ -124,7 +137,7 @@ def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation
         return add_statements(down, statement if actual_nodes else None)
     if _would_be_fenced(context, actual_nodes):
         statement = replace(statement, key="actual_state.unfenced")
-        explanation = replace(explanation, event_settings=(Setting("stonith-enabled"),))
+        explanation = replace(explanation, event_settings=("stonith-enabled",))
     if situation == "stopped":
         explanation = replace(explanation, situation="stopped.reported")
     return add_statements(explanation, statement)

@@ -10,8 +10,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.explain.explanation import Explanation, Reaction
-from hasim.explain.live.reactions import Clause, ReactionExplainer, describe_trigger
-from hasim.explain.summary import summarize_explanation
+from hasim.explain.live.reactions import ReactionExplainer
 from hasim.i18n import has_message, join_sentences, translate
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import NODE_LOSSES
@@ -19,7 +18,7 @@ from hasim.session import Session, SessionError
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import get_current_cib
-from hasim.simulator.stack.status.records import FenceRequestRecord, OperationResultRecord, OperationStartRecord
+from hasim.simulator.stack.status.records import FenceRequestRecord, OperationStartRecord
 from hasim.views.captions.claims import MINOR, START_KEYS, Claim
 from hasim.views.captions.headline import compose_headline
 from hasim.views.captions.narrative import build_narrative
@@ -45,7 +44,7 @@ JOIN_TRIGGERS: Final = (
 
 @dataclass(frozen=True, slots=True)
 class CaptionAnswer:
-    """Up to two sentences, the resource or node that they are about, the deciding options, and the triggers."""
+    """A short answer, the resource or node that it is about, the deciding options, and the triggers."""
 
     text: str
     subject: str = ""
@@ -68,7 +67,8 @@ def explain_caption(session: Session, steps: range, lang: str, *, with_rules: bo
 
 def _summarize(explanation: Explanation) -> CaptionAnswer:
     triggers = explanation.reaction.triggers if explanation.reaction else ()
-    return CaptionAnswer(summarize_explanation(explanation), explanation.subject, explanation.settings, triggers)
+    text = explanation.summary.removeprefix(explanation.symptom).strip()  # The status line shows the symptom.
+    return CaptionAnswer(text, explanation.subject, explanation.settings, triggers)
 
 
 def _explain_outage(session: Session, lang: str) -> CaptionAnswer | None:
@@ -112,7 +112,6 @@ class _CaptionExplainer:
             or self._explain_node()
             or self._explain_quorum()
             or self._explain_outage(is_new=False)
-            or self._explain_failure()
             or self._explain_resource(self.causes, ("fail",))
             or self._explain_stay()
             or self._explain_join()
@@ -164,23 +163,6 @@ class _CaptionExplainer:
             return None
         return _explain_outage(self.session, self.lang)
 
-    def _explain_failure(self) -> CaptionAnswer | None:
-        """Explain a failed operation by what its agent reported, unless the root cause is known."""
-        for claim in reversed(self.causes):
-            if claim.key.startswith("failed.") and (record := self._get_record(claim)).reason:
-                if (present := self._ask_why(claim.resources[0])) and present.is_problem and present.hidden_cause:
-                    return _summarize(present)
-                event = claim.format(self.narrative.context, self.lang)
-                triggers = [trigger for trigger in self.triggers if trigger.time <= claim.time]
-                error = Clause(translate("reaction.agent_error", self.lang, reason=record.reason.rstrip(".")))
-                return self._answer(self.reactions.tell(event, triggers, [error], is_cause=False), claim.resources[0])
-        return None
-
-    def _get_record(self, failure: Claim) -> OperationResultRecord:
-        record = self.narrative.steps[failure.step].records[(failure.event_count or 1) - 1]
-        assert isinstance(record, OperationResultRecord)
-        return record
-
     def _explain_node(self) -> CaptionAnswer | None:
         for claim in reversed([*self.causes, *self.results]):
             if claim.key.startswith(NODE_CLAIMS) and (explanation := self._ask_why(claim.nodes[0])):
@@ -207,15 +189,7 @@ class _CaptionExplainer:
             return None
         if present.situation != "running" or present.hidden_cause or present.actual_state or not present.nodes:
             return _summarize(present)
-        fields = {"resource": present.subject, "node": present.nodes[0]}
-        first = translate("reaction.stayed", self.lang, **fields, trigger=describe_trigger(trigger, self.lang))
-        clauses = self.reactions.list_reasons_to_stay(present)
-        if trigger.kind.startswith((*NODE_LOSSES, "node.standby.on")) and trigger.kind != "fault.unreachable":
-            # The scores do not matter. The resource only needs its node, and that node needs quorum.
-            first = translate("reaction.unaffected", self.lang, **fields, trigger=describe_trigger(trigger, self.lang))
-            clauses = self.reactions.describe_quorum(present.nodes[0])
-        settings = tuple(clause.setting for clause in clauses if clause.setting)
-        return self._answer(Reaction(first, self.reactions.format_sentence(clauses), settings), present.subject)
+        return self._answer(self.reactions.explain_stay(present, trigger), present.subject)
 
     def _list_targets(self, cause: Claim | Effect) -> list[str]:
         """Return the resources that a cause or its constraint names."""

@@ -13,7 +13,6 @@ from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.remedies import Remedy
-from hasim.explain.summary import summarize_explanation
 from hasim.i18n import format_list, translate
 from hasim.lab.model.caption_answer import CaptionAnswer, explain_caption
 from hasim.lab.model.controller import BoardController
@@ -109,10 +108,10 @@ def render_answer(
     if lead and lead.text:
         summary, settings = lead.text, lead.settings
     else:
-        summary, settings = summarize_explanation(explanation), explanation.settings
+        summary, settings = explanation.summary, explanation.settings
     link = _render_what_if_link(settings, lang) if with_link else ""
     parts = [
-        *(f"<p>{escape(text)}</p>" for text in (explanation.cause, *explanation.details) if text != summary),
+        *(f"<p>{escape(text)}</p>" for text in (explanation.summary, *explanation.details) if text != summary),
         _render_list(
             "explanation.evidence", [_render_evidence(line, origins, lang) for line in explanation.evidence], lang
         ),

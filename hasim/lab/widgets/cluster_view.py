@@ -94,6 +94,11 @@ class ClusterAnimator:
         """The additional language of the summary, or ""."""
         self.animation = ClusterAnimation(())
 
+    @property
+    def caption(self) -> str:
+        """The headline that the page shows at the end of the animation."""
+        return str(self._widget.view_data.get("summary", "")) if self._widget else ""
+
     def _find_new_steps(self, session: Session) -> tuple[World, tuple[Step, ...]]:
         """Return the last shown state and the steps since then. No steps are new after an undo or a branch switch."""
         shown, history = self._shown_history, session.history

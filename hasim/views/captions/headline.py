@@ -22,7 +22,7 @@ from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, 
 from hasim.views.captions.context import MAX_NAMES, CaptionContext
 from hasim.views.captions.event_captions import drop_outdated_count
 from hasim.views.captions.narrative import Narrative, build_narrative, find_last_episode
-from hasim.views.captions.reasons import find_reason
+from hasim.views.captions.reasons import find_obstacle, find_reason
 from hasim.views.captions.results import (
     DOWN_KEYS,
     find_client_impact,
@@ -74,6 +74,7 @@ class _Flaws(NamedTuple):
     """What is wrong with a candidate for the headline, starting with the worst. The smallest value wins."""
 
     is_too_long: bool
+    omits_obstacle: bool
     counts_all_names: bool
     omitted_resources: int
     omitted_causes: int
@@ -144,11 +145,13 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     if impact and impact.key == "impact.down" and not results and not was_served:
         impact = None  # Next to the causes alone, an older outage would read as their result.
     full = Headline(text="", causes=causes, results=results, impact=impact, is_abridged=is_abridged)
-    reason = find_reason(episode, _rank_claims(full), lang)
-    return _choose_layout(replace(full, reason=reason), episode, lang)
+    claims = _rank_claims(full)
+    obstacle = find_obstacle(episode, claims, lang)
+    reason = obstacle or find_reason(episode, claims, lang)
+    return _choose_layout(replace(full, reason=reason), episode, lang, has_obstacle=bool(obstacle))
 
 
-def _choose_layout(full: Headline, episode: Narrative, lang: str) -> Headline:
+def _choose_layout(full: Headline, episode: Narrative, lang: str, *, has_obstacle: bool) -> Headline:
     """Fit the claims of `full` in each wording and layout, and return the first headline with the least flaws."""
     starts = [claim for claim in episode.claims if claim.key in START_KEYS]
     candidates: dict[_Flaws, Headline] = {}
@@ -159,6 +162,7 @@ def _choose_layout(full: Headline, episode: Narrative, lang: str) -> Headline:
         headline = _fit_headline(replace(full, results=merged, reason=reason), starts, context, lang)
         flaws = _Flaws(
             is_too_long=measure_width(headline.text) > MAX_WIDTH,
+            omits_obstacle=has_obstacle and not reason,
             counts_all_names=layout.max_names == 1,
             omitted_resources=sum(len(result.resources) for result in merged if result not in headline.results),
             omitted_causes=len(_select_essential(full.causes)) - len(_select_essential(headline.causes)),

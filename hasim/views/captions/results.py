@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 from hasim.i18n.display import format_seconds
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.corosync.totem import count_links, is_link_up
+from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import read_statuses
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.event_captions import caption_misplaced_server
@@ -44,6 +45,7 @@ _DUPLICATE_KEYS: Final = ("result.split_brain", "result.multiple_active")
 _MAY_MOVE_KEYS: Final = ("fault", "move_requested", "ban", "cleared", "cleanup", "constraint", "node.standby")
 """The key prefixes of the events after which a resource may move."""
 _JOIN_KEYS: Final = ("joined", "cluster_formed")
+_RECOVERY_KEYS: Final = ("cleanup", "move_requested", "cleared", "role.started", "node.standby.off", "joined")
 _RESTART_KEYS: Final = ("rebooted", "fault.power-on", "machine.restarted", "software.started", "software.restarted")
 
 
@@ -72,6 +74,8 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
         # That the web server runs apart from its address replaces the plain statements that something runs.
         results = [result for result in results if result.key not in ("started", "result.running")]
         results.append(misplaced)
+    if all(result.priority < RESULT for result in results):
+        results += _list_lasting_outages(episode)
     if not results:
         return _explain_no_change(episode, narrative)
     # Clones and fence devices are mentioned only if nothing else has changed.
@@ -90,6 +94,19 @@ def _list_damage(narrative: Narrative) -> list[Claim]:
     """Return the last claim of each kind of data corruption on each set of nodes."""
     latest = {(claim.key, claim.nodes): claim for claim in narrative.claims if claim.key in DAMAGE_KEYS}
     return [replace(claim, priority=DAMAGE) for claim in latest.values()]
+
+
+def _list_lasting_outages(episode: Narrative) -> Iterator[Claim]:
+    """Yield the services that remain stopped after an attempt to recover them or the return of a node."""
+    attempts = [claim for claim in episode.claims if claim.key in _RECOVERY_KEYS]
+    if not attempts or not is_only_monitoring(Simulation(episode.steps[-1].world)):
+        return
+    for resource in episode.last.resources:
+        if resource.running or resource.roles or resource.is_helper:
+            continue
+        names = {resource.id, *resource.parents}
+        if any(not claim.resources or names.intersection(claim.resources) for claim in attempts):
+            yield Claim("result.inactive.still", RESULT, resources=(resource.id,), time=episode.last.time)
 
 
 def _explain_no_change(episode: Narrative, narrative: Narrative) -> list[Claim]:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.explain.summary import summarize_explanation
 from hasim.views.animation import build_headline
 
 APP = "primitive app ocf:pacemaker:Dummy {} op monitor interval=10s\n"
@@ -82,7 +81,7 @@ def test_summary_names_the_loser_of_a_fence_race() -> None:
     session.wait(120)
     (fenced,) = {record.node for record in session.records() if record.kind == "fenced"}
     for subject in ("app", fenced):
-        assert f"pcmk_delay_max made {fenced} wait" in summarize_explanation(session.why(subject))
+        assert f"pcmk_delay_max made {fenced} wait" in session.why(subject).summary
 
 
 def test_reconfigured_fence_device_is_captioned_as_restarted() -> None:

@@ -2,7 +2,6 @@
 
 import pytest
 
-from hasim.explain.summary import summarize_explanation
 from hasim.session import Session
 
 pytestmark = pytest.mark.slow
@@ -54,7 +53,7 @@ class TestFailureTimeout:
         fail(session, 1200)
         explanation = session.why(subject)
         assert explanation.settings[0] == "failure-timeout"
-        assert "because the failures of job on ash expired" in summarize_explanation(explanation)
+        assert "because the failures of job on ash expired" in explanation.summary
 
     @pytest.mark.parametrize(
         ("stickiness", "wait", "commands"),

@@ -26,7 +26,7 @@ def check_reason(session: Session, inputs: tuple[Data, ...], key: str, **fields:
     summary = animate(session, *inputs).summary
     for lang in LANGUAGES:
         text = build_headline(before, session.history[start:], lang)
-        assert translate(f"caption.reason.{key}", lang, **fields).lower() in text.lower()
+        assert translate(f"brief.{key}", lang, **fields).lower() in text.lower()
         assert measure_width(text) <= MAX_WIDTH
     return summary
 
@@ -84,4 +84,5 @@ def test_first_frame_does_not_wait_for_the_reason(monkeypatch: pytest.MonkeyPatc
     before, start = session.world, len(session.history)
     animate(session, *CUT)
     monkeypatch.delattr(headline, "find_reason")
+    monkeypatch.delattr(headline, "find_obstacle")
     assert build_first_frame(before, session.history[start:], "en").text

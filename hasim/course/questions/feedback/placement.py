@@ -13,8 +13,10 @@ from hasim.course.questions.feedback.base import Explainer
 from hasim.course.questions.question import ClusterQuestion
 from hasim.explain import describe_score_cause
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.placement import select_deciding
+from hasim.explain.causes.preference import explain_absence
 from hasim.explain.explanation import Explanation
-from hasim.explain.live.history import find_colocation_root, find_last_placement
+from hasim.explain.live.history import find_last_placement
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
@@ -42,7 +44,7 @@ class PlacementExplainer(Explainer):
         bans.sort(key=lambda cause: (cause.depth, len(cause.links)))
         return self._say(key, node=name, causes=self._join(bans[:1])) if bans else ""
 
-    def _describe_score(self, search: BlockerSearch, leaf: Primitive, node: str, *, is_past: bool = False) -> str:
+    def _describe_score(self, search: BlockerSearch, leaf: Primitive, node: str) -> str:
         """Describe a score, with its terms if they account for it."""
         total = search.scores.get_breakdown(leaf.id, node)
         if (score := total.score) is None:
@@ -54,8 +56,6 @@ class PlacementExplainer(Explainer):
         if sum(term.score for term in terms) == score:
             texts = [self._describe_term(term, score) for term in terms]
         key = "score" if texts else "score.plain"
-        if is_past:
-            key += ".then"
         return self._say(key, resource=leaf.configured_id, node=node, score=format_score(score), terms=texts)
 
     def _describe_term(self, term: ScoreCause, total: int) -> str:
@@ -182,48 +182,16 @@ class PlacementExplainer(Explainer):
             if ban := self._describe_ban(search, node, "banned.then"):
                 yield ban
                 return
-        # The scores that decide are those of the resource at the end of the chain of colocations.
-        root = find_colocation_root(self._find_leaf(search))
-        is_assigned_to_host = root.assigned is not None and root.assigned.name == host
-        if is_assigned_to_host and not root.in_clone:
-            yield from self._compare_scores(search, root, node, is_past=past is not None)
-        elif root.configured_id != self.resource and node not in self.after.running()[root.configured_id]:
-            yield self._say("follows", other=root.configured_id)
-
-    def _compare_scores(self, search: BlockerSearch, root: Primitive, node: str, *, is_past: bool) -> Iterator[str]:
-        """Compare the scores on a node and on the chosen one. `root` is the resource, or the one that it follows."""
-        host = self.actual[0]
-        node_score = search.scores.get_breakdown(root.id, node).score
-        host_score = search.scores.get_breakdown(root.id, host).score
-        if node_score is None or host_score is None or node_score > host_score:
-            # The scores do not account for the choice.
+        leaf, rival = self._find_leaf(search), search.cluster.node(node)
+        if rival is None or leaf.assigned is None or leaf.assigned.name != host:
             return
         # The learner may have taken an order for a colocation, if the other resource runs on the node.
         for order in search.cib.constraints.all("rsc_order"):
             others = {order.get("first"), order.get("then")} - {self.resource}
             if len(others) == 1 and node in self.after.running().get(others.pop() or "", ()):
                 yield self._say("order", id=order.id)
-        if node_score == host_score:
-            yield self._describe_tie(search, root, node, host_score)
-        if root.configured_id != self.resource:
-            yield self._say("follows", other=root.configured_id)
-        if node_score or host_score:
-            yield self._describe_score(search, root, host, is_past=is_past)
-            yield self._describe_score(search, root, node, is_past=is_past)
-
-    def _describe_tie(self, search: BlockerSearch, root: Primitive, node: str, score: int) -> str:
-        """Say why a node lost with the same score as the chosen one, unless a placement strategy may have decided."""
-        host = self.actual[0]
-        is_staying = root.current_node is not None and root.current_node.name == host
-        if is_staying and score > 0:
-            key = "tie.stays"
-        elif search.cluster.options.placement_strategy != "default":
-            return ""
-        elif is_staying:
-            key = "tie.current"
-        else:
-            key = "tie"
-        return self._say(key, resource=root.configured_id, node=node, other=host)
+        if causes := select_deciding(explain_absence(search, leaf, rival, self.lang)):
+            yield self._say("chosen.then" if past else "chosen", node=host, causes=self._join(causes))
 
     def _describe_final_score(self, node: str, viewer: str = "") -> str:
         """Describe the score that the question counts, which for a clone is that of its best instance."""

@@ -1,0 +1,136 @@
+"""The full and the brief wording of a reason, and the sentences of a reaction."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from hasim.explain import categories
+from hasim.explain.cause import Cause, format_names
+from hasim.explain.explanation import MAX_SUMMARY_WORDS, Reaction, describe_links
+from hasim.explain.live.history import format_time
+from hasim.explain.live.triggers import join_triggers, merge_triggers, select_triggers
+from hasim.explain.summary import count_words
+from hasim.i18n import has_message, translate
+from hasim.replay.history.effects import Effect
+from hasim.replay.history.episodes import NODE_LOSSES, Episode, Outcome
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.world import World
+
+MAX_REACTION_WORDS: Final = MAX_SUMMARY_WORDS - 5
+"""This leaves room for the state of a group."""
+_TIES: Final = categories.EQUAL_SCORES | {"allowed"}
+_ORIGINAL_WORDING: Final = re.compile(r" ?[\[［][a-z][^]］]*[]］]")
+"""Pacemaker's own words for a reason, which only the details need."""
+
+
+class Clause(NamedTuple):
+    """A part of the second sentence, the Pacemaker option that it is about, and the ids that it rests on."""
+
+    text: str
+    setting: str = ""
+    elements: tuple[str, ...] = ()
+    brief: str = ""
+    """The same in a few words, or "" if that would add nothing to a caption."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReactionWriter:
+    """Words the outcomes of the episodes that led to `world`."""
+
+    episodes: Sequence[Episode]
+    world: World
+    lang: str
+
+    def tell(
+        self,
+        event: str,
+        triggers: Sequence[Effect],
+        clauses: Sequence[Clause],
+        about: Sequence[str] = (),
+    ) -> Reaction:
+        """Compose the two sentences. Of many triggers, those that concern the names in `about` are kept."""
+        merged = merge_triggers(triggers)
+        is_cause = len(merged) == 1 and merged[0].kind != "command"
+        # A second trigger, and then a second clause, is given only if there is room for it.
+        for trigger_count, clause_count in ((2, 2), (1, 2), (1, 1)):
+            named = select_triggers(merged, about, trigger_count)
+            first = self._say("without_trigger", event=event)
+            if named:  # Which of several triggers was necessary is not known, so only the order is stated.
+                first = self._say(
+                    "because" if is_cause else "after", event=event, trigger=join_triggers(named, self.lang)
+                )
+            decider = self.format_sentence(clauses[:clause_count])
+            if count_words(f"{first} {decider}", self.lang) <= MAX_REACTION_WORDS:
+                break
+        settings = [clause.setting for clause in clauses if clause.setting]
+        if any(trigger.kind == "expired" for trigger in named):
+            settings.insert(0, "failure-timeout")
+        brief = self.format_sentence(clauses[:2], brief=True)
+        return Reaction(self._capitalize(first), decider, tuple(settings), tuple(triggers), brief)
+
+    def format_sentence(self, clauses: Sequence[Clause], *, brief: bool = False) -> str:
+        """Join clauses, or their brief wordings, into a sentence, which is empty if there are none."""
+        if brief:
+            clauses = [Clause(clause.brief) for clause in clauses if clause.brief]
+        if not clauses:
+            return ""
+        return self._capitalize(self._join(clauses)) + translate("sentence.end", self.lang)
+
+    def _tell_outcome(self, episode: Episode, outcome: Outcome, clauses: Sequence[Clause]) -> Reaction:
+        when = format_time(self.world, outcome.time)
+        triggers = episode.find_triggers(outcome)
+        lost = {node for trigger in triggers if trigger.kind.startswith(NODE_LOSSES) for node in trigger.nodes}
+        # A move away from a healthy node must not read as a failover from the lost one.
+        key = "moved.from" if outcome.origin and lost and outcome.origin not in lost else outcome.kind
+        fields = {"resource": outcome.resource, "node": outcome.node, "origin": outcome.origin, "when": when}
+        about = (outcome.resource, outcome.node, outcome.origin)
+        return self.tell(self._say(f"event.{key}", **fields), triggers, clauses, about)
+
+    def _word(self, key: str, setting: str = "", **fields: object) -> Clause:
+        """Return the clause with the messages ``reaction.<key>`` and, if it exists, ``brief.<key>``."""
+        brief_key = f"brief.{key.removeprefix('past_')}"  # One wording serves both tenses.
+        brief = translate(brief_key, self.lang, **fields) if has_message(brief_key) else ""
+        return Clause(self._say(key, **fields), setting, brief=brief)
+
+    def _say(self, key: str, **fields: object) -> str:
+        return translate(f"reaction.{key}", self.lang, **fields)
+
+    def _join(self, clauses: Sequence[Clause]) -> str:
+        texts = (_ORIGINAL_WORDING.sub("", clause.text) for clause in clauses)
+        return translate("why.separator", self.lang).join(texts)
+
+    def _capitalize(self, text: str) -> str:
+        """Capitalize the first word, unless it is the name of a node, resource, or option."""
+        word = text.partition(" ")[0].rstrip(",")
+        cib = get_current_cib(self.world)
+        is_name = word in self.world.machines or (cib is not None and cib.by_id(word) is not None)
+        if is_name or not word.isalpha() or self.lang == "ja":
+            return text
+        return text[0].upper() + text[1:]
+
+    def _describe_cause(self, cause: Cause, *, is_past: bool = False) -> Clause:
+        """Describe a cause, together with the dependency through which it applies.
+
+        With `is_past`, what may have changed without a change of the configuration is put in the past tense.
+        """
+        text = cause.describe(self.lang)
+        # The totals matter if the other node has a score too.
+        can_omit_totals = cause.fields.get("rival") == "0"
+        key = f"reaction.cause.{cause.key}" if can_omit_totals else f"reaction.past.{cause.key}"
+        if (can_omit_totals or is_past) and has_message(key):
+            text = translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
+        texts = describe_links([cause], self.lang)[:1]
+        if not (is_past and cause.links and cause.key in _TIES):  # How a tie placed the other resource is a detail.
+            texts.append(text)
+        setting = cause.settings[0] if cause.settings else ""
+        elements = (*cause.elements, *(link.id for link in cause.links))
+        separator = translate("why.separator", self.lang)
+        # The diagram shows groups, so the brief wording names only a dependency by a constraint.
+        briefs = [link.describe(self.lang) for link in cause.links[:1] if link.id and not link.id.startswith("#")]
+        briefs.append(cause.describe(self.lang, brief=True))
+        if is_past:  # Any other reason for a past decision is evident from its trigger.
+            briefs = briefs[-1:] if cause.key == "preferred" else []
+        return Clause(separator.join(texts), setting, elements, separator.join(briefs))
