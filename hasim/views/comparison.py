@@ -5,6 +5,8 @@ from __future__ import annotations
 from typing import Any, Final
 
 from hasim.core.cib.score import format_score
+from hasim.explain.explanation import MAX_SUMMARY_WORDS
+from hasim.explain.summary import count_words
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
@@ -25,7 +27,6 @@ from hasim.views.differences import (
 )
 from hasim.views.timeline_series import choose_resource, format_action
 
-MAX_EXPLANATION_WORDS: Final = 50
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
 """The least share of a difference in downtime that a phase needs to explain it."""
@@ -178,12 +179,10 @@ class ComparisonWriter:
         return self._say(f"outcome.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
 
     def explain(self) -> list[str]:
-        """Return the fullest explanation that is short enough. English decides, so that all languages say the same."""
-        versions = english = self._list_versions()
-        if self._lang != "en":
-            english = ComparisonWriter(self._builder, "en", is_on_board=self._is_on_board)._list_versions()
-        for version, sentences in zip(versions, english, strict=True):
-            if len(" ".join(sentences).split()) <= MAX_EXPLANATION_WORDS:
+        """Return the fullest explanation that is short enough."""
+        versions = self._list_versions()
+        for version in versions:
+            if count_words(join_sentences(version, self._lang), self._lang) <= MAX_SUMMARY_WORDS:
                 return version
         return versions[-1]
 
