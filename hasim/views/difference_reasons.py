@@ -9,9 +9,10 @@ from typing import Any, Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
+from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.forecast import PLANS
-from hasim.explain.live.history import format_time
+from hasim.explain.live.history import format_time, to_epoch
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
@@ -24,6 +25,7 @@ from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.differences import find_longest_interval
@@ -90,8 +92,9 @@ def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
 def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> tuple[str, Reason]:
     """Say what a session did where it first differs from the other, and why. `resource` is the subject by default."""
     session = branch.session
-    if branch.decision is None:
-        return _explain_omission(branch, other.decision.event if other.decision else None, resource, lang)
+    counterpart = other.decision.event if other.decision else None
+    if branch.decision is None or _is_unrelated(branch.decision.event, counterpart):
+        return _explain_omission(branch, counterpart, resource, lang)
     event, episode = branch.decision.event, branch.decision.episode
     if isinstance(event, Outcome):
         explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
@@ -107,6 +110,13 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
     return translate("what_if.decision.failed", lang, resource=name, node=event.node, count=attempts), Reason()
 
 
+def _is_unrelated(event: object, counterpart: object) -> bool:
+    """Return whether one session fenced a node where the other stopped a resource on a different one."""
+    if isinstance(event, Fencing) and isinstance(counterpart, Outcome):
+        return counterpart.kind == "stopped" and counterpart.node != event.node
+    return False
+
+
 def _explain_omission(
     branch: Branch, omitted: Outcome | Fencing | OperationRecord | None, resource: str, lang: str
 ) -> tuple[str, Reason]:
@@ -118,9 +128,9 @@ def _explain_omission(
         resource = omitted.resource.partition(":")[0]
     elif omitted and all(each.node != omitted.node for each in timeline.fencings):
         return translate("what_if.decision.not_fenced", lang, node=omitted.node), Reason()
-    if isinstance(omitted, Outcome) and omitted.kind == "stopped" and omitted.node in list_inquorate(timeline):
+    if isinstance(omitted, Outcome) and omitted.kind == "stopped":
         text = translate("what_if.decision.not_stopped", lang, resource=resource, node=omitted.node)
-        return text, Reason(_describe_policy(past, lang))
+        return text, Reason(_describe_policy(past, lang) if omitted.node in list_inquorate(timeline) else "")
     if isinstance(omitted, Outcome) and omitted.kind == "promoted":
         return translate("what_if.decision.not_promoted", lang, resource=resource, node=omitted.node), Reason()
     nodes = past.running().get(resource, [])
@@ -185,14 +195,19 @@ def describe_setting(
 def _explain_place(session: Replay, resource: str, lang: str, *, is_sticky: bool) -> str:
     """Say why a resource moves despite the change, or else what keeps it on its node."""
     episodes = session.replay.timeline().episodes
-    moves = [(episode, each) for episode in episodes for each in episode.outcomes if each.kind == "moved"]
-    for episode, move in reversed(moves):
-        # After a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
-        if move.resource == resource and (is_sticky or episode is episodes[-1]):
-            reason = ReactionExplainer(episodes, session.world, lang).explain_outcome(episode, move).decider
-            return join_sentences(
-                [translate("what_if.why.moves", lang, resource=resource, node=move.node), reason], lang
-            )
+    own = [each for episode in episodes for each in episode.outcomes if each.resource == resource]
+    placements = [each for each in own if each.kind != "restarted"]
+    if placements and placements[-1].kind == "moved":
+        # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
+        move, world = placements[-1], session.world
+        decided_at, zone = to_epoch(world, move.decision.time), get_timezone(world.timezone)
+        for cause in explain_resource(move.decision.cib, decided_at, resource, lang=lang, zone=zone).causes[:1]:
+            if cause.key == "preferred" and move.origin in cause.nodes:
+                return translate(
+                    "what_if.why.scores", lang, resource=resource, node=move.node, cause=cause.describe(lang)
+                )
+    if is_sticky:
+        return translate("what_if.why.stickiness", lang)
     return explain_state(session, resource, lang).full
 
 

@@ -14,6 +14,16 @@ from tests.support.stories import SETTINGS, agree, make_story, measure, play
 
 pytestmark = pytest.mark.slow
 
+CHANGES: list[dict[str, Any]] = [
+    *SETTINGS,
+    {"fencing": True},
+    {"no_quorum_policy": "ignore"},
+    {"no_quorum_policy": "freeze"},
+    {"node_count": 2},
+    {"stickiness": 1_000_000},
+    {"command": "crm configure op_defaults on-fail=stop"},
+    {"fencing": True, "migration_threshold": 1, "failure_timeout": 60},
+]
 PROXY = """property stonith-enabled=false
 primitive addr IPaddr2 params ip=192.0.2.10 cidr_netmask=24 op monitor interval=10s
 primitive proxy ocf:heartbeat:nginx op monitor interval=60s
@@ -36,10 +46,9 @@ def format_downtime(session: Session, resource: str) -> str:
 
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", generate_seeds(45))
-def test_text_agrees_with_placement_and_downtime(seed: int) -> None:
-    settings = [*SETTINGS, {"fencing": True}, {"no_quorum_policy": "ignore"}]
+def test_text_is_short_and_agrees_with_placement_and_downtime(seed: int) -> None:
     cluster, _ = play(make_story(seed))
-    comparison = cluster.what_if(**settings[seed % len(settings)])
+    comparison = cluster.what_if(**CHANGES[seed % len(CHANGES)])
     text, sessions = comparison.explanation, (comparison.original, comparison.alternative)
     before, after = map(measure, sessions)
     differing = {name for name in before if not agree({name: before[name]}, after)}
@@ -48,11 +57,10 @@ def test_text_agrees_with_placement_and_downtime(seed: int) -> None:
         assert [each.node for each in sessions[0].replay.timeline().fencings] == [
             each.node for each in sessions[1].replay.timeline().fencings
         ]
-    for name in differing:
-        assert re.search(rf"\b{name}\b", text), (name, text)
-    for name, new, old in re.findall(r"(\w+) is down for ([\d.]+ \w+) instead of ([\d.]+ \w+)", text):
-        if not (old.endswith(" s") and float(old[:-2]) >= 300):  # Seconds replace a unit that hides the difference.
-            assert [old, new] == [format_downtime(session, name) for session in sessions]
+    words = text.split()
+    assert 0 < len(words) <= 50, text
+    runs = [tuple(words[start : start + 8]) for start in range(len(words) - 7)]
+    assert len(runs) == len(set(runs)), text
     for session, outcome, seconds in zip(sessions, comparison.outcomes, comparison.summary()["downtime"], strict=True):
         assert seconds == pytest.approx(session.downtime(comparison.resource)["seconds"].sum())
         assert not seconds or f"down for {format_downtime(session, comparison.resource)}" in outcome
@@ -64,12 +72,10 @@ def test_subject_is_resource_that_differs_and_not_last_one_affected() -> None:
     cluster.kill("web")
     cluster.power("n1", on=False)
     comparison = cluster.what_if(monitor_interval=60)
-    new, old = format_downtime(comparison.alternative, "web"), format_downtime(cluster, "web")
-    assert comparison.explanation.startswith(f"web is down for {new} instead of {old}. Detecting failures takes")
-    assert "also differs" not in comparison.explanation
+    assert comparison.explanation.startswith("Detecting failures takes")
     assert comparison.primitive == "web"
     assert "highest fail count was 2 (web)" in cluster.what_if(migration_threshold=5).explanation
-    assert "The wait for fencing adds 1 s instead of 0 s" in cluster.what_if(fencing=True).explanation
+    assert "With the change, n1 is fenced" in cluster.what_if(fencing=True).explanation
 
 
 def test_failback_is_credited_to_expiry_and_not_to_kill() -> None:
@@ -106,8 +112,8 @@ def test_split_brain_does_not_read_as_better_in_either_direction() -> None:
     comparison = cluster.what_if(no_quorum_policy="ignore")
     assert comparison.summary()["duplicated"].tolist() == pytest.approx([0, 100], abs=2)
     for each in (comparison, comparison.alternative.what_if(no_quorum_policy="stop")):
-        assert "(split brain)" in each.explanation.partition(". ")[0]
-        assert "more dangerous than other downtime" in each.explanation
+        assert "(split brain)" in " ".join(each.outcomes)
+        assert "can corrupt data" in each.explanation
         assert "no downtime" not in str(each)
 
 
@@ -129,19 +135,19 @@ primitive job Dummy
 """
     session = Session.from_config(configuration, nodes=["ash", "elm"])
     session.kill("db", "ash")
-    text = session.what_if(migration_threshold=1).explanation
-    assert text.startswith("db ends up promoted on elm instead of promoted on elm and unpromoted on ash.")
+    assert "promoted on elm and unpromoted on ash" in session.what_if(migration_threshold=1).outcomes[0]
     assert session.what_if(command="pcs resource delete job").outcomes[1] == "job is not configured"
 
 
 def split_sides(explanation: str) -> list[str]:
     """Return the lead of an explanation, and what it says about the original and the alternative."""
-    lead, alternative, original = re.split("With(?:out)? the change: ", explanation)
-    return [lead, original, alternative]
+    lead, *parts = re.split("(Originally|With the change), ", explanation)
+    sides = dict(zip(parts[::2], parts[1::2], strict=True))
+    return [lead, sides.get("Originally", ""), sides["With the change"]]
 
 
 @pytest.mark.parametrize("is_followed_by_unrelated_action", [False, True])
-def test_first_differing_decision_has_both_reasons(is_followed_by_unrelated_action: bool) -> None:
+def test_first_differing_decision_has_its_reason(is_followed_by_unrelated_action: bool) -> None:
     cluster = create_cluster(migration_threshold=2)
     cluster.kill("web")
     cluster.kill("web")
@@ -150,27 +156,35 @@ def test_first_differing_decision_has_both_reasons(is_followed_by_unrelated_acti
     lead, original, alternative = split_sides(cluster.what_if(migration_threshold=3).explanation)
     assert "after web was killed on n1" in lead
     assert "moves to n2" in original
-    assert "fail count 2, migration-threshold 2" in original
     assert "restarts on n1" in alternative
     assert "fail count (2) was below migration-threshold (3)" in alternative
 
 
-def test_obstacle_at_end_follows_first_decision() -> None:
-    cluster = Cluster(["n1", "n2"], migration_threshold=1)
-    cluster.add_resource("web")
-    cluster.kill("web")
-    cluster.kill("web")
-    _, original, alternative = split_sides(cluster.what_if(migration_threshold=3).explanation)
-    assert re.search("moves to n2.*In the end.*migration threshold on n1 and n2", original)
-    assert "fail count (1) was below migration-threshold (3)" in alternative
+@pytest.mark.parametrize(
+    ("change", "reason"), [({"node_count": 5}, "1 of 3"), ({"no_quorum_policy": "ignore"}, "=ignore")]
+)
+def test_quorum_and_not_fencing_explains_why_resource_keeps_running(change: dict[str, Any], reason: str) -> None:
+    cluster = create_cluster(fencing=True, preferred_node="n1")
+    cluster.power("n3", on=False)
+    cluster.power("n2", on=False)
+    assert reason in cluster.what_if(**change).explanation
+
+
+def test_subject_is_resource_that_user_acted_on() -> None:
+    cluster = Cluster(["n1", "n2"], stickiness=0)
+    for name in ("a", "b", "c"):
+        cluster.add_resource(name)
+    cluster.kill("a")
+    cluster.standby("n2")
+    cluster.online("n2")
+    assert cluster.what_if(preferred_node="n2").resource == "a"
 
 
 def test_placement_before_first_action_is_first_difference() -> None:
     cluster = create_cluster(preferred_node="n1")
     cluster.power("n1", on=False)
-    lead, original, alternative = split_sides(cluster.what_if(preferred_node="n3").explanation)
-    assert "from the start" in lead
-    assert "prefer n1" in original
+    _, original, alternative = split_sides(cluster.what_if(preferred_node="n3").explanation)
+    assert "starts out on n1" in original
     assert "prefer n3" in alternative
 
 
@@ -198,8 +212,7 @@ def test_delay_on_device_that_is_created_later_decides_fence_race(loser: str, wi
     session.partition(["node1"])
     comparison = session.what_if(command=f"crm resource param switch set pcmk_delay_base {winner}:15s")
     assert comparison.alternative.running()["httpd"] == [winner]
-    _, original, alternative = split_sides(comparison.explanation)
-    assert "no fencing delay" in original
+    _, _, alternative = split_sides(comparison.explanation)
     assert f"pcmk_delay_base made {loser} wait 15 s longer" in alternative
 
 
@@ -223,7 +236,7 @@ def test_gain_from_ignoring_quorum_names_its_risk() -> None:
     cluster = create_cluster()
     cluster.power("n1", on=False)
     cluster.power("n2", on=False)
-    assert "n3 acted without quorum. That is a risk" in cluster.what_if(no_quorum_policy="ignore").explanation
+    assert "without quorum risks" in cluster.what_if(no_quorum_policy="ignore").explanation
     assert "risk" not in cluster.what_if(node_count=5).explanation
 
 
@@ -272,13 +285,6 @@ def test_detection_is_told_apart_from_waiting() -> None:
     old, new = (format_duration(each.downtime("httpd")["detection"].sum(), "en") for each in runs)
     assert translate("what_if.part.detection", "en", before=old, after=new) in comparison.explanation
     assert "wait" not in comparison.explanation
-
-
-def test_added_fence_device_is_mentioned() -> None:
-    cluster = Cluster(["n1", "n2"])
-    cluster.add_resource("web")
-    cluster.partition(["n1"])
-    assert "added a fence device, with a delay" in cluster.what_if(fencing=True).explanation
 
 
 def test_unchanged_result_reports_the_outage_that_clients_saw() -> None:

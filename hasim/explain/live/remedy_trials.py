@@ -1,7 +1,8 @@
 """Verification of explanations and remedies on copies of a simulated cluster.
 
 The scheduler only proposes remedies. One is offered if its commands succeed, the problem is gone once the cluster has
-settled, and nothing that worked has stopped. A remedy with a manual step has commands only up to that step.
+settled, and nothing that worked has stopped. A remedy with a manual step has commands only up to that step. An
+installation only has to remove the error about the missing software.
 """
 
 from __future__ import annotations
@@ -364,6 +365,8 @@ class Verifier:
             records = [*self._records, *trial.world.records]
             verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups - 1)
             follow_ups = verifier.verify(after).remedies
+            if not follow_ups and tried.changes[0].key == "install.package":
+                return [tried]  # The package is needed, even if its server still has to be set up.
             if not follow_ups:
                 continue
             follow_up = follow_ups[0]

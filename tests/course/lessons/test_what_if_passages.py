@@ -107,7 +107,8 @@ def test_db_needs_more_stickiness_than_mail(tools: str) -> None:
 @EACH_EDITION
 def test_fencing_recovers_blocked_resource(tools: str) -> None:
     comparison = compare(replay_to_passage("06-failure-handling", tools), fencing=True)
-    assert comparison.explanation.startswith("slow ends up on node2 instead of blocked on node1.")
+    assert comparison.outcomes[0].startswith("slow is blocked on node1")
+    assert comparison.outcomes[1].startswith("slow runs on node2")
     assert not comparison.alternative.world.machines["node1"].on
     assert not comparison.notes
 

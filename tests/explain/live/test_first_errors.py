@@ -33,7 +33,7 @@ def check_first_remedy(session: Session, resource: str, text: str) -> None:
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     ("os", "agent", "package"),
-    [("el9", "systemd:mariadb", "mariadb-server"), ("ubuntu", "systemd:nginx", "nginx"), ("el7", "mysql", "mariadb")],
+    [("el9", "systemd:mariadb", "mariadb-server"), ("ubuntu", "systemd:nginx", "nginx")],
 )
 def test_missing_package_is_installed(os: str, agent: str, package: str) -> None:
     session = Session("two-servers", os=os)
@@ -68,3 +68,9 @@ def test_attribute_gets_value_that_rule_needs(lifetime: str) -> None:
     if lifetime:
         type_lines(cluster, f"crm_attribute -l {lifetime} -N node1 -n fuel -v 1")
     check_first_remedy(cluster, "job", "fuel to 6 on node1")
+
+
+def test_package_is_offered_even_if_its_server_needs_more() -> None:
+    session = Session("two-servers", os="el7")
+    type_lines(session, NO_FENCING, "pcs resource create app mysql")
+    assert session.remedies("app")[0].pcs[0] == "yum install -y mariadb-server"

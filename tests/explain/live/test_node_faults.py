@@ -373,7 +373,7 @@ def test_fence_device_is_suggested_only_to_a_partition_that_may_fence(policy: st
     session.wait(60)
     findings = [str(finding) for finding in session.diagnose() if "UNCLEAN" in finding.cause]
     assert findings
-    assert any("configure a fence device" in text for text in findings) == is_offered
+    assert any("as a fence device" in text for text in findings) == is_offered
 
 
 def test_disabled_device_that_covers_the_lost_node_is_the_first_remedy() -> None:

@@ -49,8 +49,8 @@ def test_threshold_of_one_turns_three_kills_into_stopped_website() -> None:
     saved = session.dumps()
     comparison = session.what_if(migration_threshold=1)
     assert comparison.summary()[["state", "outages"]].to_numpy().tolist() == [["running", 3], ["stopped", 2]]
-    assert comparison.explanation.startswith("httpd ends up stopped instead of on node2.")
-    assert "migration threshold on node1 and node2" in comparison.explanation
+    assert comparison.outcomes[1].startswith("httpd is stopped")
+    assert "migration threshold on node1" in comparison.explanation
     assert comparison.commands == ("crm configure rsc_defaults migration-threshold=1",)
     assert comparison.notes == ("“kill httpd” no. 3 was not possible: httpd is not running.",)
     assert comparison.summary()["skipped"].tolist() == [0, 1]
@@ -155,7 +155,7 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     assert session.what_if(node_count=3).explanation.startswith("no-quorum-policy=ignore defeats the added node,")
     with_quorum = session.what_if(node_count=3, no_quorum_policy="stop")
     assert with_quorum.alternative.running()["httpd"] == ["node2"]
-    assert "still overlap" in with_quorum.explanation
+    assert "duplicated for" in with_quorum.outcomes[1]
     fenced = session.what_if(fencing=True)
     assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
     assert "pcmk_delay_base" in fenced.explanation
@@ -363,7 +363,7 @@ def test_week_between_kills_lets_failures_expire() -> None:
     board.kill("httpd")
     board.view.run_menu_item("overflow", "wait:604800")
     board.kill("httpd")
-    assert "ends up on node1 instead of on node2" in board.session.what_if(failure_timeout=600).explanation
+    assert "With the change, httpd restarts on node1" in board.session.what_if(failure_timeout=600).explanation
     assert board.session.time > 604_800
     assert board.session.what_if(failure_timeout=600).summary()["nodes"].tolist() == [("node2",), ("node1",)]
 
