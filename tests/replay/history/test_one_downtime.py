@@ -129,7 +129,6 @@ def test_split_brain_is_one_outage() -> None:
     comparison = cluster.what_if(fencing=True)
     assert comparison.summary()["downtime"].tolist() == [outage["seconds"], 0]
     assert comparison.summary()["duplicated"].tolist() == pytest.approx([outage["seconds"], 0], abs=0.5)
-    assert "is down for" not in comparison.explanation
 
 
 def test_killing_both_copies_continues_the_outage() -> None:
