@@ -144,8 +144,7 @@ class EvidenceFinder:
         lines: dict[str, None] = {}
         for cause in causes:
             resource = cause.fields.get("resource", "")
-            options = (setting.name for setting in cause.settings)
-            for id_ in (*options, *cause.elements, *(link.id for link in cause.links)):
+            for id_ in (*cause.settings, *cause.elements, *(link.id for link in cause.links)):
                 for line in self._find_by_id(id_, resource, cause.nodes, lang):
                     lines.setdefault(line)
         return tuple(lines)

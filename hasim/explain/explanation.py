@@ -13,6 +13,7 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.statement import (
     ACTUAL_STATE,
     AGENT_ERROR,
+    GROUP_STATE,
     HIDDEN_CAUSE,
     MISTAKE,
     NOTE,
@@ -28,6 +29,8 @@ from hasim.i18n.display import display_text, truncate
 from hasim.replay.history.effects import Effect
 
 MAX_SUMMARY_WORDS = 50
+MAX_REACTION_WORDS = 45
+"""This leaves room for the state of a group."""
 MAX_CAUSES = 3
 MAX_CAUSE_WORDS = 34
 """The room for causes in the sentence about a situation."""
@@ -222,19 +225,24 @@ class Explanation:
     @property
     def headline(self) -> list[Statement]:
         """The statements of `cause`."""
-        statements = select_statements(self, SYMPTOM, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE, SITUATION)
+        statements = select_statements(self, SYMPTOM, GROUP_STATE, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
         # In these situations, the mistake is all that there is to say.
         is_told = bool(self.mistake) and self.situation in ("config-error", "hazard", "unpromoted.unknown")
         if self.reaction:
             text = join_sentences([self.reaction.event, self.reaction.decider], self.lang)
+            faults = [self.hidden_cause, self.agent_error, self.mistake]
+            if any(faults) and count_words(" ".join([*faults, text]), self.lang) > MAX_REACTION_WORDS:
+                # The fault is the reason, so only its consequence follows: what is still wrong, or else the event.
+                is_wrong = self.is_problem or self.actual_state
+                text = self.reaction.decider if is_wrong and self.reaction.decider else self.reaction.event
             statements.append(Statement(SITUATION, "reaction.text", {"text": text}))
             is_told = self.situation == "running" or bool(self.primitive and self.reaction.decider)
         if not is_told:
             statements.append(self._state_situation())
         if not (is_told and self.situation == "running"):
             statements += select_statements(self, ACTUAL_STATE)
-        if self.situation.startswith("running") and not self.mistake:
-            # A running resource gets its first warning here, unless a mistake has been named.
+        if self.situation.startswith("running") and not (self.mistake or self.reaction):
+            # Without a mistake or an event to tell, a warning is the likeliest reason for the question.
             statements += select_statements(self, WARNING)[:1]
         return statements
 
@@ -252,16 +260,15 @@ class Explanation:
         """Describe the root of the problem, and those of its consequences for which there is room."""
         texts: list[str] = []
         room = MAX_SUMMARY_WORDS
+        has_reason = False
         for statement in self.headline:
             text = statement.describe(self.lang)
-            # A symptom only introduces the reason.
-            if statement.role is SYMPTOM:
-                texts.append(text)
-                continue
             words = count_words(text, self.lang)
-            if words <= room or room == MAX_SUMMARY_WORDS:
+            if words <= room or not has_reason:
                 texts.append(text)
                 room -= words
+            if statement.role not in (SYMPTOM, GROUP_STATE):
+                has_reason = True
         return texts
 
     @property

@@ -7,7 +7,7 @@ import pytest
 from hasim import Session
 from hasim.course.lessons import checkpoints
 from hasim.explain.summary import MAX_LEAD_WIDTH, split_lead
-from hasim.i18n import LANGUAGES, split_sentences
+from hasim.i18n import LANGUAGES
 from hasim.i18n.display import measure_width
 from hasim.lab.panels.explanation import render_answer
 
@@ -32,18 +32,20 @@ from hasim.lab.panels.explanation import render_answer
         ),
         (
             "crm -w configure property maintenance-mode=true; pkill -9 httpd",
-            "httpd is down and is not restarted. The cluster is in maintenance mode (maintenance-mode=true).",
+            (
+                "httpd is down on node1 and is not restarted because it is unmanaged: the cluster is in maintenance"
+                " mode (maintenance-mode=true)."
+            ),
         ),
     ],
 )
-def test_panel_starts_with_two_short_sentences_and_folds_the_rest(line: str, expected: str) -> None:
+def test_panel_starts_with_the_summary_and_folds_the_rest(line: str, expected: str) -> None:
     session = Session("tutorial")
     session.run("node1", line)
     session.settle()
     shown, _, folded = render_answer(session, "httpd", "en").partition("<details")
     assert shown.endswith(f'"hasim-cause">{expected}</p>')
     assert session.why("httpd").evidence[0] in folded
-    assert len(split_sentences(expected)) == 2
     for lang in LANGUAGES:
         assert measure_width(session.why("httpd", lang=lang).summary) <= 1.25 * MAX_LEAD_WIDTH
 

@@ -103,10 +103,12 @@ class DeciderFinder(ReactionWriter):
         named = {node for trigger in triggers[-1:] for node in trigger.nodes}
         causes = [cause for cause in present.causes if cause.depth is not CauseDepth.DETAIL]
         causes = [each for each in causes if each.key not in _ABSENCES or not named.issuperset(each.nodes)] or causes
+        causes.sort(key=lambda cause: cause.key in categories.OFFLINE)  # What rules out a live node is less evident.
         clauses = [self._describe_cause(cause) for cause in causes[:1]]
         # A lack of quorum stops a resource whatever else is wrong.
         if causes[1:] and causes[0].key not in categories.LACKS_QUORUM:
-            clauses.append(Clause(causes[1].describe(self.lang, brief=True)))
+            second = self._describe_cause(causes[1])
+            clauses.append(second._replace(text=causes[1].describe(self.lang, brief=True)))
         return clauses
 
     def _unpack(self, transition: records.TransitionRecord) -> WorkingSet:
@@ -186,7 +188,7 @@ class DeciderFinder(ReactionWriter):
         if not choice and then.cause_keys & _NODE_STATES:
             return [self._word("only_node", node=outcome.node)]
         if cause and not cause.links and outcome.origin in cause.nodes and self._lacked_stickiness(outcome):
-            choice.append(self._word("no_stickiness", "resource-stickiness", node=outcome.origin))
+            choice.append(self._word("no_stickiness", "resource-stickiness"))
         return choice
 
     def _describe_former_obstacle(self, episode: Episode, outcome: Outcome) -> Clause | None:

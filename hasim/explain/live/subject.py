@@ -32,7 +32,7 @@ from hasim.explain.explanation import Explanation, add_statements, note_omitted
 from hasim.explain.live import history
 from hasim.explain.remedies import Remedy
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
-from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, NOTE, SITUATION, WARNING, Statement
+from hasim.explain.statement import ACTUAL_STATE, GROUP_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
@@ -58,8 +58,8 @@ def _state_group(context: Context, name: str) -> Statement | None:
         return None
     places = [context.facts.running.get(leaf.configured_id) for leaf in group.leaves()]
     if all(places):
-        return Statement(SITUATION, "situation.group.running", {"group": name})
-    return Statement(SITUATION, "situation.group.partial" if any(places) else "situation.group.down", {"group": name})
+        return Statement(GROUP_STATE, "situation.group.running", {"group": name})
+    return Statement(GROUP_STATE, "situation.group.partial" if any(places) else "situation.group.down", {"group": name})
 
 
 def explain_in_context(context: Context, name: str) -> Explanation:

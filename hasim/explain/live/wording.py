@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from hasim.explain import categories
 from hasim.explain.cause import Cause, format_names
-from hasim.explain.explanation import MAX_SUMMARY_WORDS, Reaction, describe_links
+from hasim.explain.explanation import MAX_REACTION_WORDS, Reaction, describe_links
 from hasim.explain.live.history import format_time
 from hasim.explain.live.triggers import join_triggers, merge_triggers, select_triggers
 from hasim.explain.summary import count_words
@@ -19,8 +19,6 @@ from hasim.replay.history.episodes import NODE_LOSSES, Episode, Outcome
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.world import World
 
-MAX_REACTION_WORDS: Final = MAX_SUMMARY_WORDS - 5
-"""This leaves room for the state of a group."""
 _TIES: Final = categories.EQUAL_SCORES | {"allowed"}
 _ORIGINAL_WORDING: Final = re.compile(r" ?[\[［][a-z][^]］]*[]］]")
 """Pacemaker's own words for a reason, which only the details need."""

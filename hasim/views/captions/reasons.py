@@ -8,6 +8,7 @@ from typing import Final
 from hasim.explain import categories
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.live.subject import explain_subject
+from hasim.i18n import translate
 from hasim.views.captions.claims import START_KEYS, Claim
 from hasim.views.captions.narrative import Narrative
 
@@ -45,13 +46,19 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
         return ""  # The claim is the obstacle, and `find_reason` adds the votes.
     if present.is_problem and present.cause_keys - _EVIDENT_CAUSES:
         clauses = explainer.list_obstacles(present, [each for past in narrative.episodes for each in past.triggers])
+        if "failure.threshold" in keys:  # The headline already says why it has left its node.
+            clauses = [clause for clause in clauses if clause.setting != "migration-threshold"] or clauses
     elif present.situation == "running" and claim.key == "move_requested":
         clauses = explainer.list_reasons_to_stay(present, claim.nodes[0])
-    return explainer.format_sentence(clauses, brief=True)
+    return explainer.format_sentence(clauses[:1], brief=True)
 
 
 def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:
     """Return a short sentence on what decided the first of the claims for which one exists, or ""."""
+    banned = {node for resource in narrative.last.resources for node in resource.banned}
+    for claim in claims:
+        if claim.key == "ban" and claim.nodes[0] in banned:
+            return translate("caption.ban_remains", lang, node=claim.nodes[0])
     if any(claim.key in REASON_KEYS for claim in claims):
         return ""
     explainer = ReactionExplainer(narrative.episodes, narrative.steps[-1].world, lang)

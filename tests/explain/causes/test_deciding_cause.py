@@ -24,10 +24,10 @@ def test_why_explains_move_that_ties_with_stickiness() -> None:
     session = Session("tutorial")
     session.move("web", "node2")
     assert (
-        "httpd runs on node1: stickiness keeps vip on its current node (total score INFINITY, compared with INFINITY "
-        "on node2); the constraint cli-prefer-web, left by a move or ban command, favors node2, but a tie does not "
-        "move a running resource; httpd must run with vip."
-    ) in str(session.why("httpd"))
+        "vip stayed on node1 after a move of web to node2 was requested. Stickiness keeps vip on its current node "
+        "(total score INFINITY, compared with INFINITY on node2); the constraint cli-prefer-web, left by a move or ban "
+        "command, only achieves a tie."
+    ) == session.why("vip").summary
 
 
 def test_why_follows_colocation_and_group_and_covers_every_node() -> None:
@@ -37,16 +37,14 @@ def test_why_follows_colocation_and_group_and_covers_every_node() -> None:
     explanation = session.why("d")
     assert explanation.cause.startswith("d runs on n1: the constraint home makes a prefer n1")
     assert "d must run with" in explanation.cause
-    text = str(explanation)
-    assert "the constraint second favors n2, but not strongly enough" in text
-    assert "the constraint never bans b from n3" in text
-    assert "n4 is in standby" in text
+    assert {node for cause in explanation.causes for node in cause.nodes} == {"n2", "n3", "n4"}
+    assert "location never b -inf: n3" in explanation.evidence
 
 
-def test_stopped_resource_has_reason_for_every_node() -> None:
+def test_stopped_resource_has_evidence_for_every_node() -> None:
     bans = "".join(f"location a-very-long-name-of-ban-{n} a -inf: n{n}\n" for n in range(1, 5))
     explanation = build_session(CHAIN + bans).why("d")
-    assert all(f"ban-{n} bans a from n{n}" in str(explanation) for n in range(1, 5))
+    assert all(f"ban-{n} a -inf: n{n}" in str(explanation) for n in range(1, 5))
 
 
 def test_term_that_both_nodes_share_is_not_decisive() -> None:

@@ -185,6 +185,6 @@ def test_undetected_failure_is_not_explained_by_scores(operation: str, expected:
         "group both a b meta resource-stickiness=3000"
     )
     session.run("node1", "kill -9 $(cat /run/resource-agents/b.pid)")
-    assert session.why("both").cause == translate(
+    assert session.why("both").cause == "Group both is partly down. " + translate(
         "situation.undetected", "en", subject="b", nodes="node1", causes=expected
     )

@@ -44,7 +44,8 @@ def test_undetected_reboot_is_not_called_powered_off() -> None:
 def test_resource_on_a_dead_node_does_not_need_to_stop() -> None:
     off = [{"fault": "power-off", "node": node} for node in ("node2", "node3")]
     session = play("fenced 2.1", *off, {"wait": 12})
-    assert "The cluster still counts two as active on node3" in describe(session, "two")
+    assert "node3 is UNCLEAN" in describe(session, "two")
+    assert "needs to stop" not in describe(session, "two")
 
 
 @pytest.mark.slow
@@ -53,7 +54,7 @@ def test_ping_in_another_partition_is_not_called_stopped() -> None:
     session = play("tutorial 1.1", cut, SETTLE, down, SETTLE)
     assert session.running()["ping"] == ["node1", "node2"]
     assert "ping is not running" not in describe(session, "vip")
-    assert "has no value of default_ping_set" in describe(session, "vip")
+    assert "node1 cannot reach 192.168.0.1" in describe(session, "vip")
 
 
 @pytest.mark.slow
@@ -78,9 +79,9 @@ def test_disabled_fencing_is_not_blamed_if_the_partition_could_not_fence() -> No
 
 
 def test_node_without_an_instance_has_no_promotion_score_to_blame() -> None:
-    text = describe(play("fenced 2.1"), "two")
-    assert "no instance of state is assigned to node2" in text
-    assert "rules out" not in text
+    keys = play("fenced 2.1").why("two").cause_keys
+    assert "no-instance" in keys
+    assert "excluded" not in keys
 
 
 def test_clone_without_quorum_is_not_said_to_have_all_of_its_instances() -> None:

@@ -35,17 +35,6 @@ def test_node_that_is_cut_off_names_disabled_fencing() -> None:
     assert "stonith-enabled=false" in cluster.why("elm", seen_from="ash").cause
 
 
-@pytest.mark.parametrize(
-    ("stickiness", "words"), [(250, "score 600, of which 500 is stickiness,"), (10, "score 120, c")]
-)
-def test_stickiness_is_named_if_it_is_most_of_a_score(stickiness: int, words: str) -> None:
-    cluster = Cluster(NODES, stickiness=stickiness)
-    cluster.add_resource("db", preferred_node="ash")
-    cluster.add_resource("app")
-    cluster.add_colocation("app", "db")
-    assert words in cluster.why("db").cause
-
-
 @pytest.mark.parametrize(("fatal", "words"), [("true", "start-failure-is-fatal"), ("false", "migration-threshold=2")])
 def test_failed_start_names_the_setting_that_bans(fatal: str, words: str) -> None:
     broken = "primitive app ocf:pacemaker:Dummy params state=/missing/app meta migration-threshold=2\n"

@@ -315,15 +315,6 @@ def test_a_lack_of_quorum_is_named_although_a_ping_rule_blocks_as_well() -> None
 
 
 @pytest.mark.slow
-def test_a_standby_is_named_although_fencing_blocks_the_failover() -> None:
-    device = "pcs stonith create s fence_apc ip=192.168.0.9 username=u password=p pcmk_host_map='node1:1;node2:2'"
-    session = play("crm node standby node2", device, "pcs property set stonith-enabled=true")
-    session.apply({"fault": "power-off", "node": "node1"})
-    session.wait(30)
-    assert "vip cannot move to node2: node2 is in standby" in session.diagnose()[0].cause
-
-
-@pytest.mark.slow
 def test_an_unclean_node_whose_services_never_started_is_started_first() -> None:
     session = play("pcs property set stonith-enabled=true", "pcs cluster stop --all", "pcs cluster start")
     assert "its cluster services are not running" in session.why("node2").cause

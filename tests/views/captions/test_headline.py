@@ -46,7 +46,7 @@ def test_failure_before_power_loss_is_listed_first() -> None:
     animation = animate(session, *inputs, SETTLE)
     assert animation.summary == (
         "192.168.0.250 went down, and node1 lost power and could not be fenced. "
-        "vip and httpd cannot move unless node1 is fenced."
+        "vip and httpd cannot move unless node1 is fenced. No device can fence node1."
     )
     events = [event.text for frame in animation.frames for event in frame.events]
     failure = next(
