@@ -51,7 +51,7 @@ PROBLEMS = (
         "primitive d Dummy\nproperty cluster-name=c",
         "d",
         "no fence device is configured",
-        "configure a fence device",
+        "as a fence device",
     ),
     ProblemCase("unmanaged", DUMMY, "d", "is-managed=false", "manage d again", ("crm resource unmanage d",)),
     ProblemCase(

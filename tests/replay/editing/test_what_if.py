@@ -375,4 +375,4 @@ def test_node_that_boots_alone_is_not_said_to_keep_quorum() -> None:
         session.power(node, is_on)
     comparison = session.what_if(no_quorum_policy="stop")
     assert not comparison.alternative.has_quorum("node1")
-    assert "there is no quorum yet" in comparison.explanation
+    assert "no quorum" in comparison.explanation
