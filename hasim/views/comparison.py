@@ -202,10 +202,8 @@ class ComparisonWriter:
         lead = reasons.locate_divergence(original, alternative, lang)
         old, old_reason = reasons.explain_branch(original, alternative, self.primitive, lang)
         new, new_reason = reasons.explain_branch(alternative, original, self.primitive, lang)
-        if old == new:  # Only the reason differs, as when a delay has decided a fence race.
-            other, explained = "", self._say("why.alternative", text=new)
-        else:
-            other, explained = self._say("why.original", text=old), self._say("why.alternative", text=new)
+        explained = self._say("why.alternative", text=new)
+        other = "" if old == new else self._say("why.original", text=old)  # A fence race may differ only in its reason.
         if not new_reason.full:
             other, explained = explained, other
         full, brief = new_reason if new_reason.full else old_reason
@@ -270,7 +268,7 @@ class ComparisonWriter:
         part = max(shares, key=lambda name: shares[name])
         if shares[part] < _MIN_PHASE_SHARE:
             return ""
-        old, new = self._format_durations(*parts[part])
+        old, new = (translate("duration.seconds", self._lang, number=format_seconds(each)) for each in parts[part])
         reason = ""
         if part == "detection":
             reason = reasons.describe_intervals(self._first, self._second, self._lang)
@@ -278,14 +276,6 @@ class ComparisonWriter:
             if not reason and (len(self._second.nodes) - len(self._first.nodes)) * added > 0:
                 reason = self._say("why.token")
         return join_sentences([self._say(f"part.{part}", before=old, after=new), reason], self._lang)
-
-    def _format_durations(self, *seconds: float) -> list[str]:
-        """Format durations for comparison, in seconds if they would otherwise look the same."""
-        texts = [format_duration(number, self._lang) for number in seconds]
-        if len(set(texts)) > 1:
-            return texts
-        # The unit is too large to show the difference.
-        return [translate("duration.seconds", self._lang, number=format_seconds(number)) for number in seconds]
 
     def _warn(self) -> str:
         """Keep a session from looking better because it ran a resource twice, or did without a safeguard."""

@@ -9,10 +9,8 @@ from typing import Any, Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
-from hasim.explain.causes.resource import explain_resource
 from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.forecast import PLANS
-from hasim.explain.live.history import format_time, to_epoch
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
@@ -25,7 +23,6 @@ from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.differences import find_longest_interval
@@ -55,8 +52,11 @@ def _explain_present(session: Replay, resource: str, lang: str) -> Explanation |
     return explanation
 
 
-def explain_state(session: Replay, resource: str, lang: str) -> Reason:
-    """Return what keeps a resource on its node, keeps it down, or lets it run twice."""
+def explain_state(session: Replay, resource: str, lang: str, *, is_past: bool = False) -> Reason:
+    """Return what keeps a resource on its node, keeps it down, or lets it run twice.
+
+    `is_past` asks what put it there instead.
+    """
     present = _explain_present(session, resource, lang)
     if present is None:
         return Reason()
@@ -64,7 +64,7 @@ def explain_state(session: Replay, resource: str, lang: str) -> Reason:
     explainer = ReactionExplainer(episodes, session.world, lang)
     if present.situation != "running":
         clauses = explainer.list_obstacles(present)
-    elif len(session.running().get(resource, ())) == 1:
+    elif not is_past and len(session.running().get(resource, ())) == 1:
         clauses = explainer.list_reasons_to_stay(present)
     else:
         return _get_reason(add_reaction(present, episodes, session.world).reaction)
@@ -179,7 +179,9 @@ def describe_setting(
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "stickiness" | "preferred_node" if resource not in alternative.cloned:
-            return _explain_place(session, resource, lang, is_sticky=change.name == "stickiness" and change.value > 0)
+            # The past decision counts, because stickiness now adds to a preference that it has lost to.
+            rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" and change.value else ""
+            return join_sentences([rule, explain_state(session, resource, lang, is_past=bool(rule)).full], lang)
         case "fencing" if not original.fencings and not alternative.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
@@ -190,25 +192,6 @@ def describe_setting(
         case "failure_timeout":
             return _describe_failure_timeout(builder, change, counts, resource, lang, is_on_board)
     return ""
-
-
-def _explain_place(session: Replay, resource: str, lang: str, *, is_sticky: bool) -> str:
-    """Say why a resource moves despite the change, or else what keeps it on its node."""
-    episodes = session.replay.timeline().episodes
-    own = [each for episode in episodes for each in episode.outcomes if each.resource == resource]
-    placements = [each for each in own if each.kind != "restarted"]
-    if placements and placements[-1].kind == "moved":
-        # After such a move, stickiness adds to the preference that it lost to, so the present scores would mislead.
-        move, world = placements[-1], session.world
-        decided_at, zone = to_epoch(world, move.decision.time), get_timezone(world.timezone)
-        for cause in explain_resource(move.decision.cib, decided_at, resource, lang=lang, zone=zone).causes[:1]:
-            if cause.key == "preferred" and move.origin in cause.nodes:
-                return translate(
-                    "what_if.why.scores", lang, resource=resource, node=move.node, cause=cause.describe(lang)
-                )
-    if is_sticky:
-        return translate("what_if.why.stickiness", lang)
-    return explain_state(session, resource, lang).full
 
 
 def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang: str) -> str:
@@ -231,18 +214,10 @@ def _describe_failure_timeout(
 ) -> str:
     """Say whether a failure has expired. `counts` are the alternative's fail counts that the change concerns."""
     session, seconds = builder.alternative, change.value
-    if not seconds:  # The change turns expiry off, which matters only if a failure expired in the original.
-        has_expired = any(row.cause == "expired" for row in builder.original.replay.timeline().fail_counts)
-        return "" if has_expired else translate("what_if.why.never_expired", lang)
-
-    expired = [row for row in counts if row.cause == "expired"]
-    if expired:
-        # Report the first expiry, preferably one of `resource` itself.
-        own = [row for row in expired if row.resource == resource]
-        first = (own or expired)[0]
-        when = format_time(session.world, round(first.time * 1000))
-        fields = {"resource": first.resource, "nodes": first.node, "seconds": seconds, "when": when}
-        return translate("what_if.why.expired", lang, **fields)
+    if not seconds:
+        return ""
+    if any(row.cause == "expired" for row in counts):
+        return translate("what_if.why.expired", lang, resource=resource, seconds=seconds)
 
     # Nothing has expired yet. If a failure still can, say how to wait for it.
     sentences = [translate("what_if.why.not_expired", lang, seconds=seconds)]

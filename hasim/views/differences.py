@@ -146,11 +146,6 @@ def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Di
     if is_elsewhere:
         differences.append(Difference(_ORDINARY, _MOVE_SECONDS, "placement"))
 
-    # Split brain is part of the downtime, so do not report the same seconds twice.
-    other_change = abs((after.downtime - after.duplicated) - (before.downtime - before.duplicated))
-    if other_change <= TOLERANCE_SECONDS and any(each.kind == "duplicated" for each in differences):
-        return sorted(differences, reverse=True)
-
     downtime_change = abs(after.downtime - before.downtime)
     if downtime_change > TOLERANCE_SECONDS:
         differences.append(Difference(duration_severity, downtime_change, "downtime"))

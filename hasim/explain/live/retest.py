@@ -244,20 +244,11 @@ def _suggest_repair(world: World, leaf: Primitive, failed: OperationResultRecord
         return Retest(advise("repair.order", reason.text), reason)
     if error and error.kind == "directory":
         return Retest(advise("repair.directory", text, f"mkdir -p {quote(text)}"), error)
-    if error and (key := _choose_manual_repair(error)):
-        return Retest(advise(key, text), error)
+    if error and error.kind == "status.200":
+        return Retest(advise("repair.testregex", text), error)
+    if error and (kind := error.kind.partition(".")[0]) in ("status", "subnet", "unit-timeout"):
+        return Retest(advise(f"repair.{kind}", text), error)
     return Retest(_suggest_clone(leaf), error)
-
-
-def _choose_manual_repair(error: Observation) -> str:
-    """Return the message key of the advice for an error that no command repairs, or "" if there is none."""
-    if error.kind == "status.200":
-        return "repair.testregex"
-    if error.kind.startswith("status."):
-        return "repair.status"
-    if error.kind in ("subnet", "unit-timeout"):
-        return f"repair.{error.kind}"
-    return ""
 
 
 def _suggest_clone(leaf: Primitive) -> tuple[RemedyChange, ...]:

@@ -456,14 +456,9 @@ def make_promotable(cib: Cib, resource: str, clone: str) -> RemedyChange:
         names = ("promotable", "notify")
         steps = [_build("option", "remedy.meta", _keep, {}, target=clone, name=name, value="true") for name in names]
         return _join_steps("option.promotable", steps, fields)
-    name, id_ = quote(resource), quote(cib_edits.find_free_id(cib, f"{resource}-clone"))
-    if infer_dialect(cib).has_master_role_names:
-        crm = f"crm configure ms {id_} {name} meta notify=true"
-        pcs = f"pcs resource master {id_} {name} notify=true"
-    else:
-        crm = f"crm configure clone {id_} {name} meta promotable=true notify=true"
-        pcs = f"pcs resource promotable {name} meta notify=true"
-    return RemedyChange("option.promotable", crm, crm, _keep, fields, pcs=pcs)
+    verb = "remedy.master" if infer_dialect(cib).has_master_role_names else "remedy.promotable"
+    id_ = cib_edits.find_free_id(cib, f"{resource}-clone")
+    return _build("option.promotable", verb, _keep, fields, target=resource, id=id_)
 
 
 def _keep(cib: Cib) -> Cib:
