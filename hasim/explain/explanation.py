@@ -238,9 +238,7 @@ class Explanation:
             statements.append(Statement(SITUATION, "reaction.text", {"text": text}))
             is_told = self.situation == "running" or bool(self.primitive and self.reaction.decider)
         if not is_told:
-            statements.append(self._state_situation())
-        if not (is_told and self.situation == "running"):
-            statements += select_statements(self, ACTUAL_STATE)
+            statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
         if self.situation.startswith("running") and not (self.mistake or self.reaction):
             # Without a mistake or an event to tell, a warning is the likeliest reason for the question.
             statements += select_statements(self, WARNING)[:1]
@@ -274,7 +272,7 @@ class Explanation:
     @property
     def details(self) -> list[str]:
         """The further faults, the warnings, and the notes."""
-        statements = [*self.headline, *select_statements(self, WARNING, NOTE)]
+        statements = [*self.headline, *select_statements(self, ACTUAL_STATE, WARNING, NOTE)]
         told = self._list_summary_texts()
         texts = dict.fromkeys(item.describe(self.lang) for item in statements)
         return [text for text in texts if text not in told]

@@ -228,11 +228,9 @@ class VerdictEvidence:
             "\\(is-managed=false": lambda: self._has_setting("is-managed", "false"),
             "constraint <name>(?:, left| bans| excludes)": lambda name: self._is_configured(f'id="{name}"'),
             "On <name>, <name> scores <number>": self._has_score,
-            "On <name>, <name> scored": lambda *_: self._was_started(asked),
             "adds to the score on <name>": lambda node: self._has_score(node, asked, "0"),
-            "<name> and <name> had the same score": lambda node, host: hosts(asked) == {host} != {node},
-            "it stays on <name>, where": lambda node: node in hosts(asked),
-            "promotion score on <name> is": lambda node: node in hosts(asked),
+            "The cluster chose <name> for": lambda node: self._was_started(asked) and node in hosts(asked),
+            "^<name> (?:stays|is promoted) on <name>:": lambda resource, node: node in hosts(resource),
             "the configuration of <name> replaced": lambda node: (
                 len({view.dc for view in self._list_views(self.before)}) > 1
             ),

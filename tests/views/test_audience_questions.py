@@ -71,7 +71,7 @@ def test_failed_fencing_is_shown_as_retried_and_as_holding_up_recovery() -> None
         session.wait(seconds)
         facts = serialize_view(build_cluster_view(session), "en")["facts"]["node1"]
         assert ("is retrying" in facts[-1]["text"]) == is_retry
-    for lang, words in (("en", "must be fenced"), ("ja", "復旧の前にフェンシングが必要")):
+    for lang, words in (("en", "must be fenced"), ("ja", "先にフェンシングが必要")):
         answer = session.why("vip", lang=lang).summary
         assert words in answer
         assert len(split_sentences(answer)) == 2

@@ -87,7 +87,7 @@ class DeciderFinder(ReactionWriter):
     """Returns deciders as clauses, the most decisive first."""
 
     def list_reasons_to_stay(self, present: Explanation, target: str = "") -> list[Clause]:
-        """Return what keeps a running resource on its node, or off the node `target`."""
+        """Return what keeps a resource on its node, or off the node `target`."""
         causes = [cause for cause in present.causes if cause.key not in _PAST_FAILURES]
         if target:
             causes = [cause for cause in causes if target in cause.nodes or not cause.nodes]
@@ -105,8 +105,8 @@ class DeciderFinder(ReactionWriter):
         causes = [each for each in causes if each.key not in _ABSENCES or not named.issuperset(each.nodes)] or causes
         causes.sort(key=lambda cause: cause.key in categories.OFFLINE)  # What rules out a live node is less evident.
         clauses = [self._describe_cause(cause) for cause in causes[:1]]
-        # A lack of quorum stops a resource whatever else is wrong.
-        if causes[1:] and causes[0].key not in categories.LACKS_QUORUM:
+        # A lack of quorum, or a cause on all nodes, stops a resource whatever else is wrong.
+        if causes[1:] and causes[0].nodes and causes[0].key not in categories.LACKS_QUORUM:
             second = self._describe_cause(causes[1])
             clauses.append(second._replace(text=causes[1].describe(self.lang, brief=True)))
         return clauses

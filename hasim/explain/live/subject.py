@@ -298,11 +298,7 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
         role = HIDDEN_CAUSE if lacks_node else ACTUAL_STATE
         result = add_statements(explanation, Statement(role, "actual_state.separate", {"cause": obstacles[0]}))
         result = replace(result, find_remedies=lambda: [*explanation.remedies, *fixes])
-    # Whatever the text has not described yet becomes a note.
-    relevant = list(obstacles)
-    if result.is_problem:
-        relevant += result.causes
-    return add_statements(result, *note_omitted(result, relevant), first=True)
+    return add_statements(result, *note_omitted(result, obstacles), first=True)
 
 
 def _blame_obstacles(explanation: Explanation, obstacles: Sequence[Cause], fixes: Sequence[Remedy]) -> Explanation:

@@ -38,7 +38,7 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     claim = subjects[0]
     records = [record for step in narrative.steps for record in step.records]
     try:
-        present = explain_subject(world, records, claim.resources[0], lang)
+        present = explain_subject(world, records, claim.resources[0], lang, claim.side or None)
     except KeyError:  # The cluster is down, or no longer has the resource.
         return ""
     clauses = []
@@ -48,8 +48,8 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
         clauses = explainer.list_obstacles(present, [each for past in narrative.episodes for each in past.triggers])
         if "failure.threshold" in keys:  # The headline already says why it has left its node.
             clauses = [clause for clause in clauses if clause.setting != "migration-threshold"] or clauses
-    elif present.situation == "running" and claim.key == "move_requested":
-        clauses = explainer.list_reasons_to_stay(present, claim.nodes[0])
+    if claim.key == "move_requested" and present.situation in ("running", "stopped"):
+        clauses = explainer.list_reasons_to_stay(present, claim.nodes[0]) or clauses
     return explainer.format_sentence(clauses[:1], brief=True)
 
 

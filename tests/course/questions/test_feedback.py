@@ -80,7 +80,7 @@ def play(story: str) -> tuple[Session, Session]:
         ("third-kill", "where httpd", "node1", "httpd reached its migration threshold on node1"),
         ("third-kill", "where httpd", "nowhere", "nothing keeps it off node2"),
         ("third-kill", "where httpd", "node1,node2", "not a clone"),
-        ("move", "where vip", "node2", "In a tie, it stays on node1"),
+        ("move", "where vip", "node2", "only ties with it"),
         ("split", "where vip", "node1", "node2 has no contact with node1"),
         ("banned-survivor", "where httpd", "node2", "node2 is ruled out: the constraint cli-ban-web-on-node2"),
         ("unplug", "where db", "node3", "no quorum with only 1 of 3 votes"),

@@ -26,7 +26,7 @@ def test_why_explains_move_that_ties_with_stickiness() -> None:
     assert (
         "vip stayed on node1 after a move of web to node2 was requested. Stickiness keeps vip on its current node "
         "(total score INFINITY, compared with INFINITY on node2); the constraint cli-prefer-web, left by a move or ban "
-        "command, only achieves a tie."
+        "command, only ties with it."
     ) == session.why("vip").summary
 
 

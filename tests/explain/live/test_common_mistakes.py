@@ -70,7 +70,7 @@ def test_failback_in_aborted_transition_names_stickiness() -> None:
     session = build(APP + "location home app 50: node1\nrsc_defaults migration-threshold=1 failure-timeout=60")
     session.kill("app")
     session.wait(120)
-    assert "no stickiness to keep it on node2" in session.why("app").cause
+    assert "it had no stickiness" in session.why("app").cause
 
 
 @pytest.mark.exhaustive

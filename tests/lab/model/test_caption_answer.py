@@ -39,7 +39,7 @@ def click_why(board: Board) -> str:
         ([KILL], "fail count (1) was below migration-threshold (3)"),
         ([KILL, "crm_mon -1"], "runs every 10 s"),
         ([KILL] * 3, "because httpd was killed on node1. httpd reached its migration threshold on node1"),
-        (["crm resource move web node2"], "a tie does not move a running resource"),
+        (["crm resource move web node2"], "only ties with it"),
         (["crm resource stop vip"], "because vip was disabled"),
         (["crm node standby node2"], "stopped ping on node2"),
         (["crm -w node standby node1; crm node online node1"], "because node1 was put in standby mode"),

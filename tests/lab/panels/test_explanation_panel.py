@@ -56,7 +56,7 @@ def test_panel_refreshes_only_while_open(start: Session) -> None:
     assert "httpd runs on node1" in panel._answer.value
     board.standby("node1")
     board.why("httpd")
-    assert "httpd runs on node2" in panel._answer.value
+    assert "httpd to node2" in panel._answer.value
     assert "node1 is in standby" in panel._answer.value
     board.controller.dismiss()
     panel.refresh = lambda: asked.append("refresh")
@@ -87,7 +87,7 @@ def test_refresh_error_is_shown_until_next_success(start: Session) -> None:
         ("crm resource stop vip", "vip is disabled", "meta target-role=Stopped"),
         (
             "crm configure property stop-all-resources=true",
-            "all resources are disabled",
+            "All resources are disabled",
             "stop-all-resources=true",
         ),
     ],

@@ -184,7 +184,7 @@ def test_change_of_viewpoint_is_not_a_configuration_change() -> None:
     ],
 )
 def test_result_of_an_earlier_episode_is_a_state_in_japanese(line: str, expected: str) -> None:
-    assert animate(Session("tutorial"), *run_and_settle(line), lang="ja").summary.endswith(expected)
+    assert expected in animate(Session("tutorial"), *run_and_settle(line), lang="ja").summary
 
 
 def test_reaction_in_progress_is_not_credited_to_a_later_input() -> None:

@@ -252,21 +252,10 @@ class PlacementExplainer(Explainer):
         elif node not in promoted and (blockers := list(search.find_blockers(leaf, promoted=True))):
             if causes := self._select_causes(blockers, node):
                 yield self._say("not_promoted", node=node, causes=self._join(causes[:1]))
-        else:
-            yield from self._compare_promotion_scores(search, node, promoted)
-
-    def _compare_promotion_scores(self, search: BlockerSearch, node: str, promoted: Sequence[str]) -> Iterator[str]:
-        """Give the promotion scores of a node and of the promoted ones, if all are known and account for the result."""
-        scores = {}
-        for name in (node, *promoted):
-            _, record = search.get_promotion_score(self._find_leaf(search, name))
-            if not record:
-                return
-            scores[name] = record.score
-        if promoted and all(scores[name] >= scores[node] for name in promoted):
-            for name, score in scores.items():
-                yield self._say("promotion_score", node=name, score=format_score(score))
-            yield self._say("promotion_wins")
+        elif promoted and (losers := [name for name in (node, *self.actual) if name not in promoted]):
+            winner, rival = self._find_leaf(search, promoted[0]), search.cluster.node(losers[0])
+            if rival and (causes := explain_absence(search, winner, rival, self.lang, promoted=True)):
+                yield self._say("promoted", node=promoted[0], causes=self._join(causes[:1]))
 
     def _is_promoted_as_planned(self, search: BlockerSearch, promoted: Sequence[str]) -> bool:
         leaves = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == self.resource]
