@@ -1,7 +1,8 @@
 """Verification of explanations and remedies on copies of a simulated cluster.
 
 The scheduler only proposes remedies. One is offered if its commands succeed, the problem is gone once the cluster has
-settled, and nothing that worked has stopped. A remedy with a manual step has commands only up to that step.
+settled, and nothing that worked has stopped. A remedy with a manual step has commands only up to that step. An
+installation only has to remove the error about the missing software.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from hasim.explain.causes.resource import list_single_remedies
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
 from hasim.explain.live.forecast import PLANS, verify_plan
+from hasim.explain.live.installation import suggest_power_switch
 from hasim.explain.live.outage import explain_outage
 from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
@@ -30,6 +32,7 @@ from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 from hasim.explain.live.trial import Trial, TrialStep, is_failure, list_start_steps, run_trial
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, changes
+from hasim.explain.remedies.candidates import CandidateGenerator
 from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
@@ -51,7 +54,7 @@ _CORRECTIONS = frozenset({"cleanup.all", "colocate", "repair.order", "timeout"})
 """The steps that show that a remedy corrects the configuration behind a failure."""
 _NODE_SITUATIONS = ("node", "missing", "no-cluster", "electing")
 _UNMONITORED = frozenset({"unmonitored", "monitor-disabled", "monitor-idle"})
-_PLACEHOLDER = re.compile(r"[=:](ADDRESS|PLUG)\b")
+_PLACEHOLDER = re.compile(r"[=:]PLUG\b")
 
 Goal = Callable[[Remedy, Trial], bool]
 """A test of whether a remedy has done its job in a trial."""
@@ -147,11 +150,7 @@ class Verifier:
         cleanups = [change for cause in causes for change in _list_cleanups(cause)]
         errors = self._state_current_errors(explanation, cleanups)
         recoveries = self._state_recoveries(cleanups)
-        # If a cleanup makes the resource work, point out the first cause that no cleanup removes.
-        lasting = None
-        if recoveries and explanation.is_problem and not explanation.actual_state:
-            lasting = next((cause for cause in causes if not _list_cleanups(cause)), None)
-        return add_statements(replace(explanation, lasting_cause=lasting), *errors, *recoveries, replacing=AGENT_ERROR)
+        return add_statements(explanation, *errors, *recoveries, replacing=AGENT_ERROR)
 
     def _state_current_errors(self, explanation: Explanation, cleanups: Sequence[RemedyChange]) -> list[Statement]:
         """State the first error that a retest shows. Without one, the recorded errors stay unless all were tested."""
@@ -174,7 +173,7 @@ class Verifier:
         working: dict[str, set[str]] = defaultdict(set)
         for cleanup in cleanups[:MAX_RETESTS]:
             retest = self._retest(cleanup)
-            if retest and not retest.repair:
+            if retest and retest.has_worked:
                 working[cleanup.fields["resource"]].add(cleanup.fields["node"])
         statements = []
         for resource in sorted(working):
@@ -256,6 +255,8 @@ class Verifier:
             return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
         if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
             return (replace(change, key="reconnect.firewall"),)
+        if change.key == "fence-device" and self._viewpoint:
+            return suggest_power_switch(self._world, self._viewpoint.cib, self._viewpoint.node)
         if _PLACEHOLDER.search(change.crm):  # The user has to fill in a value.
             return (_remove_commands(change),)
         return (change,)
@@ -321,6 +322,9 @@ class Verifier:
     def _select_repairs(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
         candidates = self._prepare([*self._list_detections(explanation), *explanation.remedies])
+        if "no-fence-device" in explanation.cause_keys and (decision := _run_scheduler(self._world)):
+            for change in CandidateGenerator(decision.cluster).suggest_disabling_fencing():
+                candidates.append(Remedy((replace(change, key="property.lab"),), risk="data", lang=self._lang))
         name = explanation.primitive
         if explanation.symptom and self._viewpoint:
             found = self._filter(candidates, _is_served, name)
@@ -361,6 +365,8 @@ class Verifier:
             records = [*self._records, *trial.world.records]
             verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups - 1)
             follow_ups = verifier.verify(after).remedies
+            if not follow_ups and tried.changes[0].key == "install.package":
+                return [tried]  # The package is needed, even if its server still has to be set up.
             if not follow_ups:
                 continue
             follow_up = follow_ups[0]

@@ -51,7 +51,7 @@ PROBLEMS = (
         "primitive d Dummy\nproperty cluster-name=c",
         "d",
         "no fence device is configured",
-        "configure a fence device",
+        "as a fence device",
     ),
     ProblemCase("unmanaged", DUMMY, "d", "is-managed=false", "manage d again", ("crm resource unmanage d",)),
     ProblemCase(
@@ -185,6 +185,6 @@ def test_undetected_failure_is_not_explained_by_scores(operation: str, expected:
         "group both a b meta resource-stickiness=3000"
     )
     session.run("node1", "kill -9 $(cat /run/resource-agents/b.pid)")
-    assert session.why("both").cause == translate(
+    assert session.why("both").cause == "Group both is partly down. " + translate(
         "situation.undetected", "en", subject="b", nodes="node1", causes=expected
     )
