@@ -62,7 +62,7 @@ def test_tie_prefers_node_whose_interface_is_up():
 
 
 def test_seen_from_selects_minority(session):
-    cause, note, *_ = str(session.why("app", seen_from="a")).splitlines()
+    cause, _, note, *_ = str(session.why("app", seen_from="a")).splitlines()
     assert "quorum" in cause
     assert note == translate("viewpoint.inquorate", "en", node="a", members="a")
     assert {problem.subject for problem in session.diagnose(seen_from="a")} == {"app", "b", "c"}

@@ -85,7 +85,7 @@ def test_deciding_mistake_comes_first() -> None:
 @pytest.mark.slow
 def test_irrelevant_mistake_follows_the_cause() -> None:
     session = start_cluster(BASE + APP + "rsc_defaults target-role=Stopped migration-treshold=1")
-    first, second, *_ = str(session.why("app")).splitlines()
+    first, _, second, *_ = str(session.why("app")).splitlines()
     assert "target-role" in first
     assert "treshold" not in first
     assert "treshold" in second

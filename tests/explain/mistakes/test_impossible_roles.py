@@ -63,6 +63,6 @@ def test_bundle_is_promotable_with_promoted_max(option: str, count: int) -> None
 
 def test_root_cause_precedes_impossible_role_warning() -> None:
     text = RESOURCES + "colocation c inf: ip:Promoted dbs:Promoted\nrsc_defaults target-role=Stopped"
-    first, second, *_ = parse_config(text).create_explainer().format_lines("ip")
+    first, _, second, *_ = parse_config(text).create_explainer().format_lines("ip")
     assert "target-role=Stopped" in first
     assert second.startswith("ip is never promoted")

@@ -6,7 +6,6 @@ from collections.abc import Iterable
 import pytest
 
 from hasim import Session
-from hasim.i18n import split_sentences
 from hasim.lab.model.caption_answer import explain_caption
 from hasim.replay.history.effects import Effect
 from hasim.replay.log.inputs import FaultAction, RunAction
@@ -86,8 +85,8 @@ def check_cards(cards: Iterable[Card]) -> Counter[str]:
         if not card.steps:
             continue
         answer = explain_caption(card.session, card.steps, "en")
-        if len(split_sentences(answer.text)) > 2:
-            problems.append(f"{card.name}: more than two sentences: {answer.text}")
+        if len(answer.text.split()) > 50:
+            problems.append(f"{card.name}: more than 50 words: {answer.text}")
         if answer.text and answer.subject and answer.subject.partition(":")[0] not in list_mentioned(card):
             problems.append(f"{card.name}: {answer.subject} is neither in the caption nor down: {answer.text}")
         if answer.text and explain_caption(card.session, card.steps, "ja").text.isascii():

@@ -57,7 +57,7 @@ def test_panel_refreshes_only_while_open(start: Session) -> None:
     board.standby("node1")
     board.why("httpd")
     assert "httpd to node2" in panel._answer.value
-    assert "node1 is in standby" in panel._answer.value
+    assert "node1 was put in standby" in panel._answer.value
     board.controller.dismiss()
     panel.refresh = lambda: asked.append("refresh")
     board.undo()
