@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
+from hasim.core.cib import Cib
 from hasim.explain import categories
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.live.subject import explain_subject
 from hasim.i18n import translate
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.views.captions.claims import START_KEYS, Claim
 from hasim.views.captions.narrative import Narrative
 
@@ -35,7 +37,7 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     subjects += [claim for claim in claims if claim.key in OUTAGE_KEYS]
     if not subjects or "role.stopped" in keys:
         return ""
-    claim = subjects[0]
+    claim = _choose_subject(subjects, get_current_cib(world))
     records = [record for step in narrative.steps for record in step.records]
     try:
         present = explain_subject(world, records, claim.resources[0], lang, claim.side or None)
@@ -51,6 +53,16 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     if claim.key == "move_requested" and present.situation in ("running", "stopped"):
         clauses = explainer.list_reasons_to_stay(present, claim.nodes[0]) or clauses
     return explainer.format_sentence(clauses[:1], brief=True)
+
+
+def _choose_subject(claims: Sequence[Claim], cib: Cib | None) -> Claim:
+    """Return the first claim or, for an outage, that of a dependent resource, whose obstacle accounts for both."""
+    first = claims[0]
+    if cib is None or first.key not in OUTAGE_KEYS:
+        return first
+    colocations = cib.constraints.all("rsc_colocation")
+    dependents = {each.get("rsc") for each in colocations if each.get("with-rsc") in first.resources}
+    return next((claim for claim in claims if claim.resources[0] in dependents), first)
 
 
 def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:
