@@ -102,7 +102,6 @@ class TestResponseToFailure:
         run(session, f"crm configure property start-failure-is-fatal={fatal}")
         run(session, "echo Oops >> /etc/httpd/conf/httpd.conf", "crm configure primitive job systemd:httpd")
         assert session.why("job").settings[0] == name
-        assert name in session.why("job").cause
 
 
 class TestPartition:

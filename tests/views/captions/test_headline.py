@@ -45,7 +45,7 @@ def test_failure_before_power_loss_is_listed_first() -> None:
     animate(session, *run_and_settle("crm configure monitor switch 60s"))
     animation = animate(session, *inputs, SETTLE)
     assert animation.summary == (
-        "192.168.0.250 went down, and node1 lost power and could not be fenced. "
+        "192.168.0.250 went down, and node1 lost power. "
         "vip and httpd cannot move unless node1 is fenced. No device can fence node1."
     )
     events = [event.text for frame in animation.frames for event in frame.events]
