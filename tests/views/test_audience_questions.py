@@ -48,7 +48,7 @@ def test_outage_details_name_the_response_and_add_up() -> None:
     animate(session, {"fault": "broken", "node": "node1"}, {"settle": True})
     timeline = session.replay.timeline()
     scale = TimeScale((timeline.start, timeline.end), (0, 1), width=1, end=timeline.end)
-    (outage,) = list_outage_details(timeline, build_client_series(timeline), scale, "en")
+    (outage,) = list_outage_details(timeline, build_client_series(timeline), scale, (0, 1), "en")
     assert outage["responses"].startswith("Clients saw: no response")
     total = sum(float(phase["duration"].removesuffix(" s")) for phase in outage["phases"])
     assert outage["title"] == f"Outage of {total:g} s"
