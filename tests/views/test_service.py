@@ -35,7 +35,7 @@ def test_downtime_is_the_same_everywhere(command: str) -> None:
     session = Session("tutorial")
     summary = animate(session, *run_and_settle(command)).summary
     seconds = measure_downtime(session.replay.timeline().service_spans)
-    assert f"({format_seconds(seconds)} s of downtime)" in summary
+    assert f"(website down {format_seconds(seconds)} s)" in summary
     others = measure_outage(session, None), queries.measure_downtime(session), session.downtime("web").seconds.sum()
     assert others == pytest.approx((seconds,) * 3)
 

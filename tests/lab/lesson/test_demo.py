@@ -89,7 +89,7 @@ def test_answers_are_not_projected_and_back_restores_each_scene(name: str) -> No
             assert not any(answer in state for state in get_widget_states(board))
             lecture.advance()
             if seconds := re.match(r"About (\d+) seconds", answer):
-                assert re.search(rf"\({seconds[1]}\.\d s of downtime", get_screen(board)[1])
+                assert re.search(rf"\(website down {seconds[1]}\.\d s", get_screen(board)[1])
         screens.append(get_screen(board))
     for screen in reversed(screens):
         assert get_screen(board) == screen

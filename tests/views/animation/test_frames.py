@@ -33,7 +33,7 @@ def test_kill_summary_reports_failure_and_restart() -> None:
     animation = animate(session, *run_and_settle(KILL))
     check_invariants(animation, session, "en")
     assert re.fullmatch(
-        r"httpd failed on node1 \(fail count 1 of 3\)\. httpd restarted on node1 \(\d+\.\d s of downtime\)\.",
+        r"httpd failed on node1 \(fail count 1 of 3\)\. httpd restarted on node1 \(website down \d+\.\d s\)\.",
         animation.summary,
     )
     assert [frame.to_json("en")["client"]["served"] for frame in animation.frames] == [False, False, True]
@@ -93,7 +93,7 @@ def test_kill_summary_is_translated_to_japanese() -> None:
     animation = animate(session, *run_and_settle(KILL), lang="ja")
     assert re.fullmatch(
         r"httpd が node1 で故障しました（フェイルカウント 1/3）。"
-        r"httpd が node1 で再起動しました（サービス停止 \d+\.\d 秒）。",
+        r"httpd が node1 で再起動しました（サイト停止 \d+\.\d 秒）。",
         animation.summary,
     )
     assert not [words for frame in animation.frames for words in find_english(frame.text)]

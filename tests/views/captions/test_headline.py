@@ -67,7 +67,7 @@ def test_downtime_includes_outage_that_began_before_next_request() -> None:
     session = Session("tutorial")
     # httpd has restarted, but the client has not sent a request yet.
     animate(session, {"at": "node1", "run": "pkill -9 httpd"}, {"wait": 5.6})
-    assert animate(session, *run_and_settle("pkill -9 httpd")).summary.endswith("(10.1 s of downtime).")
+    assert animate(session, *run_and_settle("pkill -9 httpd")).summary.endswith("(website down 10.1 s).")
 
 
 @pytest.mark.exhaustive
