@@ -69,9 +69,7 @@ def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuil
     if len(alternative.nodes) <= len(builder.original.nodes):
         return None
     policy = read_setting(alternative.world, ENFORCE_QUORUM.name).get("")
-    if policy != "ignore":
-        return None
-    if not reasons.list_inquorate(alternative.replay.timeline()):
+    if policy != "ignore" or not reasons.list_inquorate(alternative.replay.timeline()):
         return None
     others = [change for change in builder.changes if change.name != ENFORCE_QUORUM.name]
     return AlternativeBuilder(builder.original, [*others, ENFORCE_QUORUM], logs=False)
@@ -196,7 +194,8 @@ class ComparisonWriter:
         branches = find_divergence(builder, [self.primitive]) or find_divergence(builder, members)
         if not branches:
             reason = self._explain_downtime() or self._explain_same_decisions()
-            return [[same, reason, risk], [same, self._say("why.same_decisions", resource=self.resource), risk]]
+            fallback = self._say("why.same_decisions", resource=self.resource)
+            return [[same, reason or fallback, risk], [same, fallback, risk]]
 
         original, alternative = branches
         lead = reasons.locate_divergence(original, alternative, lang)
@@ -204,9 +203,16 @@ class ComparisonWriter:
         new, new_reason = reasons.explain_branch(alternative, original, self.primitive, lang)
         explained = self._say("why.alternative", text=new)
         other = "" if old == new else self._say("why.original", text=old)  # A fence race may differ only in its reason.
-        if not new_reason.full:
+        # What kept the original down matters more than how the alternative chose a node.
+        stayed_down = not self.before.nodes and self.after.is_healthy and not original.decision
+        full, brief = new_reason
+        if self.after.state == "stopped" and self.before.is_healthy and alternative.decision:
+            full, brief = reasons.explain_state(builder.alternative, self.primitive, lang)
+            if alternative.decision.key[0] != "stopped":
+                explained = self._say("why.ends_stopped", text=new, resource=self.primitive)
+        elif not full or (stayed_down and old_reason.full):
             other, explained = explained, other
-        full, brief = new_reason if new_reason.full else old_reason
+            full, brief = old_reason
         return [
             [same, lead, other, explained, full, risk],
             [same, lead, other, explained, brief or full, risk],
@@ -223,7 +229,7 @@ class ComparisonWriter:
         return self._say("same.services" if has_other_difference or old_nodes != new_nodes else "same")
 
     def _explain_same_decisions(self) -> str:
-        """Say why the changes have altered no decision, or else what keeps the resource down nevertheless."""
+        """Say why the changes have altered no decision, or else what keeps the resource down, or return ""."""
         builder, lang = self._builder, self._lang
         changes_preference = any(change.name == "preferred_node" for change in builder.changes)
         if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
@@ -231,10 +237,9 @@ class ComparisonWriter:
         for change in builder.changes:
             if fact := reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board):
                 return fact
-        obstacle = (
-            "" if self.after.is_healthy else reasons.explain_state(builder.alternative, self.primitive, lang).full
-        )
-        return obstacle or self._say("why.same_decisions", resource=self.resource)
+        if self.after.is_healthy:
+            return ""
+        return reasons.explain_state(builder.alternative, self.primitive, lang).full
 
     def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""

@@ -96,14 +96,14 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
     if branch.decision is None or _is_unrelated(branch.decision.event, counterpart):
         return _explain_omission(branch, counterpart, resource, lang)
     event, episode = branch.decision.event, branch.decision.episode
-    if isinstance(event, Outcome):
-        explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
-        text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
-        return text, _get_reason(explainer.explain_outcome(episode, event))
-    if isinstance(event, Fencing):
-        return translate("what_if.decision.fenced", lang, node=event.node), _explain_fencing(
-            session, episode, event, lang
-        )
+    match event:
+        case Outcome():
+            explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
+            text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
+            return text, _get_reason(explainer.explain_outcome(episode, event))
+        case Fencing():
+            text = translate("what_if.decision.fenced", lang, node=event.node)
+            return text, _explain_fencing(session, episode, event, lang)
     starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
     attempts = sum((each.resource, each.node) == (event.resource, event.node) for each in starts)
     name = event.resource.partition(":")[0]
@@ -112,8 +112,9 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
 
 def _is_unrelated(event: object, counterpart: object) -> bool:
     """Return whether one session fenced a node where the other stopped a resource on a different one."""
-    if isinstance(event, Fencing) and isinstance(counterpart, Outcome):
-        return counterpart.kind == "stopped" and counterpart.node != event.node
+    match event, counterpart:
+        case Fencing(node=fenced), Outcome(kind="stopped", node=host):
+            return fenced != host
     return False
 
 
@@ -126,13 +127,14 @@ def _explain_omission(
     timeline = past.replay.timeline()
     if isinstance(omitted, Outcome | OperationRecord):
         resource = omitted.resource.partition(":")[0]
-    elif omitted and all(each.node != omitted.node for each in timeline.fencings):
-        return translate("what_if.decision.not_fenced", lang, node=omitted.node), Reason()
-    if isinstance(omitted, Outcome) and omitted.kind == "stopped":
-        text = translate("what_if.decision.not_stopped", lang, resource=resource, node=omitted.node)
-        return text, Reason(_describe_policy(past, lang) if omitted.node in list_inquorate(timeline) else "")
-    if isinstance(omitted, Outcome) and omitted.kind == "promoted":
-        return translate("what_if.decision.not_promoted", lang, resource=resource, node=omitted.node), Reason()
+    match omitted:
+        case Fencing(node=node) if all(each.node != node for each in timeline.fencings):
+            return translate("what_if.decision.not_fenced", lang, node=node), Reason()
+        case Outcome(kind="stopped", node=node):
+            text = translate("what_if.decision.not_stopped", lang, resource=resource, node=node)
+            return text, Reason(_describe_policy(past, lang) if node in list_inquorate(timeline) else "")
+        case Outcome(kind="promoted", node=node):
+            return translate("what_if.decision.not_promoted", lang, resource=resource, node=node), Reason()
     nodes = past.running().get(resource, [])
     key = "stays" if omitted else "starts_out"
     if not nodes:
@@ -178,6 +180,11 @@ def describe_setting(
     match change.name:
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
+        case "preferred_node" if builder.actions and session.running().get(resource) == [change.value]:
+            # It has ended up there without the preference too, so only the start can need explaining.
+            start = Branch(session, None, builder.actions[0].positions[1])
+            text, reason = _explain_omission(start, None, resource, lang)
+            return join_sentences([text, reason.full], lang)
         case "stickiness" | "preferred_node" if resource not in alternative.cloned:
             # The past decision counts, because stickiness now adds to a preference that it has lost to.
             rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" and change.value else ""

@@ -296,3 +296,32 @@ def test_unchanged_result_reports_the_outage_that_clients_saw() -> None:
     seconds = session.downtime(comparison.summary()["resource"].iloc[0])["seconds"].sum()
     assert seconds == pytest.approx(session.downtime()["seconds"].sum(), abs=0.5)
     assert f"down for {format_duration(seconds, 'en')}" in str(comparison)
+
+
+def test_a_change_that_leaves_a_resource_stopped_names_the_obstacle_on_each_node() -> None:
+    session = Session("tutorial")
+    for _ in range(3):
+        session.kill("httpd")
+    text = session.what_if(migration_threshold=1).explanation
+    assert "httpd ends up stopped. httpd reached its migration threshold on node1 and node2" in text
+    assert "node2 is in standby" in session.what_if(command="crm node standby node2").explanation
+
+
+def test_a_change_that_saves_a_resource_names_what_kept_it_down() -> None:
+    cluster = create_cluster()
+    cluster.power("n1", False)
+    cluster.power("n2", False)
+    assert "no quorum" in cluster.what_if(node_count=5).explanation
+
+
+def test_a_preference_that_changes_nothing_names_what_outweighed_it() -> None:
+    session = Session("tutorial")
+    session.power("node1", False)
+    assert "stickiness keeps" in session.what_if(preferred_node="node2").explanation
+
+
+def test_an_alternative_says_why_a_resource_stays_after_its_failure_has_expired() -> None:
+    cluster = create_cluster(migration_threshold=1)
+    cluster.kill("vip")
+    cluster.wait(200)
+    assert "it stays on n2" in cluster.what_if(failure_timeout=60).alternative.why("vip").summary

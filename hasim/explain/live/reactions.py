@@ -26,7 +26,15 @@ from hasim.simulator.stack.world import World
 
 DOWN_SITUATIONS: Final = ("stopped", "waiting", "blocked", "stop-blocked")
 """The situations of a resource that does not come back by itself."""
-_RETURNS: Final = ("node.standby.off", "fault.power-on", "fault.heal", "fault.plug", "software.started", "cleanup")
+_RETURNS: Final = (
+    "node.standby.off",
+    "fault.power-on",
+    "fault.heal",
+    "fault.plug",
+    "software.started",
+    "cleanup",
+    "expired",
+)
 """The prefixes of the triggers that can make a node eligible again."""
 _PROBE_FINDINGS: Final = ("not-installed", "no-agent")
 _PAST_FENCINGS: Final = ("actual_state.fenced", "actual_state.fenced.no_reason")
@@ -256,6 +264,7 @@ class ReactionExplainer(DeciderFinder):
         if options.fencing_enabled or ring is None or (outcome.node in ring.members and not is_frozen):
             return None
         clauses = [self._word("split_brain", "stonith-enabled", node=old_node, resource=outcome.resource, nodes=nodes)]
-        if is_frozen or (ring.quorate and options.no_quorum_policy == "ignore"):
-            return self._tell_outcome(episode, outcome, clauses)  # Quorum would not have stopped it either way.
-        return self._tell_outcome(episode, outcome, [*clauses, *self.describe_quorum(old_node)])
+        is_quorum_irrelevant = is_frozen or (ring.quorate and options.no_quorum_policy == "ignore")
+        if not is_quorum_irrelevant:
+            clauses += self.describe_quorum(old_node)
+        return self._tell_outcome(episode, outcome, clauses)
