@@ -206,9 +206,9 @@ class ComparisonWriter:
         # What kept the original down matters more than how the alternative chose a node.
         stayed_down = not self.before.nodes and self.after.is_healthy and not original.decision
         full, brief = new_reason
-        if self.after.state == "stopped" and self.before.is_healthy and alternative.decision:
+        if self.after.state == "stopped" and self.before.is_healthy and (alternative.decision or not original.decision):
             full, brief = reasons.explain_state(builder.alternative, self.primitive, lang)
-            if alternative.decision.key[0] != "stopped":
+            if not alternative.decision or alternative.decision.key[0] != "stopped":
                 explained = self._say("why.ends_stopped", text=new, resource=self.primitive)
         elif not full or (stayed_down and old_reason.full):
             other, explained = explained, other

@@ -43,12 +43,13 @@ class Reason(NamedTuple):
 
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
     """Return the explanation of a resource's current state, or None if there is none."""
+    records = session.records()
     try:
-        explanation = explain_subject(session.world, session.records(), resource, lang)
+        explanation = explain_subject(session.world, records, resource, lang)
     except KeyError:  # The cluster is down, or does not have the resource.
         return None
     if explanation.situation in PLANS:
-        return Verifier(session.world, session.records(), lang).verify(explanation)
+        return Verifier(session.world, records, lang).verify(explanation)
     return explanation
 
 
@@ -186,8 +187,11 @@ def describe_setting(
             text, reason = _explain_omission(start, None, resource, lang)
             return join_sentences([text, reason.full], lang)
         case "stickiness" | "preferred_node" if resource not in alternative.cloned:
-            # The past decision counts, because stickiness now adds to a preference that it has lost to.
             rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" and change.value else ""
+            outcomes = (each for episode in alternative.episodes for each in episode.outcomes)
+            if rule and not any(each.resource == resource and each.kind == "moved" for each in outcomes):
+                return rule  # There is no move that stickiness failed to prevent.
+            # The past decision counts, because stickiness now adds to a preference that it has lost to.
             return join_sentences([rule, explain_state(session, resource, lang, is_past=bool(rule)).full], lang)
         case "fencing" if not original.fencings and not alternative.fencings:
             return translate("what_if.why.not_fenced", lang)

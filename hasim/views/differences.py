@@ -55,11 +55,12 @@ SummaryPair = tuple[ResourceOutcome, ResourceOutcome]
 
 def summarize_resources(first: Replay, second: Replay, preferred: str) -> dict[str, SummaryPair]:
     """Return both summaries of `preferred`, each primitive, and each service, but not of a newly added fence device."""
-    names = [preferred, *first.replay.timeline().configuration.primitives]
-    for configuration in (first.replay.timeline().configuration, second.replay.timeline().configuration):
+    original, alternative = first.replay.timeline(), second.replay.timeline()
+    names = [preferred, *original.configuration.primitives]
+    for configuration in (original.configuration, alternative.configuration):
         for service in configuration.services:
             names += [*configuration.members[service], service]
-    before, after = build_placement_series(first.replay.timeline()), build_placement_series(second.replay.timeline())
+    before, after = build_placement_series(original), build_placement_series(alternative)
     return {name: (_summarize(first, name, before), _summarize(second, name, after)) for name in dict.fromkeys(names)}
 
 

@@ -188,6 +188,21 @@ def test_placement_before_first_action_is_first_difference() -> None:
     assert "prefer n3" in alternative
 
 
+def test_stop_after_different_start_is_explained() -> None:
+    cluster = Cluster(["n1", "n2"])
+    cluster.add_resource("web")
+    cluster.standby("n2")
+    explanation = cluster.what_if(command="crm resource ban web n1").explanation
+    assert "web ends up stopped" in explanation
+    assert "standby" in explanation
+
+
+def test_restart_is_no_reason_for_ineffective_stickiness() -> None:
+    cluster = create_cluster()
+    cluster.kill("web")
+    assert cluster.what_if(stickiness=100).explanation.endswith(translate("what_if.why.stickiness", "en"))
+
+
 def test_second_failed_start_is_named() -> None:
     session = Session("tutorial")
     session.run("node1", "echo Bogus >> /etc/httpd/conf/httpd.conf")

@@ -293,9 +293,10 @@ class DeciderFinder(ReactionWriter):
             return None  # The fenced node made no request, so there was no race.
         # The milliseconds that each option added to a request.
         winner_delays, loser_delays = Counter(dict(winner.delays)), Counter(dict(loser.delays))
-        waited_longer = loser_delays.total() > winner_delays.total()
+        winner_wait_ms, loser_wait_ms = winner_delays.total(), loser_delays.total()
+        waited_longer = loser_wait_ms > winner_wait_ms
         # A delay that ended before the winner's did not hold the loser back.
-        ended_later = loser.time + loser_delays.total() > winner.time + winner_delays.total()
+        ended_later = loser.time + loser_wait_ms > winner.time + winner_wait_ms
         if waited_longer and ended_later:
             extra_delays = loser_delays - winner_delays
             option, delay_ms = extra_delays.most_common(1)[0]

@@ -127,11 +127,12 @@ def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation
     """Say where a resource actually runs, if the cluster reports otherwise."""
     situation = explanation.situation
     actual_nodes = list(context.facts.running.get(explanation.primitive, explanation.nodes))
-    if set(actual_nodes) == set(explanation.nodes) or situation not in ("running", "unmanaged", "stopped"):
+    reported_nodes = set(explanation.nodes)
+    if set(actual_nodes) == reported_nodes or situation not in ("running", "unmanaged", "stopped"):
         return explanation
     key = "actual_state.elsewhere" if actual_nodes else "actual_state.not_running"
     statement = Statement(ACTUAL_STATE, key, {"subject": explanation.subject, "nodes": actual_nodes})
-    if situation == "unmanaged" and set(actual_nodes).isdisjoint(explanation.nodes):
+    if situation == "unmanaged" and reported_nodes.isdisjoint(actual_nodes):
         # It is down where the cluster reports it, which the new situation says by itself.
         down = replace(explanation, situation="unmanaged.down")
         return add_statements(down, statement if actual_nodes else None)

@@ -155,3 +155,12 @@ def test_rejected_login_comes_before_the_timeout() -> None:
     answer = explain_caption(session, range(start, len(session.history)), "en").text
     assert "rejects the username or password" in answer
     assert "did not complete" not in answer
+
+
+@pytest.mark.parametrize(("lang", "word"), [("en", "stickiness"), ("ja", "スティッキネス")])
+def test_reason_to_stay_is_named_after_unmove(lang: str, word: str) -> None:
+    session = Session("tutorial", lang=lang)
+    session.move("web", "node2", force=True)
+    session.unmove("web")
+    for name in ("web", "vip", "httpd"):
+        assert word in session.why(name).summary
