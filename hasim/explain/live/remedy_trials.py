@@ -173,7 +173,7 @@ class Verifier:
         working: dict[str, set[str]] = defaultdict(set)
         for cleanup in cleanups[:MAX_RETESTS]:
             retest = self._retest(cleanup)
-            if retest and retest.has_worked:
+            if retest and not retest.repairs:
                 working[cleanup.fields["resource"]].add(cleanup.fields["node"])
         statements = []
         for resource in sorted(working):

@@ -42,12 +42,11 @@ _PROBE_ERROR = ("monitor", 0, ocf.ERROR, 0)
 class Retest:
     """The result of running a resource on a node again after a cleanup.
 
-    `repairs` is empty if the resource worked, or if no repair is known. `error` is what its agent saw, if anything.
+    `repairs` is empty if the resource worked. `error` is what its agent saw, if anything.
     """
 
     repairs: tuple[RemedyChange, ...] = ()
     error: Observation | None = None
-    has_worked: bool = False
 
 
 def retest_failure(
@@ -67,7 +66,7 @@ def retest_failure(
     trial = run_trial(world, steps)
     failures = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
     if not failures:
-        return Retest(has_worked=True) if _has_run(trial, resource, node, must_stop=must_stop) else None
+        return Retest() if _has_run(trial, resource, node, must_stop=must_stop) else None
     failed = failures[0]
     error = _find_error(trial.world, leaf, failed)
     was_probe = failed.operation == "monitor" and not failed.interval
@@ -248,7 +247,7 @@ def _suggest_repair(world: World, leaf: Primitive, failed: OperationResultRecord
         return Retest(advise("repair.testregex", text), error)
     if error and (kind := error.kind.partition(".")[0]) in ("status", "subnet", "unit-timeout"):
         return Retest(advise(f"repair.{kind}", text), error)
-    return Retest(_suggest_clone(leaf), error)
+    return Retest(_suggest_clone(leaf) or advise("repair.manually", text), error)
 
 
 def _suggest_clone(leaf: Primitive) -> tuple[RemedyChange, ...]:
@@ -265,9 +264,9 @@ def _suggest_clone(leaf: Primitive) -> tuple[RemedyChange, ...]:
 
 
 def convert_cleanup(change: RemedyChange, retest: Retest) -> tuple[RemedyChange, ...]:
-    """Return what a cleanup or repair has to be: the cleanup alone, a repair and the cleanup, or nothing."""
+    """Return what a cleanup or repair has to be: the cleanup alone, a manual repair, or a repair and the cleanup."""
     cleanup = replace(change, key="cleanup", fields={name: change.fields[name] for name in ("resource", "node")})
-    if retest.has_worked:
+    if not retest.repairs:
         return (cleanup,)
     if all(repair.is_manual or repair.key == "colocate" for repair in retest.repairs):  # These include the cleanup.
         return retest.repairs
