@@ -255,6 +255,7 @@ class BoardView:
             self._lecture_rows.children = (self._note, self._lecture_bar.widget)
             self._on_mode_change(None)
         previous = self.cluster_widget.number
+        reply, controller.outcome.reply = controller.outcome.reply, ""
         self.animator.second_language = controller.lecture.second_language
         try:
             if controller.hidden:
@@ -265,6 +266,7 @@ class BoardView:
                         self.animator.show_present(controller.session, self.title)
                     else:
                         self.animator.show(controller.session, self.title, controller.lecture.scene_starts)
+                    self.animator.show_reply(reply)
                     self._update_scores()
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))

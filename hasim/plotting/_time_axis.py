@@ -327,7 +327,7 @@ class TimeChart:
         """
         runs: list[list[HistoryAction]] = []
         for previous, action in pairwise([HistoryAction(-inf, ""), *actions]):
-            is_same = (previous.verb, previous.is_skipped) == (action.verb, action.is_skipped)
+            is_same = self.label_verb(previous) == self.label_verb(action)
             if self.has_several_services or action is actions[-1]:
                 is_same = is_same and previous.targets == action.targets
             if self.labels_every_action or not is_same:

@@ -129,7 +129,7 @@ def test_step_advances_one_event_when_auto_settle_is_off(board: Board) -> None:
     board.auto = False
     board.kill("httpd", "node1")
     assert where(board, "httpd") == []
-    assert get_items(board)["node1"]["httpd"] == "down, not yet detected"
+    assert get_items(board)["node1"]["httpd"] == "down, undetected"
     before = board.session.time
     board.step()
     assert "connection refused" in board.controller.outcome.printed
@@ -249,7 +249,7 @@ def test_rejected_action_raises_in_python_and_is_logged_on_click(board: Board) -
 def test_rejected_move_names_maintenance_mode(board: Board) -> None:
     board.controller.set_maintenance_mode(True)
     board.view.toolbar._move.click()
-    assert "maintenance mode" in board.view._log.value
+    assert "maintenance mode" in board.caption
 
 
 @pytest.mark.slow

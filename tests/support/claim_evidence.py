@@ -365,6 +365,7 @@ class Evidence:
             "result.apart": lambda: places == [nodes] and nodes.isdisjoint(claim.values["holder"]),
             "result.stopped": lambda: not any(nodes <= place for place in places),
             "result.undetected": lambda: not any(places) and all(believed),
+            "result.unrecovered": lambda: not any(places),
             "result.awaiting_fencing": lambda: not any(places) and nodes <= unclean,
             "result.blocked": lambda: all(
                 any(view.failcounts.get(name, {}).keys() & nodes for view in statuses.values())

@@ -22,12 +22,6 @@ pytestmark = pytest.mark.slow
 FREEZE = run_and_settle("pkill -STOP -x corosync")
 
 
-@pytest.mark.parametrize(("lang", "word"), [("en", "rejoined"), ("ja", "復帰")])
-def test_caption_says_that_fenced_node_is_back_only_if_it_is(lang: str, word: str) -> None:
-    assert word in animate(create_session(), *FREEZE, lang=lang).summary
-    assert word not in animate(create_session(), *CUT, lang=lang).summary
-
-
 def test_diagram_marks_a_node_that_has_rebooted_until_the_next_step() -> None:
     board = Board(create_session(), autosave=False)
     for data in FREEZE:

@@ -233,6 +233,11 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     send({ key: event.key });
   }
 
+  /** Drop the second click of a double click on Move, by which time the button may offer to force the move. */
+  function ignoreRepeatedMove(event: MouseEvent) {
+    if (event.detail > 1 && getTarget(event)?.closest(".hasim-action-move")) consume(event);
+  }
+
   function onClick(event: Event) {
     const target = getTarget(event);
     const wasOpen = menu?.selection;
@@ -302,6 +307,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   };
   window.addEventListener("keydown", onKey, capture);
   window.addEventListener("scroll", onScroll, capture);
+  window.addEventListener("click", ignoreRepeatedMove, capture);
   document.addEventListener("click", onClick, { signal });
   window.addEventListener("contextmenu", onContextMenu, capture);
   document.addEventListener("mousedown", onMouseDown, capture);

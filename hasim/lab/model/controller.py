@@ -28,6 +28,7 @@ from hasim.session import CommandResult, Session, SessionError, Step
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.settle import is_busy
 from hasim.simulator.stack.status.event_text import describe_record
+from hasim.simulator.stack.status.records import CleanupRecord
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW, get_verb
 from hasim.views.labels import format_sides
 
@@ -182,16 +183,27 @@ class BoardController(ObservableBoardState):
 
     def cleanup(self, resource: str, node: str | None = None) -> None:
         """Call `Session.cleanup` and show the result."""
-        self._apply(lambda: self.session.cleanup(resource, node, settle=False, tools=self.tools))
+
+        def clean_up() -> None:
+            self.session.cleanup(resource, node, settle=False, tools=self.tools)
+            if not any(isinstance(record, CleanupRecord) for record in self.session.history[-1].records):
+                self.outcome.reply = translate("board.cleanup.nothing", self.lang, resource=resource)
+
+        self._apply(clean_up)
 
     def move(self, resource: str, node: str, force: bool = False) -> None:
         """Call `Session.move` and show the result."""
         note = f"({translate('menu.move', self.lang, resource=resource, node=node)})"
         definition = read_resources(self.session.world).get(resource)
+        obstacle = ""
         if definition and not any(leaf.managed for leaf in definition.leaves()):
             # crm_resource rejects the move of an unmanaged group with an error that does not say so.
-            note = translate("board.move.unmanaged", self.lang, resource=resource)
-        self._apply(lambda: self.session.move(resource, node, force, settle=False, tools=self.tools), attempt=note)
+            obstacle = translate("board.move.unmanaged", self.lang, resource=resource)
+        self._apply(
+            lambda: self.session.move(resource, node, force, settle=False, tools=self.tools),
+            attempt=note,
+            obstacle=obstacle,
+        )
 
     def unmove(self, resource: str) -> None:
         """Call `Session.unmove` and show the result."""
@@ -225,11 +237,13 @@ class BoardController(ObservableBoardState):
         with suppress(SessionError):
             verb(*arguments)
 
-    def _apply(self, verb: Callable[[], object], attempt: str = "", pause: Callable[[], None] | None = None) -> None:
+    def _apply(
+        self, verb: Callable[[], object], attempt: str = "", pause: Callable[[], None] | None = None, obstacle: str = ""
+    ) -> None:
         """Call a session method, log its inputs, show the first frame, and let the cluster settle.
 
         A SessionError is logged and reraised. If `attempt` is given, the error is logged as the output of that line, so
-        it stays concealed while results are hidden.
+        it stays concealed while results are hidden. The caption then gives the `obstacle`, if one is known.
         """
         rejection: SessionError | None = None
 
@@ -241,9 +255,13 @@ class BoardController(ObservableBoardState):
                 verb()
             except SessionError as error:
                 rejection = error
-                self.outcome = (
-                    StepOutcome([attempt], str(error), failed=True) if attempt else StepOutcome(error=str(error))
-                )
+                message = str(error)
+                output = message.partition("\n")[2]  # A tool's own output follows the line that names its command.
+                if attempt:
+                    self.outcome = StepOutcome([attempt], output or message, failed=True)
+                else:
+                    self.outcome = StepOutcome(error=message)
+                self.outcome.reply = obstacle or translate("board.rejected", self.lang)
                 return
             self.show_progress()
             self._log_steps(self.session.history[start:])

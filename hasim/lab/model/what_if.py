@@ -44,7 +44,7 @@ def suggest_setting(session: Session) -> str:
         if action.verb in ("cut", "partition", "unplug", "power-off", "crash", "broken", "kill", "freeze"):
             has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)
             return "no_quorum_policy" if has_lost_quorum and not timeline.fencings else "fencing"
-        if action.verb in ("power-on", "reboot", "online", "move", "unmove", "location"):
+        if action.verb in ("power-on", "reboot", "online", "move", "force-move", "unmove", "location"):
             return "stickiness"
         if action.verb == "standby":
             return "preferred_node"

@@ -97,7 +97,8 @@ class ClusterAnimator:
     @property
     def caption(self) -> str:
         """The headline that the page shows at the end of the animation."""
-        return str(self._widget.view_data.get("summary", "")) if self._widget else ""
+        shown = self._widget.view_data if self._widget else None
+        return shown["summary"] if shown else ""
 
     def _find_new_steps(self, session: Session) -> tuple[World, tuple[Step, ...]]:
         """Return the last shown state and the steps since then. No steps are new after an undo or a branch switch."""
@@ -322,6 +323,19 @@ class ClusterAnimator:
     def announce(self, world: World, text: str) -> None:
         """Use a text as the caption of a state of the cluster whenever it is shown without an event."""
         self._announcement = world, text
+
+    def show_reply(self, text: str) -> None:
+        """Replace the caption with the reply, if any, to an action that changed nothing."""
+        if text and self._widget and (shown := self._widget.view_data):
+            self._widget.view_data = {
+                **shown,
+                "summary": text,
+                "translation": "",
+                "position": None,
+                "skip_animation": True,
+            }
+            self._caption = None
+            self.captioned_steps = range(0)
 
     def show_message(self, session: Session, name: str, text: str) -> None:
         """Replace the diagram with a message."""

@@ -251,7 +251,7 @@ def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
         return verb, *options[:1]
     names = [name for name in (target, call.get("node"), call.get("other")) if isinstance(name, str)]
     if call.get("force"):
-        names.append("force")
+        return "force-move", *names
     return verb, *names
 
 
@@ -345,6 +345,8 @@ def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
         if not matching:
             continue
         effect = matching[0]
+        if verb == "move" and any(each.kind == "ban" and each.resources == effect.resources for each in effects):
+            return "force-move", *effect.resources, *effect.nodes
         if verb in ("move", "ban"):
             return verb, *effect.resources, *effect.nodes
         return verb, *(effect.resources[:2] or effect.nodes)

@@ -22,6 +22,7 @@ STATE_KEYS: Final = (
     "result.undetected",
     "result.blocked",
     "result.awaiting_fencing",
+    "result.unrecovered",
     "result.split_brain",
     "result.multiple_active",
     "result.quorum",

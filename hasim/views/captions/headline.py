@@ -183,16 +183,13 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     A resource with one of its `starts` before the first selected cause is only said to be running.
     """
 
-    def compose(selected: Sequence[Claim], remark: str = "", *, with_rejoin: bool = False) -> Headline:
-        """Word the selected claims in their original order. `with_rejoin` adds that a fenced node is back."""
+    def compose(selected: Sequence[Claim], remark: str = "") -> Headline:
+        """Word the selected claims in their original order."""
         selected = _add_rejoins(selected, full.results)
         causes = [cause for cause in full.causes if cause in selected]
         results = [result for result in full.results if result in selected]
         results = _restate_earlier_starts(results, causes, starts)
         worded = causes
-        if with_rejoin:
-            omitted = [result for result in full.results if result not in selected]
-            worded = [_mention_rejoin(cause, omitted) for cause in causes]
         if full.reason:
             worded = [_shorten(cause) for cause in worded]
         # The remark ends the last of these sentences.
@@ -223,9 +220,6 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     remark = impact if fits(essential, impact) else ""
     selected = select_fitting(essential, ranked, partial(fits, remark=remark))
 
-    longer = compose(selected, remark, with_rejoin=True)
-    if measure_width(longer.text) <= MAX_WIDTH:
-        return longer
     return compose(selected, remark)
 
 
@@ -255,16 +249,6 @@ def _restate_earlier_starts(results: list[Claim], causes: Sequence[Claim], start
         else:
             restated.append(result)
     return restated
-
-
-def _mention_rejoin(cause: Claim, omitted: Sequence[Claim]) -> Claim:
-    """Reword a fencing to say that the node is back, if the result that says so had no room of its own."""
-    if cause.key != "fenced":
-        return cause
-    for result in omitted:
-        if result.key == "joined" and result.nodes == cause.nodes and result.time > cause.time:
-            return replace(cause, key="fenced.rejoined")
-    return cause
 
 
 def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Claim]:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Final
 
 from hasim.core.cib import Cib
 from hasim.explain import categories
+from hasim.explain.explanation import Explanation
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.live.subject import explain_subject
 from hasim.i18n import translate
 from hasim.simulator.stack.status.cluster_status import get_current_cib
-from hasim.views.captions.claims import START_KEYS, Claim
+from hasim.views.captions.claims import RESULT, START_KEYS, Claim
 from hasim.views.captions.narrative import Narrative
 
 REASON_KEYS: Final = ("move_requested", "ban", "constraint.added", "node.standby.on", "failure.threshold")
@@ -22,8 +24,11 @@ OUTAGE_KEYS: Final = (
     "result.inactive.still",
     "result.blocked",
     "result.awaiting_fencing",
+    "result.unrecovered",
     "result.undetected",
 )
+_RETURN_KEYS: Final = ("cleanup", "cleared", "ban_removed", "node.standby.off", "fault.power-on", "software.started")
+"""The inputs after which a service might be expected to move back."""
 _EVIDENT_CAUSES: Final = {"unclean", "unfenced", "loss-undetected", "loss-undetected.booting", "monitor-interval"}
 """The causes that pass by themselves, and that the result already implies."""
 
@@ -38,10 +43,8 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     if not subjects or "role.stopped" in keys:
         return ""
     claim = _choose_subject(subjects, get_current_cib(world))
-    records = [record for step in narrative.steps for record in step.records]
-    try:
-        present = explain_subject(world, records, claim.resources[0], lang, claim.side or None)
-    except KeyError:  # The cluster is down, or no longer has the resource.
+    present = _explain_present(narrative, claim.resources[0], claim.side, lang)
+    if present is None:
         return ""
     clauses = []
     if not keys.isdisjoint(QUORUM_KEYS) and present.cause_keys & categories.LACKS_QUORUM:
@@ -53,6 +56,35 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     if claim.key == "move_requested" and present.situation in ("running", "stopped"):
         clauses = explainer.list_reasons_to_stay(present, claim.nodes[0]) or clauses
     return explainer.format_sentence(clauses[:1], brief=True)
+
+
+def _explain_present(narrative: Narrative, name: str, side: str, lang: str) -> Explanation | None:
+    """Explain the final state of a resource. The stickiness of a member is attributed to its whole group."""
+    records = [record for step in narrative.steps for record in step.records]
+    try:
+        present = explain_subject(narrative.steps[-1].world, records, name, lang, side or None)
+    except KeyError:  # The cluster is down, or no longer has the resource.
+        return None
+    causes = []
+    for cause in present.causes:
+        if cause.key == "sticky" and (group := narrative.context.groups.get(cause.fields["resource"])):
+            causes.append(replace(cause, fields={**cause.fields, "resource": group}))
+        else:
+            causes.append(cause)
+    return replace(present, causes=tuple(causes))
+
+
+def _find_reason_to_stay(narrative: Narrative, claim: Claim, explainer: ReactionExplainer) -> str:
+    """Return a short sentence on why the first service that an input could have moved has stayed, or ""."""
+    target = claim.nodes[0] if claim.nodes else ""
+    for resource in narrative.last.resources:
+        is_concerned = not claim.resources or {resource.id, *resource.parents}.intersection(claim.resources)
+        if not is_concerned or resource.is_helper or resource.cloned or target in resource.running:
+            continue
+        present = _explain_present(narrative, resource.id, claim.side, explainer.lang)
+        if present and present.situation == "running" and resource.running:
+            return explainer.format_sentence(explainer.list_reasons_to_stay(present, target)[:1], brief=True)
+    return ""
 
 
 def _choose_subject(claims: Sequence[Claim], cib: Cib | None) -> Claim:
@@ -74,7 +106,10 @@ def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str
     if any(claim.key in REASON_KEYS for claim in claims):
         return ""
     explainer = ReactionExplainer(narrative.episodes, narrative.steps[-1].world, lang)
+    has_reacted = any(claim.priority >= RESULT and claim.key not in _RETURN_KEYS for claim in claims)
     for claim in claims:
+        if claim.key in _RETURN_KEYS and not has_reacted:
+            return _find_reason_to_stay(narrative, claim, explainer)
         reaction = None
         is_duplicate = claim.key == "result.split_brain"
         if claim.key in QUORUM_KEYS:

@@ -27,6 +27,7 @@ PROBLEM_KEYS: Final = (
     "result.multiple_active",
     "result.blocked",
     "result.awaiting_fencing",
+    "result.unrecovered",
     "result.undetected",
 )
 """The results that need attention, which take precedence over moves."""
@@ -194,6 +195,9 @@ def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[s
     if active:
         return ResourceStatus("running", active)
     dead = [node for node, state in states.items() if state == "dead"]
+    has_quorum = any(node.quorate for node in view.nodes)
+    if dead and (resource.is_unmanaged or (unclean and not has_quorum)):
+        return ResourceStatus("result.unrecovered")  # Detection or fencing alone may not bring it back.
     return _classify_absence(dead, unclean)
 
 

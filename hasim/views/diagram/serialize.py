@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from hasim.core.moves import is_from_move
-from hasim.i18n import format_list, join_sentences, translate
+from hasim.i18n import join_sentences, translate
 from hasim.views import cluster
-from hasim.views.captions.context import CaptionContext, format_nodes
+from hasim.views.captions.context import CaptionContext
 from hasim.views.captions.event_captions import caption_misplaced_server
 from hasim.views.captions.sentences import format_sentence
 from hasim.views.diagram.data import (
@@ -42,48 +42,11 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
     if misplaced := caption_misplaced_server(view):
         return format_sentence([misplaced], CaptionContext({view.client.misplaced: ""}), lang)
     symptom = translate(f"caption.availability.{view.client.result}", lang)
-    down = [resource for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
-    dead = [instance for instance in view.instances if instance.state == "dead"]
-    if down:
-        cause = _describe_inactive(view, down, lang)
-    elif any(instance.node.display_state in cluster.MEMBER_STATES for instance in dead):
-        cause = translate("caption.undetected", lang)
-    else:
-        cause = ""
+    down = [resource.id for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
+    if not down:
+        return symptom
+    cause = translate("caption.inactive.hint", lang, what=CaptionContext().format_resources(down, lang))
     return join_sentences([symptom, cause], lang)
-
-
-def _describe_inactive(view: cluster.ClusterView, resources: Sequence[cluster.ResourceView], lang: str) -> str:
-    """Name the stopped resources that share the first known reason, or all of them if no reason is known."""
-    reasons = {resource.id: explain_inactive(view, resource, lang) for resource in resources}
-    reason = next((text for text in reasons.values() if text), "")
-    names = [name for name in reasons if reasons[name] == reason]
-    context = CaptionContext({resource.id: resource.kind for resource in resources})
-    what = context.format_resources(names, lang)
-    return translate("caption.inactive.with_reason" if reason else "caption.inactive.hint", lang, what=what, why=reason)
-
-
-def explain_inactive(view: cluster.ClusterView, resource: cluster.ResourceView, lang: str) -> str:
-    """Explain why no node can run a resource. Return "" if the reason is unknown for any node."""
-    if resource.is_unmanaged:
-        return label_unmanaged(resource, lang)
-    reasons: dict[str, list[str]] = {}  # The nodes, by the first reason that applies to each.
-    for node in view.nodes:
-        if node.state in cluster.ABSENT_STATES:
-            key = "absent"
-        elif node.state == "standby":
-            key = "standby"
-        elif resource.has_reached_threshold(node.name):
-            key = "failed"
-        elif node.name in resource.banned:
-            key = "banned"
-        else:
-            return ""
-        reasons.setdefault(key, []).append(node.name)
-    clauses = [
-        translate(f"caption.inactive.{key}", lang, node=format_nodes(names, lang)) for key, names in reasons.items()
-    ]
-    return format_list(clauses, lang)
 
 
 def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[cluster.InstanceView] = ()) -> SceneData:

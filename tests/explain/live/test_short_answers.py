@@ -97,7 +97,7 @@ def test_caption_names_the_obstacle(kind: str, obstacle: str) -> None:
 def test_captions_follow_a_move_until_its_ban_keeps_the_service_down() -> None:
     board = Board(create_cluster("group", stickiness=INFINITY))
     board.move("web", "node2")
-    assert board.caption.endswith("vip is held on node1 by stickiness.")
+    assert board.caption.endswith("web is held on node1 by stickiness.")
     board.move("web", "node2", force=True)
     assert board.caption.endswith("A ban remains on node1.")
     assert "bans web from node1" in board.session.why("node1").summary

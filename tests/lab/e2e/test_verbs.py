@@ -62,3 +62,16 @@ def test_failover_experiments_are_played_by_clicks(lab_page: LabPage, mode: str,
             lab_page.wait_for_resource("httpd", node)
         assert page.locator(".hasim-unmove:visible").count() == len(constraints)
         assert [part.bounding_box() for part in still] == boxes
+
+
+def test_stray_clicks_are_answered_and_force_nothing(lab_page: LabPage) -> None:
+    page = lab_page.page
+    lab_page.open_lab(PLAYGROUND, lang="en")
+    page.wait_for_selector(browser.PLOT)
+    page.dblclick(MOVE)
+    page.wait_for_selector(f"{MOVE}.mod-warning")
+    assert browser.evaluate_in_kernel(page, STATE)[-1] == ["cli-prefer-web"]
+    browser.evaluate_in_kernel(page, "board.controller.set_maintenance_mode(True)")
+    for button, reply in ((MOVE, "web cannot move while"), (CLEANUP, "no recorded failures")):
+        page.click(button)
+        page.wait_for_selector(f".hasim-caption:has-text('{reply}')")

@@ -127,7 +127,7 @@ def test_timeline_lists_only_commands_that_change_cluster() -> None:
         ("crm node standby", "standby node1"),
         ("ssh node2 systemctl stop pacemaker", "stop cluster node2"),
         ("pcs cluster stop --all", "stop cluster"),
-        ("crm resource move web node2 force", "move web node2"),
+        ("crm resource move web node2 force", "force-move web node2"),
         ("crm resource param httpd set envfiles hunter2", "configure httpd"),
         ("pcs resource update httpd op stop timeout=99s", "configure"),
         ("pcs constraint order start clone_ping then start web", "order clone_ping web"),
@@ -188,7 +188,7 @@ def test_call_with_several_commands_is_one_action() -> None:
     actions = session.replay.timeline().actions
     assert [" ".join([each.verb, *each.targets]) for each in actions] == [
         "kill web",
-        "move web node2 force",
+        "force-move web node2",
         "delete httpd",
     ]
     assert [position for each in actions for position in each.steps] == [0, 1, 3, 5, 6, 7]

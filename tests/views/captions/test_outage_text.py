@@ -29,15 +29,7 @@ def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
     [
         ([], ""),
         (KILLS[:3], ""),
-        (KILLS, "Client connections are refused. No node is running httpd (failed on node1 and node2)."),
-        (
-            [("node1", "crm resource ban web node2"), *KILLS[:3]],
-            "Client connections are refused. No node is running httpd (failed on node1 and banned from node2).",
-        ),
-        (
-            [("node1", "crm node standby node1"), ("node1", "crm node standby node2")],
-            "Clients get no response. No node is running vip and httpd (node1 and node2 in standby).",
-        ),
+        (KILLS, "Client connections are refused. No node is running httpd. Click a resource to find out why."),
         (
             [("node1", "crm resource stop web")],
             "Clients get no response. No node is running vip and httpd. Click a resource to find out why.",
@@ -54,5 +46,6 @@ def test_outage_description_states_symptom_and_cause(lines: list[tuple[str, str]
 
 def test_undetected_failure_is_described() -> None:
     session = run_commands(KILLS[0], settle=False)
-    sentences = [translate("caption.availability.connection refused", "en"), translate("caption.undetected", "en")]
-    assert describe_outage(build_cluster_view(session.world), "en") == " ".join(sentences)
+    assert describe_outage(build_cluster_view(session.world), "en") == translate(
+        "caption.availability.connection refused", "en"
+    )

@@ -86,3 +86,25 @@ def test_first_frame_does_not_wait_for_the_reason(monkeypatch: pytest.MonkeyPatc
     monkeypatch.delattr(headline, "find_reason")
     monkeypatch.delattr(headline, "find_obstacle")
     assert build_first_frame(before, session.history[start:], "en").text
+
+
+@pytest.mark.parametrize(
+    ("away", "back"),
+    [
+        (run_and_settle("pkill -9 httpd") * 3, run_and_settle("crm resource cleanup httpd node1")),
+        (run_and_settle("crm resource move web node2 force"), run_and_settle("crm resource clear web")),
+        (run_and_settle("crm node standby node1"), run_and_settle("crm node online node1")),
+        (run_and_settle("crm cluster stop"), run_and_settle("crm cluster start")),
+    ],
+)
+def test_missing_failback_names_the_stickiness_of_the_group(away: tuple[Data, ...], back: tuple[Data, ...]) -> None:
+    session = Session("tutorial")
+    animate(session, *away)
+    check_reason(session, back, "sticky", resource="web", host="node2")
+
+
+@pytest.mark.parametrize("fault", [{"fault": "power-off", "node": "node1"}, {"at": "node1", "run": "pkill -9 httpd"}])
+def test_no_recovery_is_promised_in_maintenance_mode(fault: Data) -> None:
+    session = create_session()
+    animate(session, *run_and_settle("crm configure property maintenance-mode=true"))
+    assert "stay" in check_reason(session, (fault, {"settle": True}), "maintenance-mode")
