@@ -135,3 +135,11 @@ def test_frozen_corosync_is_marked_and_only_its_peer_counts_down(lang: str) -> N
     frame = serialize_view(build_cluster_view(session), lang)
     assert [fact["text"] for fact in frame["facts"]["node1"]] == [translate("diagram.frozen", lang)]
     assert [partition["members"] for partition in frame["partitions"] if partition["countdown"]] == [["node2"]]
+
+
+@pytest.mark.slow
+def test_restart_for_another_member_is_not_blamed_on_own_old_failure() -> None:
+    session = Session("tutorial")
+    for name in ("httpd", "httpd", "vip"):
+        session.kill(name)
+    assert "fail count 2" not in session.why("httpd").summary

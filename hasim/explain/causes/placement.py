@@ -146,10 +146,10 @@ def explain_placement(
         causes = [*failures, *causes]
         reasons = failures[:1] or reasons
 
-    # A restart gets a single reason: the failure if there is one, or else the root of the restart chain.
+    # A restart gets a single reason: a current failure, or else the root of the restart chain.
     restart = _explain_first_restart(search, instances, lang)
     restarts = bool(restart) or recovers
-    if restart and not failures:
+    if restart and not (failures and subject.failed):
         reasons = [restart]
     elif restarts:
         reasons = reasons[:1]

@@ -202,7 +202,8 @@ def _add_ping_problem(explanation: Explanation, context: Context) -> Explanation
         leaf = resolve_primitives(search.cluster, writer)[0]
         return add_statements(explanation, find_missing_instance(search, leaf, nodes, context.lang))
     result = replace(explanation, find_remedies=lambda: [*about_writer.remedies, *explanation.remedies])
-    if about_writer.cause_keys <= explanation.cause_keys:  # The writer has no cause that would be news.
+    # The writer's problem adds nothing if it has the same causes, or if a lack of quorum stops everything.
+    if about_writer.cause_keys <= explanation.cause_keys or explanation.cause_keys & categories.LACKS_QUORUM:
         return result
     return add_root_cause(result, about_writer)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from operator import attrgetter
 
 from hasim.explain.cause import format_names
 from hasim.i18n import translate
@@ -46,7 +47,8 @@ def select_triggers(triggers: Sequence[Effect], about: Sequence[str], count: int
         return is_relevant, trigger.time
 
     best = sorted(triggers, key=rank)[-count:]
-    return [trigger for trigger in triggers if trigger in best]
+    # A kill joins its episode only when it is detected, which may be after a later trigger.
+    return sorted((trigger for trigger in triggers if trigger in best), key=attrgetter("time"))
 
 
 def merge_triggers(triggers: Sequence[Effect]) -> list[Effect]:

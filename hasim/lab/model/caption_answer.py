@@ -106,6 +106,7 @@ class _CaptionExplainer:
         changes = [claim for claim in main if not claim.key.startswith("result.running") and self._is_placed(claim)]
         answer = (
             self._explain_resource(main, PROBLEM_CLAIMS)
+            or self._explain_separation()
             or self._explain_outage(is_new=True)
             or self._explain_resource(changes, PLACEMENT_CLAIMS)
             or self._explain_node()
@@ -144,6 +145,14 @@ class _CaptionExplainer:
         named = [name for target in targets for name in members.get(target, ()) if name in names]
         explanation = self._ask_why((named or names)[0]) if names else None
         return _summarize(explanation) if explanation else None
+
+    def _explain_separation(self) -> CaptionAnswer | None:
+        """Explain why a web server and its address are on different nodes."""
+        for claim in self.results:
+            if claim.key == "result.apart":
+                server = claim.resources[0]
+                return CaptionAnswer(translate("reaction.apart", self.lang, resource=server), server)
+        return None
 
     def _explain_outage(self, *, is_new: bool) -> CaptionAnswer | None:
         """Explain an ongoing outage. With `is_new`, it must have begun during the captioned steps."""

@@ -368,7 +368,8 @@ class ClusterAnimator:
     ) -> None:
         if self._widget is None:
             return
-        hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang)
+        world = None if more or animation.summary else session.world  # A headline hides the hint.
+        hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang, world)
         announced_world, announcement = self._announcement
         if session.world is announced_world:
             hint = announcement

@@ -362,9 +362,9 @@ def _name_configuration(effects: Sequence[Effect], before: World, after: World) 
         if effect.kind == "constraint.removed":
             return "delete-constraint", *_list_constraint_ends(before, effect.values["id"])
         if effect.kind == "maintenance.on":
-            return "configure", "maintenance-mode=true"
+            return ["maintenance-on"]
         if effect.kind == "maintenance.off":
-            return "configure", "maintenance-mode=false"
+            return ["maintenance-off"]
         if effect.kind.partition(".")[0] not in _MACHINE_EFFECTS:
             resource = next(iter(effect.resources), "")
             if subject := effect.values.get("id") or resource or effect.values.get("name"):

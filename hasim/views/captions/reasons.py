@@ -13,6 +13,7 @@ from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.live.subject import explain_subject
 from hasim.i18n import translate
 from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.world import World
 from hasim.views.captions.claims import RESULT, START_KEYS, Claim
 from hasim.views.captions.narrative import Narrative
 
@@ -55,6 +56,17 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
             clauses = [clause for clause in clauses if clause.setting != "migration-threshold"] or clauses
     if claim.key == "move_requested" and present.situation in ("running", "stopped"):
         clauses = explainer.list_reasons_to_stay(present, claim.nodes[0]) or clauses
+    return explainer.format_sentence(clauses[:1], brief=True)
+
+
+def describe_obstacle(world: World, name: str, lang: str) -> str:
+    """Return a short sentence on what keeps a resource down, or "". Unlike `find_obstacle`, this needs no step."""
+    try:
+        present = explain_subject(world, (), name, lang)
+    except KeyError:  # The cluster is down.
+        return ""
+    explainer = ReactionExplainer((), world, lang)
+    clauses = explainer.list_obstacles(present) if present.is_problem else []
     return explainer.format_sentence(clauses[:1], brief=True)
 
 

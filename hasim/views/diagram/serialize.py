@@ -7,9 +7,11 @@ from dataclasses import replace
 
 from hasim.core.moves import is_from_move
 from hasim.i18n import join_sentences, translate
+from hasim.simulator.stack.world import World
 from hasim.views import cluster
 from hasim.views.captions.context import CaptionContext
 from hasim.views.captions.event_captions import caption_misplaced_server
+from hasim.views.captions.reasons import describe_obstacle
 from hasim.views.captions.sentences import format_sentence
 from hasim.views.diagram.data import (
     ClientData,
@@ -35,8 +37,11 @@ from hasim.views.labels import (
 from hasim.views.states import NODE_STATES, classify_node
 
 
-def describe_outage(view: cluster.ClusterView, lang: str) -> str:
-    """Describe what clients experience and which resources are stopped, or return "" if there is no outage."""
+def describe_outage(view: cluster.ClusterView, lang: str, world: World | None = None) -> str:
+    """Describe what clients experience and which resources are stopped, or return "" if there is no outage.
+
+    With the `world` of the view, the text also names the obstacle, which requires running the scheduler.
+    """
     if view.client is None or view.client.served:
         return ""
     if misplaced := caption_misplaced_server(view):
@@ -46,7 +51,8 @@ def describe_outage(view: cluster.ClusterView, lang: str) -> str:
     if not down:
         return symptom
     cause = translate("caption.inactive.hint", lang, what=CaptionContext().format_resources(down, lang))
-    return join_sentences([symptom, cause], lang)
+    obstacle = describe_obstacle(world, down[0], lang) if world else ""
+    return join_sentences([symptom, cause, obstacle], lang)
 
 
 def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[cluster.InstanceView] = ()) -> SceneData:

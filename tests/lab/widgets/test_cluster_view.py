@@ -112,11 +112,11 @@ def test_headline_reports_outage_after_query_and_undo(start: Session, lang: str)
     for node in ("node1", "node2"):
         for _ in range(3):
             board.kill("httpd", node)
-    outage = describe_outage(board.view.animator.animation.frames[-1].view, lang)
+    outage = describe_outage(board.view.animator.animation.frames[-1].view, lang, board.session.world)
     caption = board.view.cluster_widget.view_data["summary"]
     board.controller.run_in_terminal(lambda: print(board.session.run("node1", "crm_mon -1")))
     shown = board.view.cluster_widget.view_data
-    assert (shown["summary"], shown["frames"][-1]["text"], shown["labels"]["hint"]) == (caption, "", outage)
+    assert (shown["summary"], shown["frames"][-1]["text"]) == (caption, "")
     board.cleanup("httpd")
     board.undo()
     assert (board.view.cluster_widget.view_data["summary"], board.view.cluster_widget.view_data["labels"]["hint"]) == (

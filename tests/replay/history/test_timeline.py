@@ -134,7 +134,7 @@ def test_timeline_lists_only_commands_that_change_cluster() -> None:
         ("crm configure primitive db Dummy", "create db"),
         ("crm configure delete web_location", "delete-constraint web"),
         ("crm configure location never web -inf: node2", "location web node2"),
-        ("pcs property set maintenance-mode=true", "configure maintenance-mode=true"),
+        ("pcs property set maintenance-mode=true", "maintenance-on"),
         ("cibadmin -Q > /root/a.xml; CIB_file=/root/a.xml crm resource stop web", "crm resource stop"),
         ("echo stop web > /root/notes", "edit"),
         ("TOKEN=hunter2 cp /etc/hosts /root", "cp node1"),

@@ -29,10 +29,10 @@ def run_commands(*lines: tuple[str, str], settle: bool = True) -> Session:
     [
         ([], ""),
         (KILLS[:3], ""),
-        (KILLS, "Client connections are refused. No node is running httpd. Click a resource to find out why."),
+        (KILLS, "Client connections are refused. No node is running httpd."),
         (
             [("node1", "crm resource stop web")],
-            "Clients get no response. No node is running vip and httpd. Click a resource to find out why.",
+            "Clients get no response. No node is running vip and httpd.",
         ),
     ],
 )
@@ -49,3 +49,9 @@ def test_undetected_failure_is_described() -> None:
     assert describe_outage(build_cluster_view(session.world), "en") == translate(
         "caption.availability.connection refused", "en"
     )
+
+
+@pytest.mark.slow
+def test_outage_description_names_obstacle() -> None:
+    session = run_commands(*KILLS)
+    assert "threshold" in describe_outage(build_cluster_view(session), "en", session.world)

@@ -185,6 +185,11 @@ class PlacementExplainer(Explainer):
         leaf, rival = self._find_leaf(search), search.cluster.node(node)
         if rival is None or leaf.assigned is None or leaf.assigned.name != host:
             return
+        # The learner may have taken an order for a colocation, if the other resource runs on the node.
+        for order in search.cib.constraints.all("rsc_order"):
+            others = {order.get("first"), order.get("then")} - {self.resource}
+            if len(others) == 1 and node in self.after.running().get(others.pop() or "", ()):
+                yield self._say("order", id=order.id)
         if causes := select_deciding(explain_absence(search, leaf, rival, self.lang)):
             yield self._say("chosen.then" if past else "chosen", node=host, causes=self._join(causes))
 
