@@ -19,6 +19,8 @@ MAX_BYTES = 64 * 1024 * 1024
 """The size limit of an input, both before and after decompression."""
 PIPE_TIMEOUT_SECONDS = 5.0
 """Seconds to wait for a process to open a named pipe for writing."""
+UNRESTRICTED_MODE = 0o777
+"""The permissions that are allowed for a file without a private source. The umask still applies."""
 
 _NONBLOCKING = getattr(os, "O_NONBLOCK", 0)
 _DESCRIPTOR_PATH = re.compile(r"/dev/std(in|out|err)|/(dev|proc/\w+)/fd/\d+")
@@ -115,12 +117,27 @@ def check_output_path(path: str, sources: Iterable[str]) -> None:
             raise FileExistsError(errno.EEXIST, f"would overwrite the input {source}; choose another name", path)
 
 
-def write_text(path: str, text: str, *, sources: Iterable[str] = ()) -> None:
+def read_allowed_mode(sources: Iterable[str]) -> int:
+    """Return the broadest permissions for a file that is derived from the regular files in `sources`."""
+    allowed_mode = UNRESTRICTED_MODE
+    for status in filter(None, map(_stat_regular_file, sources)):
+        allowed_mode &= status.st_mode | 0o700
+    return allowed_mode
+
+
+def restrict_mode(path: str, allowed_mode: int) -> None:
+    """Remove the permissions of an existing file that exceed `allowed_mode`."""
+    mode = stat.S_IMODE(os.stat(path).st_mode)
+    if mode & ~allowed_mode:
+        os.chmod(path, mode & allowed_mode)
+
+
+def write_text(path: str, text: str, *, sources: Iterable[str] = (), allowed_mode: int = UNRESTRICTED_MODE) -> None:
     """Write text as UTF-8; see `write_bytes`."""
-    write_bytes(path, _encode_text(text), sources=sources)
+    write_bytes(path, _encode_text(text), sources=sources, allowed_mode=allowed_mode)
 
 
-def write_bytes(path: str, data: bytes, *, sources: Iterable[str] = ()) -> None:
+def write_bytes(path: str, data: bytes, *, sources: Iterable[str] = (), allowed_mode: int = UNRESTRICTED_MODE) -> None:
     """Write to a file, pipe or device, following symbolic links.
 
     A regular file is replaced atomically and keeps its mode, owner and compression. A new file is compressed if its
@@ -135,6 +152,8 @@ def write_bytes(path: str, data: bytes, *, sources: Iterable[str] = ()) -> None:
     sources : iterable of str, optional
         The files from which the data is derived. They are never overwritten, and the output's permissions are no
         broader than those of any source.
+    allowed_mode : int, optional
+        A further limit on the permissions, from `read_allowed_mode`, for sources that may be overwritten.
 
     Raises
     ------
@@ -143,9 +162,7 @@ def write_bytes(path: str, data: bytes, *, sources: Iterable[str] = ()) -> None:
     """
     sources = list(sources)
     check_output_path(path, sources)
-    allowed_mode = 0o777
-    for status in filter(None, map(_stat_regular_file, sources)):
-        allowed_mode &= status.st_mode | 0o700
+    allowed_mode &= read_allowed_mode(sources)
     try:
         if _is_stream(path):
             with open(path, "ab") as file:
@@ -221,7 +238,11 @@ def append_text(path: str, text: str) -> None:
 
 
 class HostStorage:
-    """Session storage backed by the real file system."""
+    """Session storage backed by the real file system. Its files are as private as the files in `sources`."""
+
+    def __init__(self, sources: Iterable[str] = ()) -> None:
+        self._sources = list(sources)
+        self._allowed_mode = read_allowed_mode(self._sources)  # A source may be renamed before the first write.
 
     def read(self, path: str) -> str:
         """Read a file, dropping an incomplete final character because the writer may have been killed."""
@@ -229,7 +250,8 @@ class HostStorage:
 
     def write(self, path: str, text: str) -> None:
         """Write a file with :func:`write_text`."""
-        write_text(path, text)
+        self._allowed_mode &= read_allowed_mode(self._sources)
+        write_text(path, text, allowed_mode=self._allowed_mode)
 
     def append(self, path: str, text: str) -> None:
         """Append to a file with :func:`append_text`."""
@@ -240,7 +262,8 @@ class HostFiles:
     """Real file access for tools that run on a CIB file.
 
     Writes are buffered until `commit`. Each file is therefore written once and atomically, and the temporary files
-    that a tool removes again never reach the disk.
+    that a tool removes again never reach the disk. An output is as private as the files that the tool has read, but a
+    file that is edited in place keeps its permissions.
 
     Parameters
     ----------
@@ -252,12 +275,14 @@ class HostFiles:
         self._named = named
         self._pending: dict[str, list[str]] = {}
         self._cib_paths: list[str] = []
+        self._read_paths: list[str] = []
 
     def read(self, path: str) -> str:
         """Return the text of a file."""
         if path in self._pending:
             return "".join(self._pending[path])
         text = read_text(path)
+        self._read_paths.append(path)
         self._cib_paths += [path] if _is_cib(text) else []
         return text
 
@@ -303,7 +328,8 @@ class HostFiles:
             if path in self._cib_paths and not _stat_regular_file(path):
                 raise OSError(errno.ESPIPE, "not a regular file, so the changed CIB cannot be saved", path)
         for path, text in texts.items():
-            write_text(path, text)
+            sources = [] if path in self._read_paths else self._read_paths
+            write_text(path, text, allowed_mode=read_allowed_mode(sources))
         self._pending.clear()
 
     def _check_permission(self, path: str) -> None:

@@ -30,7 +30,7 @@ from hasim.core.settings import (
     list_resource_settings,
 )
 from hasim.explain.runtime_facts import collect_runtime_facts
-from hasim.host_files import HostStorage, write_text
+from hasim.host_files import HostStorage, read_allowed_mode, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.replay import serialization
 from hasim.replay.dataframes import build_frame
@@ -300,6 +300,8 @@ class Session(Replay):
             session, "own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options
         )
         session.replay.header.update(config.build_gap_metadata(lang))
+        paths = [str(item) for item in (source, corosync_conf) if isinstance(item, PathLike)]
+        session._allowed_mode = read_allowed_mode(paths)
         warn_about_differences(config, session.world, lang)
         return session
 
@@ -1863,6 +1865,8 @@ class Session(Replay):
     def save(self, path: str | PathLike[str]) -> None:
         """Write the session to a file in the format of `dumps`.
 
+        If `load` or `from_config` read the session from a file, the new file has no broader permissions than that one.
+
         Parameters
         ----------
         path : str or pathlib.Path
@@ -1881,7 +1885,7 @@ class Session(Replay):
         ...     Session.load(f"{directory}/session.jsonl").replay.scenario
         'bare'
         """
-        write_text(str(path), self.dumps())
+        write_text(str(path), self.dumps(), allowed_mode=self._allowed_mode)
 
     @classmethod
     def load(cls, path: str | PathLike[str]) -> Session:
@@ -1908,7 +1912,9 @@ class Session(Replay):
         --------
         save : Write a session file, with an example.
         """
-        return cls.loads(HostStorage().read(str(path)))
+        session = cls.loads(HostStorage().read(str(path)))
+        session._allowed_mode = read_allowed_mode([str(path)])
+        return session
 
     def mask_secrets(self) -> Session:
         """Return an equivalent session without the passwords that were typed into it.

@@ -14,7 +14,7 @@ from hasim.course.authoring.build import Build, LessonBuild, LibraryBuild, list_
 from hasim.course.authoring.source import SourceError
 from hasim.course.lessons.notebooks import find_sources_folder
 from hasim.course.lessons.registry import isolate_registry
-from hasim.host_files import write_text
+from hasim.host_files import read_allowed_mode, write_text
 
 EXAMPLES = ("hasim build week3.md", "hasim build week3.md --student handout", "hasim build --check lessons")
 
@@ -51,15 +51,22 @@ def run(args: Namespace) -> ExitStatus:
                 builds.append(LessonBuild(path, stamp=args.stamp, force=args.force))
     lessons = _list_student_lessons(builds, args.student) if args.student else []
     course, files = list_course(builds), dict[Path, str]()
+    source_of: dict[Path, Path] = {}
     for build in builds:
         with _report_source_errors(build.path):
-            files |= build.render(course)
+            rendered = build.render(course)
+        files |= rendered
+        source_of |= dict.fromkeys(rendered, build.path)
     for build in builds:
         with _report_source_errors(build.path):
-            # A compiled file marks the checkpoints as current, so it is written after them.
-            files = build.simulate(record_cells, _report) | files
+            simulated = build.simulate(record_cells, _report)
+        # A compiled file marks the checkpoints as current, so it is written after them.
+        files = simulated | files
+        source_of |= dict.fromkeys(simulated, build.path)
     for lesson in lessons:
-        files |= lesson.render_student_copy(files, args.student)
+        copies = lesson.render_student_copy(files, args.student)
+        files |= copies
+        source_of |= dict.fromkeys(copies, lesson.path)
     changed = {path: text for path, text in files.items() if not path.exists() or path.read_bytes() != text.encode()}
     for path, text in changed.items():
         if args.check:
@@ -67,7 +74,7 @@ def run(args: Namespace) -> ExitStatus:
             continue
         with report_write_errors(str(path)):
             path.parent.mkdir(parents=True, exist_ok=True)
-            write_text(str(path), text)
+            write_text(str(path), text, allowed_mode=read_allowed_mode([str(source_of[path])]))
         print(f"Wrote {path}")
     if not changed:
         print("Everything is up to date.")

@@ -27,7 +27,7 @@ from hasim.cli.console import (
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.notebooks import detect_system_language, get_learner_folder
 from hasim.course.lessons.shared_session import SHARED_FOLDER, format_session_cell
-from hasim.host_files import read_bytes, write_bytes, write_text
+from hasim.host_files import read_allowed_mode, read_bytes, restrict_mode, write_bytes, write_text
 from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config
 from hasim.replay.files.share_link import is_link
@@ -185,10 +185,14 @@ def _write_copy(target: Path, content: bytes, sources: list[str]) -> Path:
 
 
 def _write_notebook(file: Path, code: str) -> Path:
-    """Create a notebook with one cell beside a file, unless it exists."""
+    """Create a notebook with one cell beside a file, unless it exists, and make it as private as that file."""
     notebook = file.with_suffix(".ipynb")
-    if not notebook.exists():
-        write_text(str(notebook), json.dumps(_build_notebook(code), ensure_ascii=False, indent=1) + "\n")
+    allowed_mode = read_allowed_mode([str(file)])
+    if notebook.exists():
+        restrict_mode(str(notebook), allowed_mode)
+    else:
+        text = json.dumps(_build_notebook(code), ensure_ascii=False, indent=1) + "\n"
+        write_text(str(notebook), text, allowed_mode=allowed_mode)
     return notebook
 
 

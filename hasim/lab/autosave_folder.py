@@ -47,12 +47,21 @@ def get_notebook_folder() -> Path:
     return Path(getattr(shell, "starting_dir", None) or os.getcwd())
 
 
+def get_notebook_path() -> str:
+    """Return the path of the kernel's notebook, or of its folder if the front end does not name the notebook."""
+    return str(get_notebook_folder() / Path(_get_session_name()).name)
+
+
+def _get_session_name() -> str:
+    shell: Any = get_ipython()
+    return str(os.environ.get("JPY_SESSION_NAME") or getattr(shell, "user_ns", {}).get("__vsc_ipynb_file__") or "")
+
+
 def get_notebook_name(folder: Path) -> str:
     """Return the notebook's name in an autosave folder. In a shared folder, it ends with a hash of the path."""
     elsewhere = folder != get_notebook_folder() / HIDDEN_FOLDER
-    shell: Any = get_ipython()
-    path = os.environ.get("JPY_SESSION_NAME") or getattr(shell, "user_ns", {}).get("__vsc_ipynb_file__") or ""
-    stem = sanitize_name(Path(str(path)).stem) or "session"
+    path = _get_session_name()
+    stem = sanitize_name(Path(path).stem) or "session"
     return f"{stem}-{hash_text(f'{get_notebook_folder()}/{path}')}" if elsewhere else stem
 
 

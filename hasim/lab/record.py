@@ -16,7 +16,7 @@ from IPython.core.getipython import get_ipython
 
 from hasim.course.learner.record import DONE_PREFIX, MIME_TYPE, RECORD_SUFFIX, NotebookRecord
 from hasim.host_files import read_text, write_text
-from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name, list_orphaned_files
+from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name, get_notebook_path, list_orphaned_files
 from hasim.lab.notebook import display_output, send_to_page
 
 COMM_TARGET: Final = "hasim.record"
@@ -97,7 +97,7 @@ class RecordKeeper:
             stored.add_missing(self._record.select(key, DONE_PREFIX))  # Cards may have been done on another computer.
             with suppress(OSError):  # The notebook has the entry, and the Board reports an unwritable folder.
                 path.parent.mkdir(exist_ok=True)
-                write_text(str(path), json.dumps(stored.to_json(), ensure_ascii=False))
+                write_text(str(path), json.dumps(stored.to_json(), ensure_ascii=False), sources=[get_notebook_path()])
 
     def _load(self, key: str) -> NotebookRecord:
         """Adopt the entries for a key that other kernels have stored, even under the notebook's former name."""

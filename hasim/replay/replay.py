@@ -92,6 +92,8 @@ class Replay:
 
     _mismatch: ReplayMismatch | None = None
     _tools = ""
+    _allowed_mode = 0o777
+    """The broadest permissions of a saved copy, which are those of the files that the session was read from."""
     _sampler: StateSampler | None = None
     """The sampler that runs new inputs if their timeline is certain to be needed. A fork does not inherit it."""
     _before_adoption: tuple[Replay, tuple[Step, ...]] | None = None
@@ -605,6 +607,7 @@ class Replay:
         duplicate = object.__new__(type(self))
         duplicate._header = dict(self._header)
         duplicate.name, duplicate._tools = name, self._tools
+        duplicate._allowed_mode = self._allowed_mode
         duplicate._scenario_world = self._scenario_world
         duplicate._setup_steps = self._setup_steps
         duplicate._initial_world = self._initial_world

@@ -17,6 +17,7 @@ import pytest
 from hasim import Session, host_files
 from hasim.cli import main
 from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.course.lessons import notebooks
 from tests.support.cib_xml import cib, primitive
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="not applicable: needs POSIX links, pipes and modes")
@@ -213,3 +214,36 @@ def test_cib_from_pipe_is_readable_but_not_writable(
     monkeypatch.setenv("CIB_file", open_pipe())
     assert 73 == main(EDIT)
     assert "cannot be saved" in capsys.readouterr().err
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mode", [0o600, 0o640, 0o644])
+@pytest.mark.parametrize(
+    "command",
+    [
+        "crm_mon -1 --output-to out",
+        "crm_simulate -x cib.xml -S --save-output out --save-graph graph",
+        "build week.md --student handout",
+    ],
+)
+def test_outputs_are_as_private_as_the_input(command: str, mode: int) -> None:
+    Path("week.md").write_text('```{lesson}\nsetup = "bare"\n```\n\n# Week\n', encoding="utf-8")
+    default_mode = Path("week.md").stat().st_mode
+    for name in ("week.md", "cib.xml"):
+        Path(name).chmod(mode)
+    before = set(Path().rglob("*"))
+    assert main(command.split()) == 0
+    outputs = set(Path().rglob("*")) - before
+    assert {stat.S_IMODE(path.stat().st_mode) for path in outputs if path.is_file()} == {mode & default_mode}
+
+
+def test_saved_session_is_as_private_as_its_source() -> None:
+    Path("cib.xml").chmod(0o600)
+    Session.from_config(Path("cib.xml")).save("first")
+    Session.load("first").fork().save("second")
+    assert stat.S_IMODE(Path("second").stat().st_mode) == 0o600
+
+
+def test_backup_is_as_private_as_the_notebook() -> None:
+    Path("a.ipynb").touch(0o600)
+    assert stat.S_IMODE(notebooks._back_up(Path(), Path("a.ipynb"), b"{").stat().st_mode) == 0o600

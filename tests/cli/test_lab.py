@@ -20,6 +20,8 @@ from hasim.course.lessons import notebooks
 from hasim.course.lessons.shared_session import is_session_notebook
 from hasim.i18n import translate
 from hasim.importers import parse_config
+from hasim.lab import Board
+from hasim.lab.record import RecordKeeper
 from hasim.session import Session
 from scripts.browser import find_free_port
 
@@ -360,3 +362,27 @@ def wait_for_redirect(address: str, server: "subprocess.Popen[bytes]") -> str:
         except OSError:
             time.sleep(0.2)
     return ""
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform == "win32", reason="not applicable: needs POSIX modes")
+@pytest.mark.parametrize("was_public", [False, True])
+def test_notebook_and_autosaves_of_a_private_session_are_private(
+    opened: list[tuple[Path, str]], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, was_public: bool
+) -> None:
+    source = tmp_path / "private.jsonl"
+    source.write_text('{"hasim": 1, "scenario": "bare"}\n{"wait": 1}\n', encoding="utf-8")
+    if was_public:
+        assert main(["lab", str(source)]) == 0
+    source.chmod(0o600)
+    assert main(["lab", str(source)]) == 0
+    notebook = Path(*opened[-1])
+    monkeypatch.setattr("hasim.lab.autosave_folder.get_notebook_folder", lambda: notebook.parent)
+    monkeypatch.setenv("JPY_SESSION_NAME", str(notebook))
+    monkeypatch.setenv("HASIM_AUTOSAVE", "on")
+    board = Board(Session.load(source))
+    board.open(Session("bare"))  # This backs up the autosave.
+    board.close()
+    RecordKeeper().keep_answer("question", 1)
+    files = list(notebook.parent.rglob("private*"))
+    assert [path.stat().st_mode & 0o777 for path in files] == [0o600] * 5

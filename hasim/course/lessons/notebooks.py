@@ -193,7 +193,7 @@ def _hash_cells(notebook: Any) -> str:
 def _back_up(folder: Path, name: Path, data: bytes) -> Path:
     backup = BACKUP_FOLDER / name.with_suffix(f".{blake2b(data, digest_size=4).hexdigest()}.ipynb.bak")
     (folder / backup).parent.mkdir(parents=True, exist_ok=True)
-    write_bytes(str(folder / backup), data)
+    write_bytes(str(folder / backup), data, sources=[str(folder / name)])
     return backup
 
 

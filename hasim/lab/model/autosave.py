@@ -16,6 +16,7 @@ from hasim.lab.autosave_folder import (
     HIDDEN_FOLDER,
     get_autosave_folder,
     get_notebook_name,
+    get_notebook_path,
     hash_text,
     list_orphaned_files,
 )
@@ -49,7 +50,7 @@ class Autosave:
         self._state = state
         self._predictions = predictions
         self._lang = state.lang
-        self.journal = autosave_journal.AutosaveJournal(path, HostStorage())
+        self.journal = autosave_journal.AutosaveJournal(path, HostStorage([get_notebook_path(), path]))
         self.resumable: autosave_journal.JournalContents | None = None
         self.message = ""
         self.is_quiet = False
@@ -104,7 +105,7 @@ class Autosave:
         """Create or extend the file if the notebook has been worked on elsewhere, such as on another computer."""
         text, path = RECORD.pop_saved_session(self.record_key), self.journal.path
         if text and (not os.path.exists(path) or text.startswith(read_text(path, cut=True))):
-            write_text(path, text)
+            write_text(path, text, sources=[get_notebook_path()])
 
     def _set_aside(self, key: str, **fields: object) -> None:
         try:
