@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
+from hasim.core.cib import CibError, Unsupported
 from hasim.core.errors import SessionError
 from hasim.replay.files.masking import mask_header, mask_inputs
 from hasim.replay.log.inputs import AUTOSAVE_KEY, format_session_file, parse_session_file
@@ -55,6 +56,10 @@ def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | 
             session = cls._from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
         except (BudgetExceeded, WorkLimitExceeded):
             raise SessionError("the configuration is too large to simulate in a session") from None
+        except (SessionError, Unsupported):
+            raise
+        except (ValueError, CibError) as error:
+            raise SessionError(str(error)) from error
         for count, (line_number, data) in enumerate(rows, 1):
             try:
                 session.apply(data)

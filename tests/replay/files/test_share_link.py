@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import zlib
 from base64 import urlsafe_b64encode
@@ -13,7 +14,7 @@ from hypothesis import strategies as st
 
 from hasim.cli import main
 from hasim.replay.files.share_link import MAX_CHARACTERS, LinkError, decode_link, encode_link, is_link
-from hasim.session import Session
+from hasim.session import Session, SessionError
 
 
 def build_session() -> Session:
@@ -139,3 +140,11 @@ def test_is_link_distinguishes_links_from_paths() -> None:
     assert is_link(f"https://example.org/#{KNOWN}")
     assert not is_link("hasim1/session.jsonl")
     assert not is_link("/tmp/x.jsonl")
+
+
+@pytest.mark.parametrize("key", ["scenario", "nodes", "dialect", "start", "timezone", "os", "addresses", "cib"])
+@pytest.mark.parametrize("value", ["a b", ["a b", "c"], 7, {"a": 1}])
+def test_link_with_invalid_header_raises_session_error(key: str, value: object) -> None:
+    header = {"hasim": 1, "scenario": "two-servers", key: value}
+    with pytest.raises(SessionError):
+        Session.from_link(encode_link(json.dumps(header) + "\n"))
