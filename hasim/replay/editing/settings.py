@@ -9,6 +9,7 @@ from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import read_duration
 from hasim.core.settings import get_settings, list_targets, read_property, read_resource_setting
 from hasim.replay.log.admin_node import read_resources
+from hasim.simulator.linux.network.state import POWER_SWITCH_LOGIN
 from hasim.simulator.stack import World
 from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.stack.sbd.watchdog_checks import read_configured_timeout
@@ -53,7 +54,7 @@ def choose_fence_delay(world: World, favored: str, other: str) -> tuple[str, str
 
 def build_switch_parameters(world: World) -> dict[str, str]:
     """Return the parameters with which `SWITCH_AGENT` can fence every simulated machine."""
-    user, password = world.network.power_switch_login or ("apc", "apc")
+    user, password = world.network.power_switch_login or POWER_SWITCH_LOGIN
     parameters = {
         "ip": world.network.power_switch,
         "username": user,

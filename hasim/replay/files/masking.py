@@ -29,6 +29,7 @@ from hasim.core.errors import SessionError
 from hasim.core.properties import NEWER_NAMES
 from hasim.replay.files.digests import recompute_digests
 from hasim.simulator.linux.accounts import compute_checksum, find_checksums, truncate_hashes
+from hasim.simulator.linux.network.state import POWER_SWITCH_LOGIN
 from hasim.simulator.linux.programs.registry import list_programs
 from hasim.simulator.linux.shell.interpreter import BUILTINS
 from hasim.simulator.stack.agents.storage_prerequisites import PATH_PARAMETERS
@@ -184,7 +185,7 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
         The inputs as JSON objects.
     is_equivalent : callable
         Replays a list of inputs and returns whether the outcome is the original one. A value that changes the
-        outcome is kept, with a warning.
+        outcome is kept, with a warning unless it is the password of the built-in power switch.
 
     Returns
     -------
@@ -225,7 +226,7 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
         elif len(group) > 1:
             middle = len(group) // 2
             pending += [group[middle:], group[:middle]]
-        elif not group[0].is_repeat:
+        elif not group[0].is_repeat and group[0].value not in POWER_SWITCH_LOGIN:
             # This single secret cannot be masked. Warn about the first input that contains it.
             rows = zip(inputs, apply(group), strict=True)
             number = next(number for number, (row, masked) in enumerate(rows, 1) if row != masked)

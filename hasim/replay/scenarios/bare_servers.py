@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from hasim.replay.scenarios.header_validation import ScenarioOptions
 from hasim.simulator.linux.machine import Machine
-from hasim.simulator.linux.network.state import POWER_SWITCH
+from hasim.simulator.linux.network.state import POWER_SWITCH, POWER_SWITCH_LOGIN
 from hasim.simulator.linux.packages.base_image import SECOND_INTERFACE, create_bare_server
 from hasim.simulator.linux.storage.layout import create_storage, prepare_disks, with_stable_names
 from hasim.simulator.linux.storage.mount_table import with_device
@@ -47,7 +47,7 @@ def build_world(options: ScenarioOptions, machines: dict[str, Machine], time: in
     """Return a world with these machines. `time` is in milliseconds since the session start."""
     network = options.network.build_network(options.second_addresses)
     if network.power_switch == POWER_SWITCH and network.hypervisor != POWER_SWITCH:
-        network = replace(network, power_switch_login=("apc", "apc"))  # Only the lessons define credentials.
+        network = replace(network, power_switch_login=POWER_SWITCH_LOGIN)  # Only the lessons define credentials.
     return World(
         start=options.start,
         timezone=options.timezone,

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 import hasim
-from hasim import Session
+from hasim import Cluster, Session
 from hasim.cli import main
 from hasim.core.cib import Cib, parse_xml
 from hasim.core.cib.secrets import MASK, find_secrets
@@ -341,3 +341,14 @@ def test_password_file_is_masked(path: str, text: str) -> None:
 )
 def test_colon_separated_text_is_not_a_pgpass_line(text: str) -> None:
     assert find_secrets(text) == []
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("error")
+def test_password_of_builtin_power_switch_is_kept_without_a_warning() -> None:
+    cluster = Cluster(["a", "b"])
+    cluster.configure(fencing=True)
+    cluster.run("a", "mysql -pCANARY")
+    replay = Session.from_link(cluster.to_link())
+    assert replay.running() == cluster.running()
+    assert "CANARY" not in replay.dumps()

@@ -16,6 +16,9 @@ GATEWAY = "192.168.0.1"
 POWER_SWITCH = "192.168.0.250"
 HYPERVISOR = "192.168.0.251"
 
+POWER_SWITCH_LOGIN = ("apc", "apc")
+"""The user name and password of the built-in power switch. They are documented, and therefore not secret."""
+
 
 @dataclass(frozen=True, slots=True)
 class Network:
