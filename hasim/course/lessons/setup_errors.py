@@ -67,9 +67,20 @@ def apply_inputs(session: Session, inputs: Iterable[Mapping[str, Any]], locate: 
         try:
             session.apply(entry)
         except (ValueError, CibError) as error:
-            causes = list_causes(session) if isinstance(error, VerbError) else []
+            causes = _explain_impossible_input(session, entry) if isinstance(error, VerbError) else []
             raise TableError(locate(index), "\n".join([str(error), *causes]), quote_input(entry)) from error
     return session
+
+
+def _explain_impossible_input(session: Session, entry: Mapping[str, Any]) -> list[str]:
+    """Advise settling if that makes an input possible. Otherwise, list the problems of the cluster."""
+    settled = session.fork()
+    settled.settle()
+    try:
+        settled.apply(entry)
+    except (ValueError, CibError):
+        return list_causes(session)
+    return ["The cluster is still reacting to an earlier input. Add { settle = true } before this one."]
 
 
 def create_session(setup: ExerciseSetup, path: KeyPath, locate: Callable[[int], KeyPath] | None = None) -> Session:

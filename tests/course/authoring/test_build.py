@@ -234,3 +234,24 @@ def test_explanation_and_follow_up_of_a_prediction_are_folded() -> None:
     why, result = (source for source in read_cells().values() if "<details" in source)
     assert "\n\nWhy.\n\n" in why
     assert result.endswith("Result.\n\n</details>\n\n## Next")
+
+
+@pytest.mark.parametrize(("first", "helps"), [('{ kill = "httpd" }', True), ('"crm resource stop httpd"', False)])
+def test_error_advises_settling_only_if_that_helps(first: str, helps: bool, capsys: Capture) -> None:
+    source = f"""\
+```{{lesson}}
+setup = "tutorial"
+```
+# Monday
+```{{task}} down
+title = "Down"
+text = "Bring the website back."
+setup.inputs = [{first}, {{ kill = "httpd" }}]
+goals.runs = "web"
+solution = "crm resource cleanup httpd"
+```
+"""
+    assert build(source) != 0
+    error = capsys.readouterr().err
+    assert "httpd is not running" in error
+    assert ("{ settle = true }" in error) == helps
