@@ -277,7 +277,7 @@ class Session(Replay):
         UserWarning
             If lines, failed commands, or Corosync settings were skipped, if a fence agent is unknown, or if the cluster
             will not reach the state that the scheduler predicts for `source`. The warning gives the reason for each
-            difference.
+            difference. Also if a virtual IP address needs a subnet that the given `addresses` do not provide.
 
         Examples
         --------
@@ -285,7 +285,7 @@ class Session(Replay):
         >>> Session.from_config(text, nodes=["a", "b", "c"]).running()
         {'app': ['a']}
         """
-        from hasim.importers.loader import import_config, warn_about_differences
+        from hasim.importers.loader import import_config, warn_about_added_networks, warn_about_differences
 
         if lang is None:
             lang = source.lang if isinstance(source, Session) else "en"
@@ -294,6 +294,7 @@ class Session(Replay):
             healed.heal()
             source = ConfigEditor(healed, {}).cib.text()
         config = import_config(source, nodes, lang, corosync_conf)
+        has_addresses = bool(options.get("addresses"))
         options = {**config.stack_options, **options}
         session = object.__new__(cls)  # A Cluster has other parameters.
         Session.__init__(
@@ -302,6 +303,8 @@ class Session(Replay):
         session.replay.header.update(config.build_gap_metadata(lang))
         paths = [str(item) for item in (source, corosync_conf) if isinstance(item, PathLike)]
         session._allowed_mode = read_allowed_mode(paths)
+        if has_addresses:
+            warn_about_added_networks(config, session.world, lang)
         warn_about_differences(config, session.world, lang)
         return session
 

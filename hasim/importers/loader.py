@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Sequence
+from ipaddress import IPv4Interface
 from os import PathLike, fspath
 
 from hasim.core.errors import check_name
 from hasim.host_files import read_bytes
-from hasim.i18n import LANGUAGES
+from hasim.i18n import LANGUAGES, translate
 from hasim.importers.config import ImportedConfig, ImportMode, parse_config
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.forecast_comparison import ForecastComparison, format_differences
 from hasim.importers.import_notes import format_warnings
 from hasim.replay.scenarios.header_validation import validate_nodes
+from hasim.replay.scenarios.host_requirements import HostRequirements
 from hasim.simulator.stack import World
 
 
@@ -43,6 +45,18 @@ def warn_about_differences(config: ImportedConfig, world: World, lang: str) -> N
     """Warn if the newly imported `world` does not end up as the scheduler predicts."""
     if differences := ForecastComparison(config.cib, world).differences:
         warnings.warn("\n".join(format_differences(differences, lang)), stacklevel=3)
+
+
+def warn_about_added_networks(config: ImportedConfig, world: World, lang: str) -> None:
+    """Warn about each virtual IP address that works only because the import has added a network to the nodes."""
+    networks = []
+    for link in world.network.links:
+        networks += [IPv4Interface(f"{address}/{link.prefix}").network for address in link.addresses.values()]
+    for address in HostRequirements(config.cib).virtual_ips:
+        needs_network = not (address.nic and address.has_netmask)
+        if needs_network and not any(map(address.required_network.subnet_of, networks)):
+            name = f"{address.ip}/{address.network.prefixlen}" if address.has_netmask else str(address.ip)
+            warnings.warn(translate("import.added_network", lang, address=name), stacklevel=3)
 
 
 def _read_source(source: str | bytes | PathLike[str]) -> str | bytes:

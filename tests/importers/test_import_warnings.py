@@ -8,6 +8,7 @@ from xml.etree import ElementTree
 
 import pytest
 
+from hasim import Session
 from hasim.cli import main
 from hasim.importers import parse_config
 
@@ -62,3 +63,14 @@ def test_json_and_junit_include_warnings(tmp_path: Path, capsys: pytest.CaptureF
         main([*words, "junit"])
         stderr = ElementTree.fromstring(capsys.readouterr().out).findtext("testsuite/system-err") or ""
         assert stderr.split("\n") == output
+
+
+@pytest.mark.parametrize("ip", ["10.1.0.9", "10.2.0.9", "172.20.9.9"])
+@pytest.mark.parametrize("options", ["", "cidr_netmask=16", "nic=eth0 cidr_netmask=24"])
+def test_import_warns_if_it_adds_to_the_given_addresses(
+    ip: str, options: str, recwarn: pytest.WarningsRecorder
+) -> None:
+    text = f"property stonith-enabled=false\nprimitive vip IPaddr2 params ip={ip} {options}"
+    session = Session.from_config(text, addresses=["10.1.0.5/24", "10.1.0.6/24", "10.2.0.5/24", "10.2.0.6/24"])
+    added = set(session.world.machines["node1"].addresses) - {"127.0.0.1", "10.1.0.5", "10.2.0.5", ip}
+    assert any(ip in str(warning.message) for warning in recwarn) == bool(added)

@@ -52,6 +52,11 @@ class VirtualIp:
     nic: str
     has_netmask: bool
 
+    @property
+    def required_network(self) -> IPv4Network:
+        """The addresses that a node's subnet must contain for the agent to find the interface or the netmask."""
+        return self.network if self.has_netmask else IPv4Network(self.ip)
+
 
 def get_agent_name(primitive: Element) -> str:
     """Return the ``class:provider:type`` name of a primitive's agent."""

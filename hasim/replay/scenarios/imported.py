@@ -142,9 +142,8 @@ def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str
     nic = virtual_ip.nic
     if nic and machine.find_interface(nic) is None:
         machine = _add_interface(machine, nic, ())
-    wanted = virtual_ip.network if virtual_ip.has_netmask else IPv4Network(virtual_ip.ip)
     is_fully_specified = nic and virtual_ip.has_netmask
-    if is_fully_specified or any(map(wanted.subnet_of, _list_networks(machine, nic))):
+    if is_fully_specified or any(map(virtual_ip.required_network.subnet_of, _list_networks(machine, nic))):
         return machine
 
     # The agent has to find the interface or the netmask, so give the machine its own address in that network.
