@@ -19,6 +19,8 @@ MAX_BYTES = 64 * 1024 * 1024
 """The size limit of an input, both before and after decompression."""
 PIPE_TIMEOUT_SECONDS = 5.0
 """Seconds to wait for a process to open a named pipe for writing."""
+HIDDEN_FOLDER = ".hasim"
+"""The hidden folder beside a notebook in which sessions and backups are saved."""
 UNRESTRICTED_MODE = 0o777
 """The permissions that are allowed for a file without a private source. The umask still applies."""
 
@@ -235,6 +237,15 @@ def append_text(path: str, text: str) -> None:
     with Path(path).open("ab", buffering=0) as file:
         if file.write(data) != len(data):
             raise OSError(errno.EIO, "the file could be written only in part", path)
+
+
+def create_autosave_folder(folder: Path) -> None:
+    """Create a folder unless it exists. Make Git ignore `HIDDEN_FOLDER`, but not a folder that the user has chosen."""
+    folder.mkdir(exist_ok=True)
+    ignore_file = folder / ".gitignore"
+    if folder.name == HIDDEN_FOLDER and not os.path.lexists(ignore_file):
+        with suppress(OSError):  # Saving the work matters more.
+            write_text(str(ignore_file), "*\n")
 
 
 class HostStorage:

@@ -10,11 +10,11 @@ from typing import Any
 
 from IPython.core.getipython import get_ipython
 
+from hasim.host_files import HIDDEN_FOLDER
+
 ENV_VARIABLE = "HASIM_AUTOSAVE"
 """The environment variable: ``off``, ``on``, or the folder to keep sessions in."""
 OFF, ON = frozenset({"off", "0", "no", "false"}), frozenset({"", "on", "1", "yes", "true"})
-HIDDEN_FOLDER = ".hasim"
-"""The hidden folder beside the notebook in which sessions are saved."""
 
 
 def get_autosave_folder(argument: bool | str | None = None) -> Path | None:

@@ -15,7 +15,7 @@ from uuid import uuid4
 from IPython.core.getipython import get_ipython
 
 from hasim.course.learner.record import DONE_PREFIX, MIME_TYPE, RECORD_SUFFIX, NotebookRecord
-from hasim.host_files import read_text, write_text
+from hasim.host_files import create_autosave_folder, read_text, write_text
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_name, get_notebook_path, list_orphaned_files
 from hasim.lab.notebook import display_output, send_to_page
 
@@ -96,7 +96,7 @@ class RecordKeeper:
         if path := _get_record_path():
             stored.add_missing(self._record.select(key, DONE_PREFIX))  # Cards may have been done on another computer.
             with suppress(OSError):  # The notebook has the entry, and the Board reports an unwritable folder.
-                path.parent.mkdir(exist_ok=True)
+                create_autosave_folder(path.parent)
                 write_text(str(path), json.dumps(stored.to_json(), ensure_ascii=False), sources=[get_notebook_path()])
 
     def _load(self, key: str) -> NotebookRecord:

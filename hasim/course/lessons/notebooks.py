@@ -14,7 +14,7 @@ import hasim
 from hasim.course.learner.record import METADATA_KEY
 from hasim.course.lessons.compiled import LESSONS, Edition
 from hasim.course.lessons.previews import remove_previews
-from hasim.host_files import write_bytes, write_text
+from hasim.host_files import HIDDEN_FOLDER, create_autosave_folder, write_bytes, write_text
 from hasim.i18n import LANGUAGES
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
@@ -22,7 +22,7 @@ INDEX_CALL = "; show_progress()"
 """The end of the cell that shows the course index. Its output is built with the notebook, and holds no work."""
 COPY_KEY = "hasim_lesson"
 """The metadata key for the hash that a lesson's cells had when it was copied."""
-BACKUP_FOLDER = Path(".hasim", "replaced")
+BACKUP_FOLDER = Path(HIDDEN_FOLDER, "replaced")
 
 
 @dataclass(slots=True)
@@ -192,6 +192,7 @@ def _hash_cells(notebook: Any) -> str:
 
 def _back_up(folder: Path, name: Path, data: bytes) -> Path:
     backup = BACKUP_FOLDER / name.with_suffix(f".{blake2b(data, digest_size=4).hexdigest()}.ipynb.bak")
+    create_autosave_folder(folder / HIDDEN_FOLDER)
     (folder / backup).parent.mkdir(parents=True, exist_ok=True)
     write_bytes(str(folder / backup), data, sources=[str(folder / name)])
     return backup

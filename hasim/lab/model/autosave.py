@@ -10,10 +10,9 @@ from typing import Any
 from weakref import WeakValueDictionary
 
 from hasim.course.questions.predictions import PredictionLog
-from hasim.host_files import HostStorage, read_text, write_text
+from hasim.host_files import HIDDEN_FOLDER, HostStorage, create_autosave_folder, read_text, write_text
 from hasim.i18n import join_sentences, translate
 from hasim.lab.autosave_folder import (
-    HIDDEN_FOLDER,
     get_autosave_folder,
     get_notebook_name,
     get_notebook_path,
@@ -350,7 +349,7 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     path = folder / f"{get_notebook_name(folder)}{suffix}"
     with suppress(OSError):  # an error is reported when the file is written
         if folder.name == HIDDEN_FOLDER:
-            folder.mkdir(exist_ok=True)
+            create_autosave_folder(folder)
         if not path.exists() and (orphans := list_orphaned_files(folder, suffix)):
             orphans[0].rename(path)
     return str(path)

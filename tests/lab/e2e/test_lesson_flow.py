@@ -8,7 +8,7 @@ import pytest
 from hasim.course.learner.record import RECORD_SUFFIX, NotebookRecord
 from hasim.course.lessons.compiled import get_lesson
 from hasim.course.lessons.progress import list_cards
-from hasim.lab.autosave_folder import HIDDEN_FOLDER
+from hasim.host_files import HIDDEN_FOLDER
 from scripts import browser
 from tests.lab.lab_page import RESTORE_BUTTON, LabPage
 from tests.lab.terminal_pane import PaneDriver

@@ -401,6 +401,7 @@ def test_autosave_path_depends_on_notebook_and_cell(folder: str, monkeypatch: py
     first = get_autosave_path(monkeypatch, folder, "en/01-failover.ipynb", "a", "1")
     assert first is not None
     assert Path(first).parent == Path(folder) / ".hasim"
+    assert Path(first).with_name(".gitignore").read_text(encoding="utf-8") == "*\n"
     assert Path(first).name.startswith("01-failover.")
     assert (
         get_autosave_path(monkeypatch, folder, "en/01-failover.ipynb", "a", "2") == first
