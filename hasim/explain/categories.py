@@ -17,8 +17,8 @@ DEVICE_FAILURE = {"start-failed", "unclean-failed", "unclean-unanswered", "uncle
 ATTRIBUTE = {"attribute", "attribute-string", "attribute-stale", "attribute-unset", "attribute-misnamed",
              "attribute-unwritten", "attribute-unreported"}
 # These separate nodes although the network works.
-COROSYNC_FAULT = {"join.restart", "join.mismatch", "join.unlisted", "join.wrong-host", "join.loopback",
-                  "join.bindnetaddr", "join.frozen"}
+COROSYNC_FAULT = {"join.restart", "join.mismatch", "join.unlisted", "join.own-address", "join.wrong-host",
+                  "join.loopback", "join.bindnetaddr", "join.frozen"}
 # fmt: on
 PACEMAKER_DOWN = {"join.pacemaker", "join.package", "join.masked", "join.watchdog", "join.sbd-header", "join.sbd-disk"}
 NOT_SET_UP = {"join.no-conf", "join.auth", "offline-software", "absent"}

@@ -12,7 +12,6 @@ from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.filesystem import FileContent
 from hasim.simulator.linux.network.reachability import can_ping, resolve
 from hasim.simulator.stack.agents.node_attributes import find_external_attributes, list_resource_stubs
-from hasim.simulator.stack.corosync.conf import is_loopback
 from hasim.simulator.stack.corosync.totem import can_communicate, find_mismatch, is_listed
 from hasim.simulator.stack.corosync.votequorum import has_tie_breaker
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
@@ -147,8 +146,9 @@ def has_conflicting_settings(sim: Simulation, node: str, peer: str) -> bool:
     if own is None or other is None:
         return False
     know_each_other = is_listed(sim, node, peer) and is_listed(sim, peer, node)
-    is_local = is_loopback(own.bind_address) or is_loopback(other.bind_address)
-    return is_local or not know_each_other or bool(find_mismatch(own, other))
+    addresses = sim.network.addresses
+    is_misbound = own.bind_address != addresses[node] or other.bind_address != addresses[peer]
+    return is_misbound or not know_each_other or bool(find_mismatch(own, other))
 
 
 def _can_reach(sim: Simulation, node: str, host: str) -> bool:

@@ -20,7 +20,13 @@ from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
 from hasim.simulator.stack.corosync.conf import PATH, ConfError, is_loopback
 from hasim.simulator.stack.corosync.qdevice import can_reach_qnetd, is_registered
 from hasim.simulator.stack.corosync.startup import StartupError, read_files
-from hasim.simulator.stack.corosync.totem import can_communicate, find_mismatch, is_entry_for, is_listed
+from hasim.simulator.stack.corosync.totem import (
+    can_communicate,
+    find_mismatch,
+    has_foreign_address,
+    is_entry_for,
+    is_listed,
+)
 from hasim.simulator.stack.daemons import cibstore
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 from hasim.simulator.stack.sbd.disk import find_initialized_disk, find_readable_disk
@@ -98,9 +104,11 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
 def _diagnose_startup(world: World, node: str, conf_text: str) -> list[Cause]:
     """Return why the cluster services do not run on a machine that has the programs and a corosync.conf."""
     try:
-        read_files(Simulation(world), node, 0)
+        saved = read_files(Simulation(world), node, 0)
     except (ConfError, StartupError) as error:
         return [_blame_conf(node, conf_text, str(error))]
+    if has_foreign_address(Simulation(world), node, saved):
+        return [_blame("own-address", node, listed=saved.bind_address, address=world.network.addresses[node])]
     obstacles = list(diagnose_pacemaker(world, node)) or list(_diagnose_sbd(world, node))
     if obstacles:
         return obstacles
@@ -218,6 +226,8 @@ def _diagnose_direction(world: World, node: str, corosync: CorosyncState, peer: 
         if any(entry.address == peer for entry in conf.peers):  # It is listed by name, so /etc/hosts may be wrong.
             cause = next(diagnose_hosts(world, node, [peer]), cause)
         yield cause
+    elif has_foreign_address(Simulation(world), node, corosync):
+        yield _blame("own-address", node, listed=corosync.bind_address, address=world.network.addresses[node])
     elif is_loopback(corosync.bind_address):
         if conf.network and not conf.nodes:
             yield _blame("bindnetaddr", node, network=conf.network)

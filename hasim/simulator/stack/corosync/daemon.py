@@ -16,7 +16,13 @@ from hasim.simulator.linux.process import HUP, INT, QUIT, TERM, finish
 from hasim.simulator.stack.corosync.conf import LOOPBACK, ConfError, is_loopback
 from hasim.simulator.stack.corosync.qdevice import start_client_timeout
 from hasim.simulator.stack.corosync.startup import StartupError, get_exit_status, list_exit_messages, read_files
-from hasim.simulator.stack.corosync.totem import count_links, form_ring, is_link_up, update_membership
+from hasim.simulator.stack.corosync.totem import (
+    count_links,
+    form_ring,
+    has_foreign_address,
+    is_link_up,
+    update_membership,
+)
 from hasim.simulator.stack.corosync.votequorum import can_lower_expected_votes, lower_expected_votes
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import requires
@@ -65,7 +71,8 @@ def _log_start(sim: Simulation, node: str) -> None:
     address = corosync.bind_address if corosync else ""
     if corosync and is_loopback(address) and corosync.conf.transport != "knet":
         address = LOOPBACK  # See `_rejects_itself`.
-    log_corosync(sim, node, "TOTEM", f"The network interface [{address}] is now up.")
+    if not has_foreign_address(sim, node, corosync):
+        log_corosync(sim, node, "TOTEM", f"The network interface [{address}] is now up.")
     if corosync and corosync.conf.provider:
         log_corosync(sim, node, "QUORUM", f"Using quorum provider {corosync.conf.provider}")
 
@@ -77,21 +84,23 @@ def on_ready(sim: Simulation, event: ScheduledEvent[events.CorosyncReady]) -> No
     corosync = sim.stacks[event.node].corosync
     if corosync is None or corosync.pid != event.data.pid:
         return
-    if _rejects_itself(sim, corosync):
+    if _rejects_itself(sim, event.node, corosync):
         return
     form_ring(sim, (event.node,))
     sim.emit(ProcessReady(corosync.pid), event.node)
     update_membership(sim)
 
 
-def _rejects_itself(sim: Simulation, corosync: CorosyncState) -> bool:
+def _rejects_itself(sim: Simulation, node: str, corosync: CorosyncState) -> bool:
     """Return whether Corosync drops its own packets and therefore waits forever for the token.
 
     With udp and udpu, Corosync 3 sends from 127.0.0.1 if the nodelist gives its node any loopback address. It then
-    drops these packets if that address is not in the nodelist.
+    drops these packets if that address is not in the nodelist. The token does not arrive either if the nodelist gives
+    the node an address that it does not have.
     """
     uses_udp = not sim.dialect.has_corosync_2 and corosync.conf.transport != "knet"
-    return uses_udp and is_loopback(corosync.bind_address) and corosync.bind_address != LOOPBACK
+    is_other_loopback = is_loopback(corosync.bind_address) and corosync.bind_address != LOOPBACK
+    return uses_udp and (is_other_loopback or has_foreign_address(sim, node, corosync))
 
 
 @on(ProcessSignaled)

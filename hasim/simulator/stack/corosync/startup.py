@@ -114,7 +114,7 @@ def _find_unsupported(sim: Simulation, node: str, conf: CorosyncConf) -> Iterabl
             f"the node name {listed_name} in corosync.conf for the host {node}; use the same name for both, "
             f"or create the session with nodes=[{names}]"
         )
-    if local_entry is None and sim.machines[node].os.is_stock:
+    if _find_entry_by_address(sim, node, conf) is None and sim.machines[node].os.is_stock:
         for entry in conf.nodes:
             address = resolve(sim, node, entry.address)
             if entry.name == node and address and not is_loopback(address) and not _is_in_first_network(sim, address):
@@ -200,6 +200,19 @@ def _read_authkey(sim: Simulation, node: str, conf: CorosyncConf) -> str:
 
 
 def _find_local_entry(sim: Simulation, node: str, conf: CorosyncConf) -> NodeEntry | None:
+    """Return a machine's own entry. Corosync 3 also finds it by name if its address belongs to no machine."""
+    found = _find_entry_by_address(sim, node, conf)
+    if found is not None or sim.dialect.has_corosync_2:
+        return found
+    for entry in conf.nodes:
+        if entry.name.partition(".")[0] == node.partition(".")[0]:
+            address = resolve(sim, node, entry.address)
+            if not any(address in machine.addresses for machine in sim.machines.values()):
+                return entry
+    return None
+
+
+def _find_entry_by_address(sim: Simulation, node: str, conf: CorosyncConf) -> NodeEntry | None:
     return next((candidate for candidate in conf.nodes if is_entry_for(sim, node, candidate, node)), None)
 
 
@@ -228,6 +241,8 @@ def _find_bind_address(sim: Simulation, node: str, conf: CorosyncConf) -> str:
     node_address = sim.network.addresses[node]
     if not _is_bound_by_interface(sim, conf):
         entry = _find_local_entry(sim, node, conf)
+        if entry is not None and not is_entry_for(sim, node, entry, node):
+            return resolve(sim, node, entry.address) or entry.address
         hosts_address = lookup_hosts_file(sim, node, entry.address) if entry is not None else None
         if hosts_address is None or not is_loopback(hosts_address):
             return node_address

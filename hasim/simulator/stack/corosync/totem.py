@@ -76,9 +76,18 @@ def is_link_up(sim: Simulation, node: str, other: str, link: int) -> bool:
         machine = sim.machines[name]
         if not machine.on or network.addresses[name] not in machine.addresses:
             return False
+        if link == 0 and has_foreign_address(sim, name, sim.stacks[name].corosync):
+            return False
         if not passes_firewalls(sim, name, network.addresses[peer], "udp", COROSYNC_PORT):
             return False
     return network.is_connected(node, other)
+
+
+def has_foreign_address(sim: Simulation, node: str, corosync: CorosyncState | None) -> bool:
+    """Return whether the nodelist gives a node's Corosync an address that is not the machine's."""
+    if corosync is None or corosync.bind_address == sim.network.addresses[node]:
+        return False
+    return not is_loopback(corosync.bind_address)
 
 
 def find_mismatch(a: CorosyncState, b: CorosyncState) -> str:

@@ -100,7 +100,7 @@ def test_bindnetaddr_accepts_any_address_in_subnet(network: str) -> None:
 @pytest.mark.parametrize(
     ("edit", "reason"),
     [
-        ("s/192.168.0.202/192.168.0.209/", "No valid name found for local host"),
+        ("s/192.168.0.202/192.168.0.209/;s/node2/other/", "No valid name found for local host"),
         ("s/192.168.0.201/nosuch.example/", "failed to parse node address 'nosuch.example'"),
         (r"s/crypto_hash: none/crypto_hash: sha256\nkeyfile: \/etc\/hosts/", "are only valid for the Knet transport"),
         (r"s/transport: udp/transport: knet/;s/nodeid: 3232235721//", "explicit nodeid to be specified for address"),
@@ -207,3 +207,23 @@ def test_node_name_must_match_hostname() -> None:
         "node2", "systemctl start corosync"
     )
     assert (result.exit, "node name secondary" in result.stderr) == (3, True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("edited", [["node2"], ["node1", "node2"]])
+@pytest.mark.parametrize(("transport", "members"), [("knet", ("node2",)), ("udp", ()), ("udpu", ())])
+def test_corosync_3_finds_its_entry_by_name(transport: str, members: tuple[str, ...], edited: list[str]) -> None:
+    """With a mistyped address, Corosync 3.1.7 runs alone on knet, and never becomes ready on the other transports."""
+    session = Session("two-servers")
+    for node in NODES:
+        session.run(node, "systemctl stop pacemaker corosync")
+        session.run(node, f"sed -i 's/transport: udp/transport: {transport}/;s/323223572//' {CONF}")
+    for node in edited:
+        session.run(node, f"sed -i s/192.168.0.202/192.168.0.220/ {CONF}")
+    session.run("node1", "systemctl start pacemaker")
+    assert (session.run("node2", "systemctl start pacemaker").exit == 0) == bool(members)
+    session.settle()
+    corosync = session.world.stacks["node2"].corosync
+    assert (corosync.members if corosync else ()) == members
+    for lang in ("en", "ja"):
+        assert any("192.168.0.220" in str(finding) for finding in session.diagnose(lang=lang))
