@@ -30,7 +30,7 @@ from hasim.core.settings import (
     list_resource_settings,
 )
 from hasim.explain.runtime_facts import collect_runtime_facts
-from hasim.host_files import HostStorage, write_text
+from hasim.host_files import HostStorage, read_allowed_mode, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.replay import serialization
 from hasim.replay.dataframes import build_frame
@@ -277,7 +277,7 @@ class Session(Replay):
         UserWarning
             If lines, failed commands, or Corosync settings were skipped, if a fence agent is unknown, or if the cluster
             will not reach the state that the scheduler predicts for `source`. The warning gives the reason for each
-            difference.
+            difference. Also if a virtual IP address needs a subnet that the given `addresses` do not provide.
 
         Examples
         --------
@@ -285,7 +285,7 @@ class Session(Replay):
         >>> Session.from_config(text, nodes=["a", "b", "c"]).running()
         {'app': ['a']}
         """
-        from hasim.importers.loader import import_config, warn_about_differences
+        from hasim.importers.loader import import_config, warn_about_added_networks, warn_about_differences
 
         if lang is None:
             lang = source.lang if isinstance(source, Session) else "en"
@@ -294,12 +294,17 @@ class Session(Replay):
             healed.heal()
             source = ConfigEditor(healed, {}).cib.text()
         config = import_config(source, nodes, lang, corosync_conf)
+        has_addresses = bool(options.get("addresses"))
         options = {**config.stack_options, **options}
         session = object.__new__(cls)  # A Cluster has other parameters.
         Session.__init__(
             session, "own", cib=config.cib.text(), dialect=dialect or str(config.dialect), lang=lang, **options
         )
         session.replay.header.update(config.build_gap_metadata(lang))
+        paths = [str(item) for item in (source, corosync_conf) if isinstance(item, PathLike)]
+        session._allowed_mode = read_allowed_mode(paths)
+        if has_addresses:
+            warn_about_added_networks(config, session.world, lang)
         warn_about_differences(config, session.world, lang)
         return session
 
@@ -1863,6 +1868,8 @@ class Session(Replay):
     def save(self, path: str | PathLike[str]) -> None:
         """Write the session to a file in the format of `dumps`.
 
+        If `load` or `from_config` read the session from a file, the new file has no broader permissions than that one.
+
         Parameters
         ----------
         path : str or pathlib.Path
@@ -1881,7 +1888,7 @@ class Session(Replay):
         ...     Session.load(f"{directory}/session.jsonl").replay.scenario
         'bare'
         """
-        write_text(str(path), self.dumps())
+        write_text(str(path), self.dumps(), allowed_mode=self._allowed_mode)
 
     @classmethod
     def load(cls, path: str | PathLike[str]) -> Session:
@@ -1908,7 +1915,9 @@ class Session(Replay):
         --------
         save : Write a session file, with an example.
         """
-        return cls.loads(HostStorage().read(str(path)))
+        session = cls.loads(HostStorage().read(str(path)))
+        session._allowed_mode = read_allowed_mode([str(path)])
+        return session
 
     def mask_secrets(self) -> Session:
         """Return an equivalent session without the passwords that were typed into it.

@@ -10,12 +10,12 @@ from typing import Any
 from weakref import WeakValueDictionary
 
 from hasim.course.questions.predictions import PredictionLog
-from hasim.host_files import HostStorage, read_text, write_text
+from hasim.host_files import HIDDEN_FOLDER, HostStorage, create_autosave_folder, read_text, write_text
 from hasim.i18n import join_sentences, translate
 from hasim.lab.autosave_folder import (
-    HIDDEN_FOLDER,
     get_autosave_folder,
     get_notebook_name,
+    get_notebook_path,
     hash_text,
     list_orphaned_files,
 )
@@ -49,7 +49,7 @@ class Autosave:
         self._state = state
         self._predictions = predictions
         self._lang = state.lang
-        self.journal = autosave_journal.AutosaveJournal(path, HostStorage())
+        self.journal = autosave_journal.AutosaveJournal(path, HostStorage([get_notebook_path(), path]))
         self.resumable: autosave_journal.JournalContents | None = None
         self.message = ""
         self.is_quiet = False
@@ -104,7 +104,7 @@ class Autosave:
         """Create or extend the file if the notebook has been worked on elsewhere, such as on another computer."""
         text, path = RECORD.pop_saved_session(self.record_key), self.journal.path
         if text and (not os.path.exists(path) or text.startswith(read_text(path, cut=True))):
-            write_text(path, text)
+            write_text(path, text, sources=[get_notebook_path()])
 
     def _set_aside(self, key: str, **fields: object) -> None:
         try:
@@ -349,7 +349,7 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     path = folder / f"{get_notebook_name(folder)}{suffix}"
     with suppress(OSError):  # an error is reported when the file is written
         if folder.name == HIDDEN_FOLDER:
-            folder.mkdir(exist_ok=True)
+            create_autosave_folder(folder)
         if not path.exists() and (orphans := list_orphaned_files(folder, suffix)):
             orphans[0].rename(path)
     return str(path)
