@@ -17,6 +17,8 @@ ATTEMPTS = [
     ("screens/start-httpd", "systemctl start httpd", False),
     ("screens/start-httpd", "crm resource meta httpd delete target-role", True),
     ("screens/remove-address", "crm resource restart vip", False),
+    ("screens/save-failure", f"grep 'vip.*not running' {LOG} | head -1 > failure.txt", False),  # The probe at boot.
+    ("screens/save-failure", f"grep 'vip.*not running' {LOG} | head -2 > failure.txt", True),
     ("screens/save-failure", f"cp {LOG} failure.txt", False),
     ("screens/save-failure", f"grep 'but got' {LOG} | head -1 > failure.txt", False),
     ("screens/save-failure", "crm_mon -1 | grep 'not running' > failure.txt", False),
