@@ -1,7 +1,8 @@
 """Explain an unmet goal by the learner's own changes.
 
-`Session.diagnose` provides the causes, of which only those count that the task did not start with. A command that is
-valid but has the wrong target leaves nothing to diagnose, so corrected versions of it are tried on a copy.
+`Session.diagnose` provides the causes, of which only those count that are absent both at the start of the task and
+after its sample solution. A command that is valid but has the wrong target leaves nothing to diagnose, so corrected
+versions of it are tried on a copy.
 """
 
 from __future__ import annotations
@@ -145,13 +146,23 @@ class AttemptDiagnoser:
     # The findings of the diagnosis
 
     def _find_new_clues(self, session: Session) -> Iterator[Clue]:
-        """Yield the causes that can explain the goal, except those that the task started with."""
+        """Yield the causes that can explain the goal, except those that are not the learner's mistake."""
         findings = [finding for finding in session.diagnose(lang=self._lang) if self._can_explain(finding)]
         # A resource with a node's address appears to run twice, which is only a symptom.
         findings.sort(key=lambda finding: not _has_statement(finding, _TAKEN_ADDRESS))
-        known = self._list_keys(self._rewind(0)) if findings else []
+        known = self._list_blameless_keys() if findings else []
         for finding in findings:
             yield from (clue for clue in self._list_clues(finding, session.world) if clue.key not in known)
+
+    def _list_blameless_keys(self) -> list[object]:
+        """List the causes that the task started with, and those despite which the sample solution meets the goal."""
+        start = self._rewind(0)
+        keys = self._list_keys(start)
+        with suppress(SessionError):  # An input does not fit the learner's cluster.
+            solved = simulate(start, *self._solution)
+            if self._is_improved(solved):
+                keys += self._list_keys(solved)
+        return keys
 
     def _list_keys(self, session: Session) -> list[object]:
         findings = session.diagnose(lang=self._lang)
@@ -214,7 +225,10 @@ class AttemptDiagnoser:
             return self._describe_login(text, world, str(fault.fields["device"]))
         if fault.role is AGENT_ERROR and not _is_fence_device(world, finding.primitive):
             return Clue(text, text, f"crm_resource --force-start -r {finding.primitive}", node)
-        return Clue(text, text, self._show_config if fault.role is MISTAKE else "crm_mon -1rf")
+        if fault.role is HIDDEN_CAUSE:  # Neither the status nor the configuration shows it.
+            return Clue(text, text)
+        is_configured = fault.role is MISTAKE and fault.key != "check.error.stranded"
+        return Clue(text, text, self._show_config if is_configured else "crm_mon -1rf")
 
     def _describe_resource(self, finding: Explanation) -> Iterator[Clue]:
         """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
@@ -222,7 +236,8 @@ class AttemptDiagnoser:
         is_intended = finding.cause_keys <= categories.REQUESTED and not (finding.symptom or stray)
         if finding.is_problem and not is_intended:
             key = stray, [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
-            yield Clue(key, replace(finding, statements=stray, reaction=None).cause, "crm_mon -1rf")
+            command = "" if stray else "crm_mon -1rf"  # The status lacks a copy that the cluster did not start.
+            yield Clue(key, replace(finding, statements=stray, reaction=None).cause, command)
         for cause in finding.causes:
             if cause.key in categories.CANNOT_START:
                 text = translate("summary.reason", self._lang, clause=cause.describe(self._lang))

@@ -57,7 +57,7 @@ SLIPS = {
     "reversed order": Slip("constraints/order-mail", "db mail", "mail db", "wrong way around", "mail db"),
     "misspelled id": Slip("fencing/device", "primitive switch", "primitive swich", "asks for switch", "swich"),
     "wrong node in an exercise": Slip("installation/silence", "node2# fire", "node1# fire", "not on node2"),
-    "started by hand": Slip("screens/start-httpd", "crm resource", "systemctl", "actually running on node1", "Stopped"),
+    "started by hand": Slip("screens/start-httpd", "crm resource", "systemctl", "actually running on node1"),
 }
 
 
@@ -103,6 +103,15 @@ def test_right_command_at_the_wrong_time_is_not_blamed_on_its_node() -> None:
         "node1 and node2 are in standby"
         in attempt_task("maintenance/rolling-reboot", "crm node standby node2").check().hint
     )
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(("pattern", "replacement"), [("10s", "10m"), (r" statusurl=\S+", ""), (" op .*", "")])
+def test_cause_that_the_solution_leaves_is_not_a_hint(pattern: str, replacement: str) -> None:
+    name = "resources/create-httpd"  # The next step puts httpd on the node of vip.
+    result = attempt_task(name, *list_solution(name, pattern, replacement)).check()
+    assert not result.is_diagnosed
+    assert result.next_hints[0].startswith("Follow the command that created vip")
 
 
 def test_uncommitted_change_is_named() -> None:
