@@ -8,7 +8,7 @@ from dataclasses import replace
 from hasim.core.cib import Cib, Unsupported
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
-from hasim.simulator.linux.programs.registry import run_program
+from hasim.simulator.linux.programs.registry import lookup, run_program
 from hasim.simulator.tools.common.shadow_cib import open_shadow
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel, CrmCommand
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
@@ -221,6 +221,8 @@ class CrmShell:
             self.command_name = word
             entry = self.level.find(word, old=self.context.dialect.has_crmsh_2)
             if entry is None:
+                if self.is_interactive and not self.is_in_transit and lookup(word):
+                    self.context.report_notice("crm-prompt", name=word)
                 raise CommandError("No such command")
             self._announce(word, entry)
             self.command_name = word if self.context.dialect.has_crmsh_2 else entry.name

@@ -7,6 +7,7 @@ import re
 import pytest
 
 from hasim.core.cib import Cib
+from hasim.replay.sandbox import simulate
 from hasim.session import Session
 from hasim.simulator.tools.crm.levels.common_commands import format_command_help
 from hasim.simulator.tools.crm.root_level import list_levels
@@ -245,3 +246,18 @@ def test_ra_validate_runs_agent() -> None:
     assert session.run("node1", "crm ra validate stonith:fence_apc ip=10.0.0.1").exit == 1
     invalid = session.run("node1", "crm ra validate ocf:pacemaker:Dummy foo").stderr
     assert invalid == "ERROR: ra.validate: dictionary update sequence element #0 has length 1; 2 is required\n"
+
+
+@pytest.mark.parametrize(
+    ("command", "line", "is_noticed"),
+    [
+        ("crm configure", "crm configure show", True),
+        ("crm", "systemctl status httpd", True),
+        ("crm configure", "shwo", False),
+        ("crm", "resource ping", False),
+        ("crm", "ls", False),  # crm has its own ls.
+    ],
+)
+def test_shell_command_at_the_prompt_gets_a_notice(session, command, line, is_noticed):
+    result = simulate(session, {"at": "node1", "run": command, "typed": [line, "quit"]}).history[0].result
+    assert ("Enter quit to return" in result.stdout + result.stderr) == is_noticed
