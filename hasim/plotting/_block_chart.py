@@ -87,11 +87,13 @@ class _BlockHeights(NamedTuple):
     bottom: float
 
 
-def measure_names(nodes: Sequence[str], blocks: Sequence[ServiceBlock]) -> float:
+def measure_names(nodes: Sequence[str], blocks: Sequence[ServiceBlock], lang: str) -> float:
     """Return the width of the column of names."""
     widths = [3, *map(measure_label, shorten_node_names(nodes).values())]
     if len(blocks) > 1:
         widths += [min(measure_text(block.name, _BOLD_SCALE), MAX_NAME_EM) for block in blocks]
+    else:
+        widths.append(measure_label(translate("plot.client", lang)))
     return max(widths) + NAME_GAP_EM + 0.05
 
 

@@ -176,7 +176,7 @@ def plot_comparison(
     timelines = comparison.original.replay.timeline(), comparison.alternative.replay.timeline()
     services = [name for each in timelines for name in list_affected_services(each, comparison.primitive)]
     blocks = [_build_compared_blocks(each, [*services, comparison.primitive], comparison) for each in timelines]
-    indent = max(measure_names(each.nodes, own) for each, own in zip(timelines, blocks, strict=True))
+    indent = max(measure_names(each.nodes, own, lang) for each, own in zip(timelines, blocks, strict=True))
     text_width = width - 2 * _MARGIN_EM
     ax = figure.add_axes(((_MARGIN_EM + indent) / width, 0, (text_width - indent) / width, 1))
     ax.set_axis_off()

@@ -50,7 +50,7 @@ def plot_overview(
     ticks = get_font_size(mpl.rcParams["xtick.labelsize"]) + 9
     axis = ticks + get_font_size(mpl.rcParams["axes.labelsize"]) + 3
     blocks = build_blocks(session.replay.timeline(), resources)
-    figure, (left, right), indent = _arrange(session, blocks, figure, (width, height), title, "", axis)
+    figure, (left, right), indent = _arrange(session, blocks, figure, (width, height), title, "", axis, lang)
     plot_placement(build_cluster_view(session), ax=left, lang=lang, legend=legend)
     plot_failcounts(session, ax=right, lang=lang, legend=legend, resources=resources, indent=indent)
     right.xaxis.set_label_coords(0.5, -ticks / get_size(right)[1])
@@ -73,7 +73,7 @@ def plot_recent(
     see `hasim.plotting._marks`. `only` selects either "placement" or "failcounts".
     """
     blocks = build_recent_blocks(session, selected)
-    _, axes, indent = _arrange(session, blocks, figure, size, None, only, 0)
+    _, axes, indent = _arrange(session, blocks, figure, size, None, only, 0, lang)
     if only != "failcounts":
         views = [each.view for each in moments]
         plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=views, selected=selected)
@@ -93,12 +93,13 @@ def _arrange(
     title: str | None,
     only: str,
     axis: float,
+    lang: str,
 ) -> tuple[Figure, list[Axes], float]:
     """Return the figure, its Axes, and the indent of the timeline. `axis` is the height of its labels in points."""
     em, nodes, (width, height) = get_font_size(), tuple(session.world.machines), size
     header = get_font_size(mpl.rcParams["axes.titlesize"]) + float(mpl.rcParams["axes.titlepad"]) + 2
     graph_width, graph_height = measure_graph(build_cluster_view(session))
-    banner, padding, indent = 1.3 * header if title else 0, _PADDING_EM * em, measure_names(nodes, blocks)
+    banner, padding, indent = 1.3 * header if title else 0, _PADDING_EM * em, measure_names(nodes, blocks, lang)
     timeline_height = measure_height(blocks) * em + 2 * axis
     if not axis:  # The figure below a cell must not push the lesson away.
         timeline_height = min(timeline_height, _MAX_TIMELINE_HEIGHT_EM * em)

@@ -11,5 +11,7 @@ from hasim.plotting.rendering import CSS_DPI
     ("width", "height", "is_stacked"), [(406, 373, True), (350, 300, True), (406, 299, False), (460, 373, False)]
 )
 def test_narrow_plots_are_stacked_if_there_is_room(width: int, height: int, is_stacked: bool) -> None:
-    _, (graph, timeline), _ = _arrange(Session("tutorial"), (), None, (width / CSS_DPI, height / CSS_DPI), None, "", 0)
+    _, (graph, timeline), _ = _arrange(
+        Session("tutorial"), (), None, (width / CSS_DPI, height / CSS_DPI), None, "", 0, "en"
+    )
     assert (timeline.bbox.y1 < graph.bbox.y0) == is_stacked
