@@ -1,7 +1,6 @@
 """Alternative text for the placement plot and the time plots."""
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby
 from math import inf
 from typing import Final
 
@@ -16,7 +15,10 @@ from hasim.views.states import NODE_STATES, RESOURCE_STATES
 from hasim.views.timeline_blocks import Lane, ServiceBlock, build_blocks, crop_actions
 from hasim.views.timeline_series import (
     ClientSeries,
+    PlacementSegment,
+    StepSeries,
     build_client_series,
+    build_placement,
     build_placement_series,
     format_action,
     format_outage,
@@ -137,7 +139,8 @@ def describe_failcounts(timeline: Timeline, lang: str, blocks: Sequence[ServiceB
     if actions:
         clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
     for block in blocks[:_MAX_DESCRIBED]:
-        clauses += _describe_lanes(block, lang)
+        placement = build_placement(timeline, block.primitive).crop(start, timeline.end)
+        clauses += _describe_lanes(block, placement, lang)
         clauses += _describe_outages(block.client, timeline.start, lang)
     if omitted := blocks[_MAX_DESCRIBED:]:
         clauses.append(translate("plot.more_services", lang, number=len(omitted)))
@@ -147,12 +150,12 @@ def describe_failcounts(timeline: Timeline, lang: str, blocks: Sequence[ServiceB
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
 
 
-def _describe_lanes(block: ServiceBlock, lang: str) -> Iterator[str]:
+def _describe_lanes(block: ServiceBlock, placement: StepSeries[PlacementSegment], lang: str) -> Iterator[str]:
     """Yield the clauses about the placement, the fail counts and the threshold of a service."""
     own_lanes = [lane for lane in block.lanes if lane.resource == block.primitive]
     if not block.primitive or not own_lanes:
         return
-    yield translate("plot.alt.placement", lang, resource=block.primitive, steps=_describe_roles(own_lanes, lang))
+    yield translate("plot.alt.placement", lang, resource=block.primitive, steps=_describe_placements(placement, lang))
     # The lanes with failures come first, so that they survive the truncation.
     lanes = sorted(block.lanes, key=lambda lane: not lane.has_failed)
     yield from _truncate([_describe_counts(lane, lang) for lane in lanes], lang)
@@ -179,23 +182,13 @@ def _describe_counts(lane: Lane, lang: str) -> str:
     return translate("plot.alt.fail_count", lang, resource=lane.resource, node=lane.node, steps=_join_steps(steps))
 
 
-def _describe_roles(lanes: Sequence[Lane], lang: str) -> str:
+def _describe_placements(series: StepSeries[PlacementSegment], lang: str) -> str:
     """Return the sequence of a resource's placements, as in "node1 → stopped → node2"."""
-
-    def describe_placement_at(time: float) -> str:
-        names = []
-        for lane in lanes:
-            role = lane.role.get(time)
-            if role in ("promoted", "overpromoted"):
-                names.append(translate("plot.history.promoted", lang, nodes=lane.node))
-            elif role not in ("", "workers"):  # Leftover child processes do not count as running.
-                names.append(lane.node)
-        return format_list(names, lang) or RESOURCE_STATES["stopped"].format_word(lang)
-
-    change_times = {time for lane in lanes for time in lane.role.times}
-    placements = [describe_placement_at(time) for time in [-inf, *sorted(change_times)]]
-    without_repeats = [text for text, _ in groupby(placements)]
-    return _join_steps(without_repeats)
+    steps = []
+    for nodes, promoted in series.values:
+        names = [translate("plot.history.promoted", lang, nodes=node) if node in promoted else node for node in nodes]
+        steps.append(format_list(names, lang) or RESOURCE_STATES["stopped"].format_word(lang))
+    return _join_steps(steps)
 
 
 def _describe_outages(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
@@ -213,11 +206,9 @@ def _describe_outages(client: ClientSeries, start: float, lang: str) -> Iterator
 
 def describe_history(timeline: Timeline, lang: str) -> str:
     """Return the alternative text of the placement-history plot."""
-    stopped = RESOURCE_STATES["stopped"].format_word(lang)
     clauses = []
     for name, series in build_placement_series(timeline).items():
-        placements = [format_list(segment.nodes, lang) or stopped for segment in series.values]
-        clauses.append(f"{name}: {_join_steps(placements)}")
+        clauses.append(f"{name}: {_describe_placements(series, lang)}")
     clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
     skipped = [_describe_action(action, lang) for action in timeline.actions if action.is_skipped]
     clauses += _truncate(skipped, lang)

@@ -25,7 +25,7 @@ from hasim.views.differences import (
     list_differences,
     summarize_resources,
 )
-from hasim.views.timeline_series import choose_resource, format_action
+from hasim.views.timeline_series import choose_resource, format_action, list_with_clients
 
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
@@ -112,8 +112,7 @@ class ComparisonWriter:
     def __init__(self, builder: AlternativeBuilder[Any], lang: str, *, is_on_board: bool = False) -> None:
         self._builder, self._lang, self._is_on_board = builder, lang, is_on_board
         self._first, self._second = builder.original.replay.timeline(), builder.alternative.replay.timeline()
-        configuration = self._first.configuration
-        self._with_clients = {name for service in configuration.services for name in configuration.members[service]}
+        self._with_clients = list_with_clients(self._first)
         preferred = self._choose_preferred()
         self._summaries = summarize_resources(builder.original, builder.alternative, preferred)
         self.resource = choose_subject(self._summaries, self._first, preferred)

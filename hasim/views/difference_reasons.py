@@ -26,7 +26,6 @@ from hasim.replay.replay import Replay
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.differences import find_longest_interval
-from hasim.views.timeline_series import list_failed
 
 FAILURE_SETTINGS: Final = list_topic("failures")
 """The settings that are about the failures of resources."""
@@ -201,7 +200,7 @@ def describe_setting(
         case "migration_threshold":
             return _describe_threshold(counts, change.value, lang)
         case "failure_timeout":
-            return _describe_failure_timeout(builder, change, counts, resource, lang, is_on_board)
+            return _describe_failure_timeout(change.value, counts, resource, lang, is_on_board)
     return ""
 
 
@@ -216,15 +215,13 @@ def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang:
 
 
 def _describe_failure_timeout(
-    builder: AlternativeBuilder[Any],
-    change: SettingChange,
+    seconds: float,
     counts: Sequence[FailCountChange],
     resource: str,
     lang: str,
     is_on_board: bool,
 ) -> str:
     """Say whether a failure has expired. `counts` are the alternative's fail counts that the change concerns."""
-    session, seconds = builder.alternative, change.value
     if not seconds:
         return ""
     if any(row.cause == "expired" for row in counts):
@@ -232,8 +229,8 @@ def _describe_failure_timeout(
 
     # Nothing has expired yet. If a failure still can, say how to wait for it.
     sentences = [translate("what_if.why.not_expired", lang, seconds=seconds)]
-    still_failed = list_failed(session.replay.timeline())
-    if any(row.resource in still_failed for row in counts):
+    latest = {(row.resource, row.node): row.fail_count for row in counts}
+    if any(latest.values()):
         key = "what_if.wait.board" if is_on_board else "what_if.wait.python"
         sentences.append(translate(key, lang, seconds=seconds))
     return join_sentences(sentences, lang)

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Final, Literal, NamedTuple
 
 from hasim.core.failcount import sum_fail_counts
-from hasim.replay.history.timeline import Timeline
+from hasim.replay.history.timeline import Timeline, sum_periods
 from hasim.replay.replay import Replay
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_status import unpack_cached
@@ -76,10 +76,9 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
 
     # An outage that still lasts has the end None.
     outages = timeline.select_outages([name])
-    downtime = sum(timeline.resolve_end(outage.end) - outage.start for outage in outages)
     is_down = bool(outages) and outages[-1].end is None
     split_brains = timeline.select_multiple_active([name])
-    duplicated = sum(timeline.resolve_end(row.end) - row.start for row in split_brains)
+    duplicated = sum_periods((row.start, timeline.resolve_end(row.end)) for row in split_brains)
     is_duplicated = any(row.end is None for row in split_brains)
 
     state = _classify_end(session, name, final, is_duplicated=is_duplicated, is_down=is_down, has_failed=bool(counts))
@@ -90,8 +89,8 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
         promoted=final.promoted,
         fail_count=sum_fail_counts(counts.values()),
         outages=len(outages),
-        downtime=round(float(downtime), 3),
-        duplicated=round(float(duplicated), 3),
+        downtime=sum_periods(timeline.list_unavailable_periods([name])),
+        duplicated=duplicated,
         fenced=tuple(dict.fromkeys(event.node for event in timeline.fencings)),
         skipped=sum(action.is_skipped for action in timeline.actions),
     )

@@ -13,7 +13,7 @@ from typing import Final, Generic, NamedTuple, Self, TypeVar
 from hasim.i18n import has_message, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.history.actions import HistoryAction
-from hasim.replay.history.timeline import WEBSITE, PlacementInterval, Timeline
+from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import ClusterView
 
@@ -182,13 +182,15 @@ def choose_resource(timeline: Timeline, within: str = "") -> str:
         if is_fail_count or time > timeline.start:
             recency[name] = max(recency[name], (bisect_right(action_times, time), is_fail_count))
     members = timeline.list_members(within) if within else ()
-    with_clients = _collect_members(timeline, timeline.configuration.services)
+    with_clients = list_with_clients(timeline)
     names = list_by_importance(timeline)
     return max(names, key=lambda name: (name in members, name in with_clients, recency[name]), default="")
 
 
-def _collect_members(timeline: Timeline, resources: Iterable[str]) -> set[str]:
-    return {name for resource in resources for name in timeline.list_members(resource)}
+def list_with_clients(timeline: Timeline) -> set[str]:
+    """Return the primitives that belong to a service, unlike a fence device or a ping."""
+    configuration = timeline.configuration
+    return {name for service in configuration.services for name in configuration.members[service]}
 
 
 def find_latest_outage(timeline: Timeline, client: ClientSeries) -> tuple[float, float] | None:
@@ -196,7 +198,7 @@ def find_latest_outage(timeline: Timeline, client: ClientSeries) -> tuple[float,
     outages = client.list_outages()
     if not outages:
         return None
-    with_clients = _collect_members(timeline, timeline.configuration.services)
+    with_clients = list_with_clients(timeline)
     latest = outages[-1]
     for episode in reversed(timeline.episodes):
         if episode.start / 1000 <= latest.end:
@@ -218,13 +220,6 @@ def list_by_importance(timeline: Timeline) -> list[str]:
             names += [part.id for part in ranked if part.id in configuration.primitives]
     shown = set(timeline.primitives)
     return [name for name in dict.fromkeys([*names, *configuration.primitives]) if name in shown]
-
-
-def list_failed(timeline: Timeline) -> list[str]:
-    """Return the primitives that have a fail count at the end of the timeline."""
-    counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts}
-    failed = {name for (name, _), count in counts.items() if count}
-    return [name for name in timeline.configuration.primitives if name in failed]
 
 
 def find_service(timeline: Timeline, resource: str) -> str:
@@ -279,7 +274,7 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
     A role is "running", "promoted", "unpromoted", "duplicate", "overpromoted" (more than ``promoted-max``), "workers"
     (only the child processes of a web server are left), or "".
     """
-    placement = _build_placement([row for row in timeline.placement if row.resource == resource], timeline)
+    placement = build_placement(timeline, resource)
     is_promotable = resource in timeline.configuration.promotable
     is_single = is_exclusive(timeline, resource)
     promoted_max = timeline.configuration.resources[find_service(timeline, resource)].promoted if is_promotable else 0
@@ -352,15 +347,12 @@ def _contains_any(period: Period[str], times: Iterable[float]) -> bool:
 
 def build_placement_series(timeline: Timeline) -> dict[str, StepSeries[PlacementSegment]]:
     """Return the placement of each primitive over time."""
-    intervals: dict[str, list[PlacementInterval]] = {name: [] for name in timeline.primitives}
-    for interval in timeline.placement:
-        if interval.resource in intervals:
-            intervals[interval.resource].append(interval)
-    return {name: _build_placement(rows, timeline) for name, rows in intervals.items()}
+    return {name: build_placement(timeline, name) for name in timeline.primitives}
 
 
-def _build_placement(intervals: list[PlacementInterval], timeline: Timeline) -> StepSeries[PlacementSegment]:
-    """Return the placement of one primitive over time, given its intervals on all nodes."""
+def build_placement(timeline: Timeline, primitive: str) -> StepSeries[PlacementSegment]:
+    """Return the placement of one primitive over time."""
+    intervals = [row for row in timeline.placement if row.resource == primitive]
     initial_roles: dict[str, str] = {}
     changes: dict[float, dict[str, str]] = defaultdict(dict)  # The new roles by time and node. "" means stopped.
     for resource, node, role, start, end in intervals:
