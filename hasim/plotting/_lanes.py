@@ -172,6 +172,9 @@ class LaneChart(TimeChart):
                 yield Span(end, inf, current_width)
             width = measure_label(self._label_state(state)) + padding + beside if state != "online" else 0.3
             yield Span(start, end, width, is_period=state != "online")
+            for count in counts:  # A count that begins during the state divides the room for its label.
+                if state != "online" and start < count.start < end and count.end < inf:
+                    yield Span(count.start, end, width)
 
     # The key
 

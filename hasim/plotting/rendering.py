@@ -181,6 +181,7 @@ def render_moments(
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
         inches, key = (size[0] / CSS_DPI, size[1] / CSS_DPI), (palette, lang, only)
         figure = _LAST_FIGURE.pop(key, blank)
+        figure.set_dpi(72)  # A reused figure has the resolution of SVG, and a new one must round in the same way.
         pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only)
         figure.set_frameon(False)
         svg = render_svg(figure)

@@ -70,8 +70,8 @@ def test_firewall_makes_web_server_unavailable() -> None:
     session = Session("tutorial")
     run(session, BLOCK_HTTP)
     session.wait(5)
-    first = session.why("web").headline[0]
-    assert first.key == "hidden_cause.firewall"
+    group, first, *_ = session.why("web").headline
+    assert (group.key, first.key) == ("situation.group.running", "hidden_cause.firewall")
     assert first.fields == {"node": "node1", "port": "80/tcp", "resource": "httpd"}
     assert len(session.diagnose()) == 1
     assert list(session.downtime("web").reason) == ["unreachable"]
