@@ -108,7 +108,8 @@ class DeciderFinder(ReactionWriter):
         # A lack of quorum, or a cause on all nodes, stops a resource whatever else is wrong.
         if causes[1:] and causes[0].nodes and causes[0].key not in categories.LACKS_QUORUM:
             second = self._describe_cause(causes[1])
-            clauses.append(second._replace(text=causes[1].describe(self.lang, brief=True)))
+            has_votes = causes[1].key == "no-quorum-votes"  # The brief wording would omit them.
+            clauses.append(second._replace(text=causes[1].describe(self.lang, brief=not has_votes)))
         return clauses
 
     def _unpack(self, transition: records.TransitionRecord) -> WorkingSet:
