@@ -98,7 +98,7 @@ def test_wrong_own_address_in_the_nodelist_is_named() -> None:
     for line in ("crm cluster stop", "sed -i s/0.202/0.212/ /etc/corosync/corosync.conf", "crm cluster start"):
         session.run("node2", line)
         session.settle()
-    assert "no ring0_addr in its corosync.conf is the node's own address" in session.diagnose()[0].cause
+    assert "lists the node itself as 192.168.0.212, but its address is 192.168.0.202" in session.diagnose()[0].cause
 
 
 def test_probe_does_not_hide_the_short_monitor_timeout_that_it_inherits() -> None:
