@@ -162,6 +162,11 @@ class LaneChart(TimeChart):
                 yield Span(start, end, _SHORT_EXPIRY_EM if self.has_several_services else _EXPIRY_EM)
             counts += [Span(start, end, measure_label(text, bold=True) + padding) for text in texts]
         yield from counts
+        yield from self._list_state_spans(lane, counts)
+
+    def _list_state_spans(self, lane: Lane, counts: Sequence[Span]) -> Iterator[Span]:
+        """Yield the room for the states of a node, whose labels share a row with those of the `counts`."""
+        padding = 2 * PADDING_EM
         current_width = sum(count.width for count in counts if count.end == inf)
         for start, end, state in lane.state.list_periods():
             # The label of the current count is at the right edge, and the others are where their count begins.

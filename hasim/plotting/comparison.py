@@ -133,6 +133,12 @@ class _AlignedChart(BlockChart):
             yield Span(action.time, following.time, max(2.9, measure_label(self.label_verb(action)) + 0.6), False)
 
 
+def _build_both_sides(timelines: Sequence[Timeline], comparison: ComparisonLike) -> list[tuple[ServiceBlock, ...]]:
+    """Return the blocks of each session, for the services that were affected in either."""
+    services = [name for each in timelines for name in list_affected_services(each, comparison.primitive)]
+    return [_build_compared_blocks(each, [*services, comparison.primitive], comparison) for each in timelines]
+
+
 def _build_compared_blocks(
     timeline: Timeline, services: Sequence[str], comparison: ComparisonLike
 ) -> tuple[ServiceBlock, ...]:
@@ -174,8 +180,7 @@ def plot_comparison(
     figure = figure or create_figure(size or (1, 1), layout="none")
     figure.set_figwidth(width * em)
     timelines = comparison.original.replay.timeline(), comparison.alternative.replay.timeline()
-    services = [name for each in timelines for name in list_affected_services(each, comparison.primitive)]
-    blocks = [_build_compared_blocks(each, [*services, comparison.primitive], comparison) for each in timelines]
+    blocks = _build_both_sides(timelines, comparison)
     indent = max(measure_names(each.nodes, own, lang) for each, own in zip(timelines, blocks, strict=True))
     text_width = width - 2 * _MARGIN_EM
     ax = figure.add_axes(((_MARGIN_EM + indent) / width, 0, (text_width - indent) / width, 1))
@@ -196,9 +201,7 @@ def plot_comparison(
     figure.set_figheight(height * em)
 
     scene, y, descriptions = Scene(width, height), 0.0, []
-    highest: Counter[str] = Counter()
-    for chart, scale in zip(charts, scales, strict=True):
-        highest |= Counter(chart.find_highest_counts(scale))
+    highest = _find_highest_counts(charts, scales)
     for side, (chart, scale) in enumerate(zip(charts, scales, strict=True)):
         style = Label(-indent, y, "", palette.accent if side else None, "left", 1, bold=True, gid="title")
         chart.height = height
@@ -220,6 +223,14 @@ def plot_comparison(
     select_fonts(ax.texts)
     ax.set_label("\n".join([*descriptions, *(entry.text for entry in entries if entry.gid == "recent"), *paragraphs]))
     return figure
+
+
+def _find_highest_counts(charts: Sequence[_AlignedChart], scales: Sequence[TimeScale]) -> Counter[str]:
+    """Return the fail count that fills a lane of each service, which must be the same in both charts."""
+    highest: Counter[str] = Counter()
+    for chart, scale in zip(charts, scales, strict=True):
+        highest |= Counter(chart.find_highest_counts(scale))
+    return highest
 
 
 def _add_lines(scene: Scene, lines: Sequence[str], style: Label) -> float:

@@ -10,7 +10,7 @@ from hasim.explain.summary import count_words
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
-from hasim.replay.editing.divergence import find_divergence
+from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
@@ -185,7 +185,7 @@ class ComparisonWriter:
 
     def _list_versions(self) -> list[list[str]]:
         """Return the sentences, some of them empty, of each way to explain the first difference. The best is first."""
-        builder, lang = self._builder, self._lang
+        builder = self._builder
         if not builder.commands and builder.original.nodes == builder.alternative.nodes:
             return [[self._say("unchanged")]]
         same, risk = self._describe_sameness(), self._warn()
@@ -195,8 +195,11 @@ class ComparisonWriter:
             reason = self._explain_downtime() or self._explain_same_decisions()
             fallback = self._say("why.same_decisions", resource=self.resource)
             return [[same, reason or fallback, risk], [same, fallback, risk]]
+        return self._list_divergence_versions(*branches, same, risk)
 
-        original, alternative = branches
+    def _list_divergence_versions(self, original: Branch, alternative: Branch, same: str, risk: str) -> list[list[str]]:
+        """Return the versions that tell two different decisions, between the sentences `same` and `risk`."""
+        builder, lang = self._builder, self._lang
         lead = reasons.locate_divergence(original, alternative, lang)
         old, old_reason = reasons.explain_branch(original, alternative, self.primitive, lang)
         new, new_reason = reasons.explain_branch(alternative, original, self.primitive, lang)

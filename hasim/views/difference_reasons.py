@@ -186,12 +186,7 @@ def describe_setting(
             text, reason = _explain_omission(start, None, resource, lang)
             return join_sentences([text, reason.full], lang)
         case "stickiness" | "preferred_node" if resource not in alternative.cloned:
-            rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" and change.value else ""
-            outcomes = (each for episode in alternative.episodes for each in episode.outcomes)
-            if rule and not any(each.resource == resource and each.kind == "moved" for each in outcomes):
-                return rule  # There is no move that stickiness failed to prevent.
-            # The past decision counts, because stickiness now adds to a preference that it has lost to.
-            return join_sentences([rule, explain_state(session, resource, lang, is_past=bool(rule)).full], lang)
+            return _describe_placement_setting(session, alternative, change, resource, lang)
         case "fencing" if not original.fencings and not alternative.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
@@ -202,6 +197,18 @@ def describe_setting(
         case "failure_timeout":
             return _describe_failure_timeout(change.value, counts, resource, lang, is_on_board)
     return ""
+
+
+def _describe_placement_setting(
+    session: Replay, timeline: Timeline, change: SettingChange, resource: str, lang: str
+) -> str:
+    """Say why a stickiness or a preference has not changed where a resource runs."""
+    rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" and change.value else ""
+    outcomes = (each for episode in timeline.episodes for each in episode.outcomes)
+    if rule and not any(each.resource == resource and each.kind == "moved" for each in outcomes):
+        return rule  # There is no move that stickiness failed to prevent.
+    # The past decision counts, because stickiness now adds to a preference that it has lost to.
+    return join_sentences([rule, explain_state(session, resource, lang, is_past=bool(rule)).full], lang)
 
 
 def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang: str) -> str:

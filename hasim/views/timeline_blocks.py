@@ -219,9 +219,7 @@ def build_blocks(
     where they ran or failed. The lanes of a group show the `selected` member, or else the one that stopped most often.
     """
     resources = resources or list_affected_services(timeline, selected, since)
-    members: dict[str, set[str]] = {}
-    for name in resources:
-        members.setdefault(find_service(timeline, name), set()).update(timeline.list_members(name) or [""])
+    members = _group_by_service(timeline, resources)
     failures = _find_failures(timeline, since)
     ranking = _rank_primitives(timeline, {name for name, _ in failures}, selected, since)
     states = {node: build_states(timeline, node) for node in timeline.nodes}
@@ -247,6 +245,14 @@ def build_blocks(
         block = ServiceBlock(service, all_members, primitive, client, downtime, tuple(lanes))
         blocks.append(block.crop(since, inf))
     return tuple(blocks)
+
+
+def _group_by_service(timeline: Timeline, resources: Collection[str]) -> dict[str, set[str]]:
+    """Return the primitives of some resources for each service that they belong to."""
+    members: dict[str, set[str]] = {}
+    for name in resources:
+        members.setdefault(find_service(timeline, name), set()).update(timeline.list_members(name) or [""])
+    return members
 
 
 def accumulate_downtime(timeline: Timeline, client: ClientSeries, initial: float = 0) -> StepSeries[float]:

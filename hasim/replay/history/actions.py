@@ -278,6 +278,11 @@ def _name_command(before: World, step: Step, victims: Sequence[str], sampler: St
         named = _name_effects(effects) or _name_configuration(effects, before, step.world) or _name_cleanup(step)
         if named:
             return named
+    return _name_program(program, command, victims)
+
+
+def _name_program(program: ProgramRun, command: str, victims: Sequence[str]) -> Sequence[str]:
+    """Name a command by its program and subcommand, and by what it took down or else where it ran."""
     if len(command) > _MAX_COMMAND_CHARACTERS:
         command = " ".join(command.split()[:2])
     if victims or program.name in _CLUSTER_TOOLS:

@@ -39,8 +39,7 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     world = narrative.steps[-1].world
     explainer = ReactionExplainer(narrative.episodes, world, lang)
     keys = {claim.key for claim in claims}
-    subjects = [claim for claim in claims if claim.key == "move_requested" and keys.isdisjoint(START_KEYS)]
-    subjects += [claim for claim in claims if claim.key in OUTAGE_KEYS]
+    subjects = _list_subjects(claims, keys)
     if not subjects or "role.stopped" in keys:
         return ""
     claim = _choose_subject(subjects, get_current_cib(world))
@@ -57,6 +56,13 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     if claim.key == "move_requested" and present.situation in ("running", "stopped"):
         clauses = explainer.list_reasons_to_stay(present, claim.nodes[0]) or clauses
     return explainer.format_sentence(clauses[:1], brief=True)
+
+
+def _list_subjects(claims: Sequence[Claim], keys: set[str]) -> list[Claim]:
+    """Return the moves that started nothing, followed by the outages. `keys` are those of all claims."""
+    subjects = [claim for claim in claims if claim.key == "move_requested" and keys.isdisjoint(START_KEYS)]
+    subjects += [claim for claim in claims if claim.key in OUTAGE_KEYS]
+    return subjects
 
 
 def describe_obstacle(world: World, name: str, lang: str) -> str:
