@@ -223,6 +223,8 @@ class AttemptDiagnoser:
             return Clue(text, split_sentences(text)[0], self._show_config)
         if fault.key == "hidden_cause.login":
             return self._describe_login(text, world, str(fault.fields["device"]))
+        if fault.key.startswith("hidden_cause.status."):  # Agents print neither the URL nor the response.
+            return Clue(text, text)
         if fault.role is AGENT_ERROR and not _is_fence_device(world, finding.primitive):
             return Clue(text, text, f"crm_resource --force-start -r {finding.primitive}", node)
         if fault.role is HIDDEN_CAUSE:  # Neither the status nor the configuration shows it.
