@@ -303,7 +303,8 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
     own_cluster = {"setup": SETUP, "node": _NODE, "exam": BOOLEAN}
     removes, lesson = _describe_list(_PRIMITIVE), _INTEGER | {"minimum": 1}
     step: dict[str, Schema] = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
-    step["skip_hint_if"] = _describe_list(_branch({"type": "object"}, _CONDITION, numbers["items"]))
+    optional_condition = _branch({"maxProperties": 0}, {}, _CONDITION)
+    step["skip_hint_if"] = _describe_list(_branch({"type": "object"}, optional_condition, numbers["items"]))
     exercise = {
         "goals": goals,
         "live": BOOLEAN,
