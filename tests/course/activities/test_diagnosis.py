@@ -8,7 +8,7 @@ import pytest
 
 from hasim.course import TaskAttempt, load_task
 from hasim.course.lessons.registry import list_ids
-from hasim.course.solutions import is_wait
+from hasim.course.solutions import is_wait, list_items
 from hasim.replay.sandbox import simulate
 
 pytestmark = pytest.mark.slow
@@ -49,7 +49,8 @@ SLIPS = {
     "typed on the other node": Slip("installation/firewall", "node2#", "node1#", "not on node2"),
     "other node named": Slip("screens/standby", "standby node1", "standby node2", "names node2"),
     "other resource named": Slip("resources/threshold", "meta httpd", "meta vip", "names vip"),
-    "status page": Slip("resources/create-httpd", "server-status", "status", "404 Not Found", "status page"),
+    "status page": Slip("resources/create-httpd", "server-status", "status", "404 Not Found"),
+    "status port": Slip("resources/create-httpd", "/server-status", ":81/server-status", "could not connect"),
     "file name": Slip("resources/create-httpd", "httpd[.]conf", "http.conf", "http.conf not found", "not found"),
     "misplaced option": Slip("constraints/stickiness", "rsc_defaults", "property", "as a cluster property", "=200"),
     "unknown node": Slip("scores/home", ": node1", ": node01", "no node named node01", "node01"),
@@ -112,6 +113,32 @@ def test_cause_that_the_solution_leaves_is_not_a_hint(pattern: str, replacement:
     result = attempt_task(name, *list_solution(name, pattern, replacement)).check()
     assert not result.is_diagnosed
     assert result.next_hints[0].startswith("Follow the command that created vip")
+
+
+@pytest.mark.parametrize(
+    ("command", "done", "remaining"),
+    [("crm node online node1", "node online", "Clean up"), ("crm resource cleanup", "Clean up", "node online")],
+)
+def test_hints_leave_out_the_finished_half_of_a_step(command: str, done: str, remaining: str) -> None:
+    general, specific = attempt_task("screens/restore", command).check().next_hints
+    assert "crm_mon" in general
+    assert remaining in specific
+    assert done not in specific
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("tools", ["crm", "pcs"])
+@pytest.mark.parametrize("name", ["screens/start-httpd", "screens/remove-address", "screens/standby"])
+def test_lookup_in_the_first_hint_shows_what_the_task_leaves_out(name: str, tools: str) -> None:
+    expected = {
+        "screens/start-httpd": r"(?m)^ +(start|enable) ",
+        "screens/remove-address": r"ip=192.168.0.203\s+nic=ens33",
+        "screens/standby": "Current DC: node1",
+    }
+    attempt = attempt_task(name)
+    hint = list_items(attempt.exercise.variant["hints"], "en", tools)[0]
+    (command,) = re.findall("`(.*?)`", hint)
+    assert re.search(expected[name], attempt.session.run("node1", command).stdout)
 
 
 def test_uncommitted_change_is_named() -> None:
