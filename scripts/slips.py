@@ -93,6 +93,25 @@ def generate_slip(seed: int) -> Slip:
     )
 
 
+def list_slipped_inputs(kind: str, solution: Lines, index: int, rng: random.Random) -> Lines:
+    """Return what a learner enters instead of the input at `index` of a solution, or [] if it cannot slip that way.
+
+    `kind` is "omitted", "misspelled", or "wrong-node".
+    """
+    line = solution[index]
+    if _is_status(line):
+        return []
+    if kind == "omitted":
+        return solution[index + 1 :]
+    command = line.get("run", "")
+    if kind == "misspelled":
+        has_word = any(match["word"] for match in WORDS.finditer(command))
+        return [line | {"run": _misspell(command, rng)}] if has_word else []
+    key = "run" if CLUSTER_WIDE_COMMAND.match(command) else "at" if "at" in line else "node"
+    swapped, count = re.subn("node[12]", lambda match: "node2" if match[0] == "node1" else "node1", line.get(key, ""))
+    return [line | {key: swapped}] if count else []
+
+
 def parse_seeds(text: str) -> range:
     """Return the seeds of "FIRST-LAST" or of a single number."""
     first, _, last = text.partition("-")

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from hasim.core.cib import Element
 from hasim.course.variants import select_variant
 from hasim.replay.log.board_actions import find_board_action
 from hasim.replay.terminal.shell_input import split_commands
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 
 Solution = str | Mapping[str, Any] | Sequence[str | Mapping[str, Any]]
 """Shell commands, one per line, a session input, or a list of both. Any part can be a table of tools."""
@@ -59,6 +63,27 @@ def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iter
                 yield from (entry, {"settle": True})
         else:  # A table in a list, after which the cluster does not settle.
             yield from _address_inputs([item], nodes, node)
+
+
+def adapt_constraint_ids(command: str, recorded: World, world: World) -> str:
+    """Rewrite a command for the cluster `recorded` so that it uses the constraint IDs of `world`.
+
+    A constraint corresponds to the learner's own constraints of the same type for the same resources and node.
+    """
+    sample_cib, cib = get_current_cib(recorded), get_current_cib(world)
+    if sample_cib is None or cib is None:
+        return command
+    own = [each for each in cib.constraints.children if sample_cib.by_id(each.id) is None]
+    replacements = {}
+    for sample in sample_cib.constraints.children:
+        ids = [each.id for each in own if _get_subject(each) == _get_subject(sample)]
+        if ids:
+            replacements[sample.id] = " ".join([sample.id, *ids] if cib.by_id(sample.id) else ids)
+    return re.sub(r"\S+", lambda word: replacements.get(word[0], word[0]), command)
+
+
+def _get_subject(constraint: Element) -> list[str | None]:
+    return [constraint.tag, *(constraint.get(name) for name in ("rsc", "with-rsc", "first", "then", "node"))]
 
 
 def is_wait(entry: Mapping[str, Any]) -> bool:

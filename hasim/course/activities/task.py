@@ -15,7 +15,7 @@ from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.goals.conditions import ConditionChecker, ConditionResult, FaultTrial
 from hasim.course.goals.log_answers import format_command
 from hasim.course.goals.queries import run_trial
-from hasim.course.solutions import Solution, is_wait, list_items, parse_solution
+from hasim.course.solutions import Solution, adapt_constraint_ids, is_wait, list_items, parse_solution
 from hasim.course.variants import TOOLS, Table, Text
 from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import hide_history
@@ -24,6 +24,7 @@ from hasim.simulator.stack.world import World
 
 if TYPE_CHECKING:
     from hasim.course.activities.diagnosis import AttemptDiagnoser
+    from hasim.course.harm.advice import HarmWarning
     from hasim.course.harm.rules import Harm
     from hasim.course.harm.survey import Survey
 
@@ -245,9 +246,18 @@ class Task:
                 remaining.append(hint)
         return remaining
 
-    def list_inputs(self, session: Session, tools: str = "crm") -> list[dict[str, Any]]:
-        """Return the commands and faults of a step's solution for `tools` on the nodes of `session`."""
-        return list(parse_solution(self.variant["solution"], session.nodes, self.variant.get("node", ""), tools))
+    def list_inputs(
+        self, session: Session, tools: str = "crm", checkpoint: World | None = None
+    ) -> list[dict[str, Any]]:
+        """Return the commands and faults of a step's solution for `tools` on the nodes of `session`.
+
+        Given `checkpoint`, the lesson's own cluster at the start of the step, they use the constraint IDs of `session`.
+        """
+        inputs = list(parse_solution(self.variant["solution"], session.nodes, self.variant.get("node", ""), tools))
+        for data in inputs:
+            if checkpoint and "run" in data:
+                data["run"] = adapt_constraint_ids(data["run"], checkpoint, session.world)
+        return inputs
 
     def list_solution(self, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
         """Return the solution for `tools`, with the waits between its inputs. `nodes` defaults to the setup's."""
@@ -386,7 +396,9 @@ class Task:
         from hasim.course.harm import advice  # Not needed for the first cluster view.
 
         tools = self._choose_tools(session)
-        solution = tuple(self.list_inputs(session, tools))
+        start = session.fork()
+        start.reset()
+        solution = tuple(self.list_inputs(start, tools, checkpoint))
         commands = [data for data in solution if not is_wait(data)]
         inputs = [step.input.to_json() for step in session.history]
         applied = [data for data in inputs if not is_wait(data)]
@@ -401,7 +413,7 @@ class Task:
             warnings = advice.describe_detours(session, lambda: advice.apply_solution(session, solution), lang)
         return (*advice.describe_missing_pages(session, lang), *warnings)
 
-    def list_remaining_warnings(self, attempt: Session, later: World, lang: str) -> list[str]:
+    def list_remaining_warnings(self, attempt: Session, later: World, lang: str) -> list[HarmWarning]:
         """Return the warnings of a passed `attempt` at a step that still apply to the cluster `later`, in `lang`."""
         from hasim.course.harm.advice import StepReview  # Not needed for the first cluster view.
 

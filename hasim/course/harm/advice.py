@@ -42,13 +42,17 @@ _MAX_TRIALS: Final = 12
 """The number of inputs, and of reversals, that are examined for one warning while the learner waits."""
 
 
-class _HarmWarning(NamedTuple):
+class HarmWarning(NamedTuple):
     """A harm, the rule that found it, and its description. With `has_remedy`, the text says how to recover."""
 
     rule: Rule
     harm: Harm
     text: str
     has_remedy: bool
+    origin: int | None
+    """The index of the input after which the harm appeared, if it is known."""
+    reversal: Inputs
+    """The command that removes the harm, if there is one."""
 
 
 class StepReview:
@@ -71,7 +75,6 @@ class StepReview:
     ) -> None:
         self._session = session
         self._meets_goals = meets_goals
-        self._solution = solution
         self._sample = apply_solution(session, solution)
         self._start = Survey(self._session.replay.initial_world)
         self._solved = Survey(apply_inputs(self._sample.world))
@@ -90,14 +93,14 @@ class StepReview:
             texts.append(join_sentences([warning.text, fallback], lang))
         return (*texts, *sorted(notes))
 
-    def list_remaining_warnings(self, later: World, lang: str, tools: str) -> list[str]:
+    def list_remaining_warnings(self, later: World, lang: str, tools: str) -> list[HarmWarning]:
         """Return the warnings whose harm a later state of the cluster still has."""
         warnings, _ = self._review(lang, tools)
-        return [warning.text for warning in warnings if self._has_harm(later, warning.rule, warning.harm)]
+        return [warning for warning in warnings if self._has_harm(later, warning.rule, warning.harm)]
 
-    def _review(self, lang: str, tools: str) -> tuple[list[_HarmWarning], set[str]]:
+    def _review(self, lang: str, tools: str) -> tuple[list[HarmWarning], set[str]]:
         """Return the warnings, at most one per rule and per input, and notes on what could not be reviewed."""
-        warnings: dict[int | None, _HarmWarning] = {}  # By the index of the input that caused the harm.
+        warnings: dict[int | None, HarmWarning] = {}  # By the index of the input that caused the harm.
         notes = set()
         seen_keys = []
         for rule in STEP_RULES:
@@ -108,10 +111,8 @@ class StepReview:
                 seen_keys.append(harm.key)
                 needs_sample = rule not in (find_leftovers, find_new_hazards)
                 if needs_sample and not self._sample_fits:
-                    if self._differs_from_lesson(rule):
-                        notes.add(translate("warning.no_reference", lang))
-                        break
-                    continue
+                    notes.add(translate("warning.no_reference", lang))
+                    break
                 origin = self._find_origin(rule, harm)
                 if origin not in warnings:  # Otherwise, it is a consequence of the first harm.
                     warnings[origin] = self._advise(rule, harm, origin, lang, tools)
@@ -122,13 +123,6 @@ class StepReview:
     @cached_property
     def _sample_fits(self) -> bool:
         return self._meets_goals(self._sample)
-
-    def _differs_from_lesson(self, rule: Rule) -> bool:
-        """Repeat a rule with the lesson's own result, because the learner may only have chosen other IDs."""
-        if self._start.qualities != self._checkpoint.qualities:
-            return True  # That result says nothing about the learner's own resources and values.
-        solved = Survey(apply_inputs(self._checkpoint.world, self._solution))
-        return any(find_harm(self._start, solved, self._attempt, is_step=True, rules=[rule]))
 
     def _apply(self, rule: Rule, attempt: Survey) -> Iterator[Harm]:
         """Yield the harm that a rule finds in an attempt, except for a return to the lesson's own value."""
@@ -154,7 +148,7 @@ class StepReview:
                 return index
         return None
 
-    def _advise(self, rule: Rule, harm: Harm, origin: int | None, lang: str, tools: str) -> _HarmWarning:
+    def _advise(self, rule: Rule, harm: Harm, origin: int | None, lang: str, tools: str) -> HarmWarning:
         """Describe a harm and its origin. A suggested command removes it on a copy, and keeps the goals met."""
         sentences = [harm.describe(lang)]
         has_remedy = isinstance(harm.subject, Aspect) and harm.subject.kind in _SELF_EXPLAINING_KINDS
@@ -166,14 +160,16 @@ class StepReview:
             if isinstance(action := step.input.action, RunAction):
                 line = action.line.partition("\n")[0]
                 sentences.append(translate("warning.origin", lang, command=line, node=action.node))
+        reversal: Inputs = ()
         for node, command in islice(iter_reversals(before, after, tools), _MAX_TRIALS):
             with suppress(SessionError):  # The node is off.
                 trial = simulate(self._session, {"at": node, "run": command})
                 if not self._has_harm(trial.world, rule, harm) and self._meets_goals(trial):
                     sentences.append(translate("warning.reversal", lang, command=command, node=node))
                     has_remedy = True
+                    reversal = ({"at": node, "run": command},)
                     break
-        return _HarmWarning(rule, harm, join_sentences(sentences, lang), has_remedy)
+        return HarmWarning(rule, harm, join_sentences(sentences, lang), has_remedy, origin, reversal)
 
 
 def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:

@@ -14,9 +14,12 @@ from typing import Any, Final
 
 from hasim.core.cib import Element
 from hasim.course.lessons.cell_kinds import CellKind, classify_cell
+from hasim.course.lessons.differences import describe_status_differences, find_different_line, list_output_lines
+from hasim.i18n import translate
+from hasim.i18n.display import truncate
 from hasim.replay.log.inputs import InputAction, RunAction, SettleAction, WaitAction, parse_input
 from hasim.replay.log.steps import Step
-from hasim.replay.sandbox import Sandbox, simulate
+from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import find_running, get_node_cib, read_fail_counts, read_statuses
@@ -24,6 +27,8 @@ from hasim.simulator.stack.status.cluster_status import find_running, get_node_c
 FOLDER: Final = Path(__file__).parents[1] / "recordings"
 """The checkpoint files of the built-in lessons, which ``hasim build`` writes."""
 SUFFIX: Final = ".checkpoints.jsonl"
+_MAX_QUOTE_LENGTH: Final = 110
+"""The number of characters of a command or of its output that a notice quotes."""
 _VOLATILE_FOLDERS: Final = ("/var/log/", "/var/lib/pacemaker/", "/var/lib/corosync/", "/run/", "/proc/")
 
 
@@ -79,6 +84,7 @@ class Checkpoints:
     """The states that one cluster of a lesson passes through, computed on demand.
 
     A position is the number of recorded inputs that have been applied. `session` supplies the initial state.
+    With `is_example`, the text discusses what the inputs print, so that is part of their effect.
     """
 
     def __init__(self, session: Session, inputs: Iterable[Mapping[str, Any]]) -> None:
@@ -103,7 +109,7 @@ class Checkpoints:
         session.replay.seek(position)
         return session.fork()
 
-    def can_continue(self, session: Session, start: int, end: int) -> bool:
+    def can_continue(self, session: Session, start: int, end: int, is_example: bool) -> bool:
         """Return whether the inputs between two positions have their recorded effect on a learner's session."""
         shared = 0  # The number of inputs at the start of the session that are the recorded ones.
         for step, action in zip(session.history, self._actions, strict=False):
@@ -115,24 +121,51 @@ class Checkpoints:
             self._reference.replay.seek(shared)
         if shared == start == len(session.history):  # The session is exactly the lesson's own.
             return True
-        # Otherwise, it must have the recorded state before the inputs and after them, and the same exit statuses.
+        # Otherwise, it must have the recorded state before the inputs and after them, and the same results.
         if summarize_state(session.world) != summarize_state(self.get(start).world):
             return False
-        trial, expected = Sandbox(session.world), self.get(end).history[start:]
-        for step in expected:
-            trial.apply(step.input.to_json())
-            if trial.steps[-1].result.exit != step.result.exit:
-                return False
-        return not expected or summarize_state(trial.world) == summarize_state(expected[-1].world)
+        trial = self.try_inputs(session, start, end, is_example)
+        return trial is not None and summarize_state(trial.world) == summarize_state(self.get(end).world)
 
-    def try_inputs(self, session: Session, start: int, end: int) -> Session | None:
+    def try_inputs(self, session: Session, start: int, end: int, is_example: bool) -> Session | None:
         """Apply the inputs between two positions to a fork. Return it if it behaves as recorded, however configured."""
         if not _matches_status(session.world, self.get(start).world):
             return None
-        trial, expected = simulate(session, *self._inputs[start:end], settle=False), self.get(end)
-        pairs = zip(trial.history[len(session.history) :], expected.history[start:], strict=True)
-        has_same_exits = all(step.result.exit == recorded.result.exit for step, recorded in pairs)
-        return trial if has_same_exits and _matches_status(trial.world, expected.world) else None
+        trial = simulate(session, *self._inputs[start:end], settle=False)
+        if self._describe_results(trial, start, end, is_example):
+            return None
+        return trial if _matches_status(trial.world, self.get(end).world) else None
+
+    def describe_difference(self, session: Session, start: int, end: int, is_example: bool) -> str:
+        """Return a sentence that says why `try_inputs` fails, or "" if there is none for the difference."""
+        lang = session.lang
+        if difference := next(describe_status_differences(session.world, self.get(start).world, lang), ""):
+            return translate("lesson.differs.before", lang, difference=difference)
+        if not _matches_status(session.world, self.get(start).world):  # The inputs may not even apply.
+            return ""
+        trial = simulate(session, *self._inputs[start:end], settle=False)
+        if sentence := self._describe_results(trial, start, end, is_example):
+            return sentence
+        if difference := next(describe_status_differences(trial.world, self.get(end).world, lang), ""):
+            return translate("lesson.differs.after", lang, difference=difference)
+        return ""
+
+    def _describe_results(self, trial: Session, start: int, end: int, is_example: bool) -> str:
+        """Describe the first of the tried commands that does not have its recorded result, or return ""."""
+        steps = trial.history[len(trial.history) - (end - start) :]
+        pairs = zip(steps, self.get(end).history[start:], strict=True)
+        for position, (step, recorded) in enumerate(pairs, start):
+            line = find_different_line(step, recorded) if is_example else ""
+            # The messages of a command that changes something are incidental.
+            if line and is_read_only(self.get(position).world, recorded):
+                key = "lesson.differs.missing_line" if list_output_lines(recorded) else "lesson.differs.extra_line"
+                return translate(key, trial.lang, line=truncate(line, _MAX_QUOTE_LENGTH))
+            if step.result.exit != recorded.result.exit:
+                key = "lesson.differs.fails" if step.result.exit else "lesson.differs.succeeds"
+                data = self._inputs[position]
+                command = data.get("run") or data.get("write", "")
+                return translate(key, trial.lang, command=truncate(command, _MAX_QUOTE_LENGTH))
+        return ""
 
     def find_position(self, session: Session, *, with_undone: bool = False) -> int | None:
         """Return how many of the recorded commands and faults a session has applied, or None if it has own changes.

@@ -20,6 +20,7 @@ from hasim.course.lessons.checkpoints import (
     summarize_status,
 )
 from hasim.course.questions.question import ClusterQuestion, list_correct_choices
+from hasim.i18n import translate
 from hasim.replay.files.autosave_journal import ACCEPTED_KEY, has_same_start
 from hasim.replay.log.steps import Step
 from hasim.session import Session
@@ -65,9 +66,10 @@ class Reset:
 Entry: TypeAlias = Keep | Credit | Reset
 
 
-class _Positions(NamedTuple):
+class _Span(NamedTuple):
     start: int
     end: int
+    is_example: bool
 
 
 class ClusterProgress:
@@ -112,9 +114,11 @@ class ClusterProgress:
     def _count_inputs(self, index: int) -> int:
         return sum(len(cell.inputs) for cell in self._cells[self._opening : index])
 
-    def _locate(self, index: int) -> _Positions:
+    def _locate(self, index: int) -> _Span:
         """Return the positions of the recorded states before and after a cell. The opening cell has already run."""
-        return _Positions(self._count_inputs(max(index, self._opening + 1)), self._count_inputs(index + 1))
+        start = self._count_inputs(max(index, self._opening + 1))
+        is_example = index < self._stop and self._cells[index].kind in ("shell", "question")
+        return _Span(start, self._count_inputs(index + 1), is_example)
 
     # Decisions
 
@@ -143,6 +147,14 @@ class ClusterProgress:
         has_resumed = not self._has_entered and self.has_own_work(self._initial) and self.has_own_work(session)
         is_in_use = has_worked or has_undone or has_resumed or follows_solution
         return Reset(checkpoint, follows_solution, is_in_use)
+
+    def describe_difference(self, index: int, session: Session) -> str:
+        """Say why a cell needs a `Reset` after a correct answer."""
+        span = self._locate(index)
+        if sentence := self._checkpoints.describe_difference(session, *span):
+            return sentence
+        has_same_effect = self._checkpoints.try_inputs(session, *span) is not None
+        return translate("lesson.differs.answer" if has_same_effect else "lesson.differs.other", session.lang)
 
     def is_own(self, session: Session) -> bool:
         """Return whether a session is one of this cluster, and not a file that the learner has opened."""

@@ -1,10 +1,11 @@
-"""Find out whether a step can be solved on the learner's cluster, and which earlier warnings may be in the way."""
+"""Find out whether a step can be solved on the learner's cluster, and which earlier warnings are in the way."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import Any
+from itertools import combinations
+from typing import Any, Final, NamedTuple
 
 from hasim.course.activities.task import Task
 from hasim.course.lessons.continuation import rewind
@@ -13,6 +14,17 @@ from hasim.course.solutions import is_wait
 from hasim.replay.files.autosave_journal import WARNED_KEY
 from hasim.replay.sandbox import hide_history, simulate
 from hasim.session import Session, SessionError
+
+_MAX_BLOCKERS: Final = 2
+"""The number of earlier changes that are taken back together while the learner waits."""
+
+
+class _Suspect(NamedTuple):
+    """An earlier warning, the position of the input that caused it, and the command that takes it back, if any."""
+
+    text: str
+    position: int
+    reversal: Sequence[Mapping[str, Any]]
 
 
 def can_solve(step: Task, solution: Sequence[Mapping[str, Any]], session: Session, since: int) -> bool:
@@ -45,18 +57,48 @@ def has_warned(session: Session) -> bool:
     return bool(_read_warned_steps(session))
 
 
-def list_earlier_warnings(session: Session, since: int, tools: str) -> list[str]:
+def list_blocking_warnings(
+    step: Task, solution: Sequence[Mapping[str, Any]], session: Session, since: int, tools: str
+) -> list[str]:
+    """Return the earlier warnings whose changes must be taken back for a failing solution to work."""
+
+    def can_solve_without(suspects: Sequence[_Suspect]) -> bool:
+        with suppress(SessionError):  # A later input needs the change.
+            return can_solve(step, solution, _take_back(session, suspects), since)
+        return False
+
+    suspects = _list_suspects(session, since, tools)
+    for count in range(1, _MAX_BLOCKERS + 1):
+        for blockers in combinations(suspects, count):
+            if can_solve_without(blockers):
+                return [blocker.text for blocker in blockers]
+    return []
+
+
+def _take_back(session: Session, suspects: Sequence[_Suspect]) -> Session:
+    """Return a fork in which the changes are reversed or, if no command does that, were never made."""
+    omitted = {suspect.position for suspect in suspects if not suspect.reversal}
+    trial = rewind(session, min(omitted, default=len(session.history)))
+    for position in range(len(trial.history), len(session.history)):
+        data = {"settle": True} if position in omitted else session.history[position].input.to_json()
+        trial = simulate(trial, data, settle=False)
+    return simulate(trial, *(data for suspect in suspects for data in suspect.reversal))
+
+
+def _list_suspects(session: Session, since: int, tools: str) -> list[_Suspect]:
     """Return the warnings that still apply, from the steps within the first `since` inputs.
 
     They are computed again, because the learner may have removed the harm or returned to a checkpoint.
     """
-    warnings = []
+    suspects = []
     for name, span in _read_warned_steps(session).items():
         match span:
             case [int(start), int(end)] if 0 <= start < end <= since and name in list_ids("step"):
                 attempt = hide_history(rewind(session, end), start)
-                warnings += load_step(name, tools).list_remaining_warnings(attempt, session.world, session.lang)
-    return warnings
+                for warning in load_step(name, tools).list_remaining_warnings(attempt, session.world, session.lang):
+                    if warning.origin is not None:
+                        suspects.append(_Suspect(warning.text, start + warning.origin, warning.reversal))
+    return suspects
 
 
 def _read_warned_steps(session: Session) -> dict[str, object]:

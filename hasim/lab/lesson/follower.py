@@ -21,7 +21,6 @@ import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
 from IPython.utils.capture import capture_output
 
-from hasim.core.cib.score import format_score
 from hasim.course.lessons.cell_kinds import CARD_KINDS
 from hasim.course.lessons.checkpoints import (
     FOLDER,
@@ -55,7 +54,6 @@ from hasim.lab.widgets.toolbar import NOTE_STYLE
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.files.autosave_journal import OPEN_STEP_KEY, has_same_start
 from hasim.session import Session, SessionError
-from hasim.simulator.stack.status.cluster_status import read_fail_counts
 
 IDLE_DELAY_SECONDS: Final = 1.5
 """The time after a cell at which the remaining checkpoints start to be computed."""
@@ -276,7 +274,7 @@ class LessonFollower:
         """If the running card needs a reset that the learner has not asked for, say so instead and return True."""
         if not isinstance(self.entry, Reset):
             return False
-        reason = self._explain(self.entry, kernel.get_session())
+        reason = self._explain(self.last_index, self.entry, kernel.get_session())
         text = translate("lesson.deferred.solved" if reason else "lesson.deferred", self._lang, reason=reason)
         attributes = f'data-hasim-card="deferred" role="status" lang="{self._lang}" style="{NOTE_STYLE}"'
         html = f'<div class="hasim-deferral" {attributes}>{escape(text)}</div>'
@@ -360,14 +358,16 @@ class LessonFollower:
         _get_namespace().update(session=board.session, board=board)
         return was_told
 
-    def _explain(self, reset: Reset, session: Session) -> str:
+    def _explain(self, index: int, reset: Reset, session: Session) -> str:
         """Say why the lesson cannot continue on a correct answer, or return "" if the cluster is not one."""
-        return _describe_difference(session, reset.checkpoint, self._lang) if reset.follows_solution else ""
+        if not reset.follows_solution:
+            return ""
+        return self._get_progress(self._find_opening(index)).describe_difference(index, session)
 
     def _reset(self, opening: int, index: int, reset: Reset) -> bool:
         """Restore a cell's checkpoint, keep the learner's work as a branch, and return whether there is a notice."""
         board, progress = self._boards[opening], self._get_progress(opening)
-        controller, reason = board.controller, self._explain(reset, board.session)
+        controller, reason = board.controller, self._explain(index, reset, board.session)
         if not progress.is_own(board.session):
             board.open(reset.checkpoint)
             self._show_notice(board, "")
@@ -453,22 +453,6 @@ def _activate(view: BoardView | None, _: str) -> bool:
     if view is not None:
         DOCK.activate(view)
     return True
-
-
-def _describe_difference(session: Session, recorded: Session, lang: str) -> str:
-    """Name the most visible difference between the learner's cluster and the one that the lesson describes."""
-    running = session.running()
-    for resource, nodes in recorded.running().items():
-        if nodes and running.get(resource, nodes) != nodes:
-            return translate("lesson.differs.placement", lang, resource=resource, nodes=", ".join(nodes))
-    counts, expected = read_fail_counts(session.world), read_fail_counts(recorded.world)
-    for resource, node in sorted({*counts, *expected}):
-        yours, theirs = (format_score(each.get((resource, node), 0)) for each in (counts, expected))
-        if yours != theirs and resource in running and resource in recorded.running():
-            return translate(
-                "lesson.differs.fail_count", lang, resource=resource, node=node, yours=yours, theirs=theirs
-            )
-    return translate("lesson.differs.other", lang)
 
 
 def keep_experiment(controller: BoardController) -> str:

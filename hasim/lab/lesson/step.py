@@ -15,7 +15,7 @@ from hasim.course.activities.task import list_observations
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state
 from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
-from hasim.course.lessons.obstacles import can_solve, has_warned, list_earlier_warnings, record_warning
+from hasim.course.lessons.obstacles import can_solve, has_warned, list_blocking_warnings, record_warning
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.live.refusals import is_changing_command
 from hasim.i18n import join_sentences, translate
@@ -184,7 +184,9 @@ class StepPanel:
         self._was_shown = False
         if (position := lesson.find_step_start(view.controller.session)) is not None:
             self._start = rewind(self._start, position)
-        self._solution = step.list_inputs(self._start, view.controller.tools)
+        checkpoint = None if lesson.is_project else self._get_checkpoint()
+        self._checkpoint = checkpoint.world if checkpoint else None
+        """The lesson's own cluster at the start of the step."""
         node = next((data["at"] for data in self._solution if "at" in data), "")
         self._has_terminal = step.table.get("terminal", bool(node))
         self._feedback, self._verdict, self._is_solving = "", "", False
@@ -195,13 +197,15 @@ class StepPanel:
         self._warnings: tuple[str, ...] = ()
         self._replacement_note = ""
         """What Show me has replaced, and why."""
-        is_suspect = has_warned(view.controller.session)
-        self._checkpoint = self._get_checkpoint() if is_suspect and not lesson.is_project else None
-        """The lesson's own cluster at the start of the step, if an earlier step may have harmed the learner's."""
-        self._obstacle = self._describe_obstacle(self._start) if is_suspect else ""
+        self._obstacle = self._describe_obstacle(self._start) if has_warned(view.controller.session) else ""
         """The warning that earlier changes are in the way of this step, if they are."""
         self.status: CardStatus = "open"
         self.card = TaskCard("step", view, view.controller.lang, step.table.get("node", node))
+
+    @property
+    def _solution(self) -> list[dict[str, Any]]:
+        """The sample solution, with the IDs that the cluster has at the start of the step."""
+        return self._step.list_inputs(self._start, self._controller.tools, self._checkpoint)
 
     def display(self) -> None:
         """Display the card and start watching the cluster."""
@@ -210,12 +214,12 @@ class StepPanel:
         RECORD.attach(*self._progress.keys)
 
     def _describe_obstacle(self, session: Session) -> str:
-        """If the solution does not work on a cluster, say so and repeat the earlier warnings that still apply."""
+        """If the solution does not work on a cluster, say so and repeat the earlier warnings that are the cause."""
         if self._can_solve(session):
             return ""
         lang = self._controller.lang
         since = min(len(self._start.history), len(session.history))
-        earlier = list_earlier_warnings(session, since, self._controller.tools)
+        earlier = list_blocking_warnings(self._step, self._solution, session, since, self._controller.tools)
         sentences = [translate("warning.earlier", lang, warning=warning) for warning in earlier]
         if self._checkpoint is not None:
             sentences.append(translate("warning.checkpoint", lang))
@@ -326,7 +330,7 @@ class StepPanel:
 
     def _try_solution(self, start: Session) -> ExerciseResult:
         with suppress(SessionError):  # A Board action can be impossible on the learner's cluster.
-            return self._step.evaluate_since(simulate(start, *self._solution), len(start.history))
+            return self._step.evaluate_since(simulate(start, *self._solution), len(start.history), self._checkpoint)
         return ExerciseResult(False)
 
     def _choose_solution_start(self) -> tuple[Session, list[str]]:
@@ -413,8 +417,7 @@ class StepPanel:
         """Evaluate the goals in the state that met them before the step opened, or else in the current one."""
         if self._result is not None and not self._step.evaluate_since(self._result, since).done:
             self._result = None
-        checkpoint = self._checkpoint.world if self._checkpoint else None
-        return self._step.evaluate_since(self._result or self._controller.session, since, checkpoint)
+        return self._step.evaluate_since(self._result or self._controller.session, since, self._checkpoint)
 
     def _complete(self, result: ExerciseResult, since: int) -> None:
         """Mark the step as done, and report that to the lesson."""

@@ -117,7 +117,9 @@ def test_harm_to_an_own_resource_is_not_passed_silently() -> None:
     start = simulate(attempt.session, *({"at": "node1", "run": line} for line in earlier))
     session = simulate(start, *({"at": "node1", "run": line} for line in lines))
     result = attempt.exercise.evaluate_since(session, len(start.history), attempt.session.world)
-    assert (result.done, result.warnings) == (True, (translate("warning.no_reference", "en"),))
+    (warning,) = result.warnings
+    assert result.done
+    assert lines[1] in warning
 
 
 def test_taking_back_an_earlier_change_is_not_harm() -> None:

@@ -83,7 +83,7 @@ def test_flawed_answer_leads_to_no_dead_end(notebook: str, name: str, answer: An
             else:
                 output = lesson.run(cell_id)
             if NOTICE in output:  # From here on, the lesson runs as recorded.
-                assert re.search("which needs the state|However, the next part", output)
+                assert re.search("which needs the state|However, ", output)
                 return
             if later and not follow_step(lesson, panel, later):
                 return
@@ -136,3 +136,47 @@ def test_show_me_says_if_it_sets_an_attempt_aside(command: str, is_replaced: boo
         panel.card.click("show")
         assert panel.status == "done"
         assert ("set aside" in panel.card.html, "Experiment 1" in panel.card.html) == (is_replaced, is_replaced)
+
+
+def test_example_whose_output_is_missing_runs_on_the_checkpoint() -> None:
+    with open_kernel(read_code_cells("en", "02-status-and-logs")) as lesson:
+        lesson.run("start")
+        panel, _ = open_step(lesson, "standby")
+        apply_answer(lesson, "screens/standby", "crm node standby node2\ncrm node standby node1\ncrm node online node2")
+        assert panel.status == "done"
+        output = lesson.run("two-logs")
+        assert "would lack “notice: Actions: Move vip" in output
+        assert re.search(r"Move +httpd +\( node1 -> node2", output)
+
+
+def test_sample_solution_uses_own_ids_and_no_typo_is_blamed() -> None:
+    answers = {
+        "stickiness": ["rsc_defaults stickiness=200", "rsc_defaults resource-stickiness=200"],
+        "outweigh": ["location first mail 200: node2", "location second mail 50: node2"],
+    }
+    cells = read_code_cells("en", "05-scores-and-constraints")
+    ids = list(cells)
+    with open_kernel(cells) as lesson:
+        for cell_id in ids[: ids.index("remove")]:
+            if cell_id in answers:
+                open_step(lesson, cell_id)
+                apply_answer(lesson, find_step(cells[cell_id]), [f"crm configure {line}" for line in answers[cell_id]])
+            else:
+                assert NOTICE not in lesson.run(cell_id)
+        panel, _ = open_step(lesson, "remove")
+        assert "Warning" not in panel.card.html
+        panel.card.click("show")
+        assert (panel.status, "Warning" in panel.card.html) == ("done", False)
+        assert "db-prefers-node3 first second" in lesson.session.dumps()
+
+
+def test_blocked_step_repeats_only_the_warning_that_blocks_it() -> None:
+    harmless, blocking = "systemctl enable httpd", "crm resource meta httpd set migration-threshold 2"
+    cells = read_code_cells("en", "30-workshop")
+    with open_kernel(cells) as lesson:
+        lesson.run("start")
+        panel, _ = open_step(lesson, "banned-1")
+        apply_answer(lesson, find_step(cells["banned-1"]), [harmless, blocking, "pkill -9 httpd"])
+        assert "httpd is enabled" in panel.card.html
+        panel, _ = open_step(lesson, "banned-2")
+        assert ("httpd is enabled" in panel.card.html, blocking in panel.card.html) == (False, True)

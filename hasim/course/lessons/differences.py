@@ -1,0 +1,115 @@
+"""The differences between a learner's cluster and the recorded one, which the text of a lesson describes."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Final
+
+from hasim.core.cib.score import format_score
+from hasim.i18n import format_list, translate
+from hasim.replay.log.steps import Step
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_fail_counts, read_statuses
+
+_DATE: Final = re.compile(r"Last change:.*|([A-Z][a-z]{2} +){1,2}\d+ \d\d:\S+|\w+ \d{4}-\d\d-\d\d")
+_FINAL_VALUE: Final = re.compile(r":\s+(-?\d+)\s*$")
+
+
+def find_different_line(step: Step, recorded: Step) -> str:
+    """Return a line of a command's recorded output that it no longer prints, or "" if there is none.
+
+    Further lines are harmless, unless the recorded output is empty. In that case, the first of them is returned.
+    """
+    lines, expected = list_output_lines(step), list_output_lines(recorded)
+    if lines == expected:
+        return ""
+    if not expected:
+        return lines[0]
+    renamed = _list_ids(recorded.world) - _list_ids(step.world)
+    unmatched = sorted((_list_words(line, step.world) for line in lines), key=len)
+    for line in expected:
+        words = _list_words(line, recorded.world) - renamed
+        match = next((candidate for candidate in unmatched if words <= candidate), None)
+        if match is None:
+            return line
+        unmatched.remove(match)
+    return ""
+
+
+def list_output_lines(step: Step) -> list[str]:
+    """Return the lines that an input has printed, with single spaces and without blank lines."""
+    lines = f"{step.result.stdout}\n{step.result.stderr}".splitlines()
+    return [" ".join(line.split()) for line in lines if line.strip()]
+
+
+def _list_words(line: str, world: World) -> set[str]:
+    """Return the words of a line that a text can rely on.
+
+    Most words with digits are times, process IDs, and counters. The exceptions are the name of a node, and a value
+    after a label, such as a score.
+    """
+    words = re.findall(r"[\w-]+", _DATE.sub("", line))
+    stable = {word for word in words if word in world.machines or not re.search(r"\d", word)}
+    return stable.union(_FINAL_VALUE.findall(line))
+
+
+def _list_ids(world: World) -> set[str]:
+    cib = get_current_cib(world)
+    return {element.id for element in cib.configuration.walk()} if cib else set()
+
+
+def describe_status_differences(world: World, recorded: World, lang: str) -> Iterator[str]:
+    """Yield a clause for each difference in the status, with causes before their likely effects."""
+    yield from _describe_machines(world, recorded, lang)
+    statuses = read_statuses(world)
+    pairs = [(statuses[node], expected) for node, expected in read_statuses(recorded).items() if node in statuses]
+    for status, expected in pairs:
+        for node, state in status.nodes.items():
+            if expected.nodes.get(node, state) != state:
+                yield translate("lesson.differs.node", lang, node=node, yours=state, theirs=expected.nodes[node])
+    yield from _describe_resources(world, recorded, lang)
+    for status, expected in pairs:
+        if status.dc and expected.dc and status.dc != expected.dc:
+            yield translate("lesson.differs.dc", lang, yours=status.dc, theirs=expected.dc)
+    yield from _describe_units(world, recorded, lang)
+
+
+def _describe_machines(world: World, recorded: World, lang: str) -> Iterator[str]:
+    for node, machine in world.machines.items():
+        expected = recorded.machines.get(node, machine)
+        if machine.on != expected.on:
+            yield translate("lesson.differs.on" if machine.on else "lesson.differs.off", lang, node=node)
+        if machine.chains != expected.chains:
+            yield translate("lesson.differs.firewall", lang, node=node)
+    for fault in ("cuts", "unplugged", "unreachable", "down"):
+        if getattr(world.network, fault) != getattr(recorded.network, fault):
+            yield translate("lesson.differs.network", lang)
+
+
+def _describe_resources(world: World, recorded: World, lang: str) -> Iterator[str]:
+    running, expected = find_running(world), find_running(recorded)
+    for resource, nodes in (running | expected).items():
+        if resource not in running:
+            yield translate("lesson.differs.missing", lang, resource=resource)
+        elif resource not in expected:
+            yield translate("lesson.differs.extra", lang, resource=resource)
+        elif absent := [node for node in nodes if node not in running[resource]]:
+            yield translate("lesson.differs.stopped", lang, name=resource, nodes=format_list(absent, lang))
+        elif surplus := [node for node in running[resource] if node not in nodes]:
+            yield translate("lesson.differs.running", lang, name=resource, nodes=format_list(surplus, lang))
+    counts, expected_counts = read_fail_counts(world), read_fail_counts(recorded)
+    failed = {resource for resource, _ in expected_counts}  # The text says nothing about the other fail counts.
+    for resource, node in sorted({*counts, *expected_counts}):
+        yours, theirs = (format_score(each.get((resource, node), 0)) for each in (counts, expected_counts))
+        if yours != theirs and resource in failed:
+            yield translate("lesson.differs.fail_count", lang, resource=resource, node=node, yours=yours, theirs=theirs)
+
+
+def _describe_units(world: World, recorded: World, lang: str) -> Iterator[str]:
+    for node, machine in world.machines.items():
+        expected = recorded.machines.get(node, machine)
+        for unit in sorted({*machine.units, *expected.units}):
+            if machine.is_active(unit) != expected.is_active(unit):
+                key = "lesson.differs.running" if machine.is_active(unit) else "lesson.differs.stopped"
+                yield translate(key, lang, name=unit, nodes=node)

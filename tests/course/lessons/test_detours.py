@@ -1,0 +1,35 @@
+"""Tests that a lesson still fits after a repaired mistake, and with the learner's own names."""
+
+import pytest
+
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.registry import load_step
+from tests.support.detours import CLAIMS, Place, Walk, list_places, take_detour, take_detours
+
+pytestmark = pytest.mark.slow
+
+PLACES = list(list_places())
+FIRST_PLACES = list({(place.lesson, place.tools): place for place in reversed(PLACES)}.values())
+
+
+@pytest.mark.exhaustive(sample=8)
+@pytest.mark.parametrize("place", PLACES, ids=str)
+def test_lesson_fits_after_detours(place: Place) -> None:
+    outcomes = list(take_detours(place))
+    assert outcomes
+    assert [outcome for outcome in outcomes if outcome.problems] == []
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("place", FIRST_PLACES, ids=str)
+def test_own_names_and_another_pace_need_no_reset(place: Place) -> None:
+    solution = Walk(place).list_own_solution(load_step(place.name, place.tools))
+    outcome = take_detour(place, "own-names", [{"wait": 73}, *solution])
+    assert outcome is not None
+    assert (outcome.reset, outcome.problems) == ("", [])
+
+
+@pytest.mark.parametrize("lesson", CLAIMS)
+def test_claims_are_about_worked_examples(lesson: str) -> None:
+    cells = parse_cells(get_builtin_path(lesson, "crm").read_text("utf-8"))
+    assert CLAIMS[lesson].keys() <= {cell.id for cell in cells if cell.kind in ("shell", "question")}
