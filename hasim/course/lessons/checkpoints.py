@@ -14,9 +14,12 @@ from typing import Any, Final
 
 from hasim.core.cib import Element
 from hasim.course.lessons.cell_kinds import CellKind, classify_cell
-from hasim.course.lessons.differences import describe_status_differences, find_different_line, list_output_lines
+from hasim.course.lessons.differences import (
+    describe_exit_difference,
+    describe_output_difference,
+    describe_status_differences,
+)
 from hasim.i18n import translate
-from hasim.i18n.display import truncate
 from hasim.replay.log.inputs import InputAction, RunAction, SettleAction, WaitAction, parse_input
 from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import simulate
@@ -27,8 +30,6 @@ from hasim.simulator.stack.status.cluster_status import find_running, get_node_c
 FOLDER: Final = Path(__file__).parents[1] / "recordings"
 """The checkpoint files of the built-in lessons, which ``hasim build`` writes."""
 SUFFIX: Final = ".checkpoints.jsonl"
-_MAX_QUOTE_LENGTH: Final = 110
-"""The number of characters of a command or of its output that a notice quotes."""
 _VOLATILE_FOLDERS: Final = ("/var/log/", "/var/lib/pacemaker/", "/var/lib/corosync/", "/run/", "/proc/")
 
 
@@ -155,16 +156,12 @@ class Checkpoints:
         steps = trial.history[len(trial.history) - (end - start) :]
         pairs = zip(steps, self.get(end).history[start:], strict=True)
         for position, (step, recorded) in enumerate(pairs, start):
-            line = find_different_line(step, recorded) if is_example else ""
+            sentence = describe_output_difference(step, recorded, trial.lang) if is_example else ""
             # The messages of a command that changes something are incidental.
-            if line and is_read_only(self.get(position).world, recorded):
-                key = "lesson.differs.missing_line" if list_output_lines(recorded) else "lesson.differs.extra_line"
-                return translate(key, trial.lang, line=truncate(line, _MAX_QUOTE_LENGTH))
-            if step.result.exit != recorded.result.exit:
-                key = "lesson.differs.fails" if step.result.exit else "lesson.differs.succeeds"
-                data = self._inputs[position]
-                command = data.get("run") or data.get("write", "")
-                return translate(key, trial.lang, command=truncate(command, _MAX_QUOTE_LENGTH))
+            if sentence and is_read_only(self.get(position).world, recorded):
+                return sentence
+            if sentence := describe_exit_difference(step, recorded, trial.lang):
+                return sentence
         return ""
 
     def find_position(self, session: Session, *, with_undone: bool = False) -> int | None:

@@ -8,50 +8,73 @@ from typing import Final
 
 from hasim.core.cib.score import format_score
 from hasim.i18n import format_list, translate
+from hasim.i18n.display import truncate
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_fail_counts, read_statuses
 
+_MAX_QUOTE_LENGTH: Final = 90
+"""The number of characters of a command or of its output that a notice quotes."""
+_LOG_PREFIX: Final = re.compile(r"^.*\b(info|notice|warning|error): ")
 _DATE: Final = re.compile(r"Last change:.*|([A-Z][a-z]{2} +){1,2}\d+ \d\d:\S+|\w+ \d{4}-\d\d-\d\d")
 _FINAL_VALUE: Final = re.compile(r":\s+(-?\d+)\s*$")
 
 
-def find_different_line(step: Step, recorded: Step) -> str:
-    """Return a line of a command's recorded output that it no longer prints, or "" if there is none.
+def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
+    """Return a sentence about a line of a command's recorded output that it no longer prints, or "".
 
-    Further lines are harmless, unless the recorded output is empty. In that case, the first of them is returned.
+    Further lines are harmless, unless the text can refer to the output as empty or as a single line.
     """
-    lines, expected = list_output_lines(step), list_output_lines(recorded)
+    lines, expected = _list_output_lines(step), _list_output_lines(recorded)
     if lines == expected:
         return ""
-    if not expected:
-        return lines[0]
     renamed = _list_ids(recorded.world) - _list_ids(step.world)
-    unmatched = sorted((_list_words(line, step.world) for line in lines), key=len)
+    unmatched = [(line, _list_words(line, step.world)) for line in lines]
+    unmatched.sort(key=lambda pair: len(pair[1]))  # The closest match has the fewest further words.
     for line in expected:
-        words = _list_words(line, recorded.world) - renamed
-        match = next((candidate for candidate in unmatched if words <= candidate), None)
+        words = [word for word in _list_words(line, recorded.world) if word not in renamed]
+        match = next((pair for pair in unmatched if _is_subsequence(words, pair[1])), None)
         if match is None:
-            return line
+            return translate("lesson.differs.missing_line", lang, line=_quote(line))
         unmatched.remove(match)
+    if unmatched and len(expected) <= 1:
+        return translate("lesson.differs.extra_line", lang, line=_quote(unmatched[0][0]))
     return ""
 
 
-def list_output_lines(step: Step) -> list[str]:
+def describe_exit_difference(step: Step, recorded: Step, lang: str) -> str:
+    """Return a sentence about an input that does not have its recorded exit status, or ""."""
+    if step.result.exit == recorded.result.exit:
+        return ""
+    data = step.input.to_json()
+    key = "lesson.differs.fails" if step.result.exit else "lesson.differs.succeeds"
+    return translate(key, lang, command=_quote(data.get("run") or data.get("write", "")))
+
+
+def _quote(line: str) -> str:
+    return truncate(_LOG_PREFIX.sub("", line), _MAX_QUOTE_LENGTH)
+
+
+def _is_subsequence(words: list[str], others: list[str]) -> bool:
+    remaining = iter(others)
+    return all(word in remaining for word in words)
+
+
+def _list_output_lines(step: Step) -> list[str]:
     """Return the lines that an input has printed, with single spaces and without blank lines."""
     lines = f"{step.result.stdout}\n{step.result.stderr}".splitlines()
     return [" ".join(line.split()) for line in lines if line.strip()]
 
 
-def _list_words(line: str, world: World) -> set[str]:
+def _list_words(line: str, world: World) -> list[str]:
     """Return the words of a line that a text can rely on.
 
     Most words with digits are times, process IDs, and counters. The exceptions are the name of a node, and a value
-    after a label, such as a score.
+    after a label, such as a score. An operation such as ``httpd_monitor_10000`` counts as three words.
     """
-    words = re.findall(r"[\w-]+", _DATE.sub("", line))
-    stable = {word for word in words if word in world.machines or not re.search(r"\d", word)}
-    return stable.union(_FINAL_VALUE.findall(line))
+    words = re.findall(r"[A-Za-z0-9-]+", _DATE.sub("", line))
+    stable = [word for word in words if word in world.machines or not re.search(r"\d", word)]
+    return stable + _FINAL_VALUE.findall(line)
 
 
 def _list_ids(world: World) -> set[str]:

@@ -29,6 +29,23 @@ def test_own_names_and_another_pace_need_no_reset(place: Place) -> None:
     assert (outcome.reset, outcome.problems) == ("", [])
 
 
+@pytest.mark.parametrize(
+    ("name", "mistake", "reason"),
+    [
+        ("constraints/stickiness", "crm resource meta db set resource-stickiness 20", "score on node3: 300"),
+        ("screens/start-httpd", "ip addr del 192.168.0.203/24 dev ens33\ncrm resource cleanup vip", "vip_monitor"),
+        ("resources/threshold", "reboot", "the DC is node2 instead of node1"),
+    ],
+)
+def test_reset_names_the_difference(name: str, mistake: str, reason: str) -> None:
+    place, step = next(place for place in PLACES if place.name == name), load_step(name)
+    inputs = step.parse_inputs([mistake, step.variant["solution"]], nodes=["node1"])
+    outcome = take_detour(place, "by-hand", [dict(data) for data in inputs])
+    assert outcome is not None
+    assert reason in outcome.reset
+    assert not outcome.problems
+
+
 @pytest.mark.parametrize("lesson", CLAIMS)
 def test_claims_are_about_worked_examples(lesson: str) -> None:
     cells = parse_cells(get_builtin_path(lesson, "crm").read_text("utf-8"))

@@ -155,7 +155,7 @@ def test_extra_failure_is_kept_until_lesson_needs_the_fail_count(lesson: LessonK
     lesson.board.kill("httpd")
     OWN_SOLUTIONS["move-force"](lesson.board)
     assert panel.status == "done"
-    assert "fail count of httpd on node2 to be 0, and yours was 1" in lesson.run("trap-3")
+    assert "fail count of httpd on node2 is 1 instead of 0" in lesson.run("trap-3")
 
 
 @pytest.mark.slow
