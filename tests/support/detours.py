@@ -209,7 +209,10 @@ def _list_repairs(before: Session, slipped: Lines, tools: str) -> Lines:
     delete = "pcs resource delete" if tools == "pcs" else "crm -F configure delete"
     repairs = [{"at": node, "run": f"{delete} {name}"} for name in sorted(after.running().keys() - before.running())]
     after = simulate(after, *repairs)
-    repairs += [{"at": at, "run": line} for at, line in iter_reversals(before.world, after.world, tools)]
+    for at, line in iter_reversals(before.world, after.world, tools):
+        # Starting the unit of a resource that the cluster has moved would be another mistake.
+        if not re.match("systemctl start (apache2|httpd|mailer)", line):
+            repairs.append({"at": at, "run": line})
     failed = read_fail_counts(after.world).keys() - read_fail_counts(before.world).keys()
     return repairs + [{"cleanup": resource, "node": at} for resource, at in sorted(failed)]
 

@@ -17,6 +17,7 @@ _MAX_QUOTE_LENGTH: Final = 90
 """The number of characters of a command or of its output that a notice quotes."""
 _LOG_PREFIX: Final = re.compile(r"^.*\b(info|notice|warning|error): ")
 _DATE: Final = re.compile(r"Last change:.*|([A-Z][a-z]{2} +){1,2}\d+ \d\d:\S+|\w+ \d{4}-\d\d-\d\d")
+_WORD: Final = re.compile(r"[A-Za-z0-9-]+")
 _FINAL_VALUE: Final = re.compile(r":\s+(-?\d+)\s*$")
 
 
@@ -28,7 +29,7 @@ def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
     lines, expected = _list_output_lines(step), _list_output_lines(recorded)
     if lines == expected:
         return ""
-    renamed = _list_ids(recorded.world) - _list_ids(step.world)
+    renamed = _list_id_words(recorded.world) - _list_id_words(step.world)
     unmatched = [(line, _list_words(line, step.world)) for line in lines]
     unmatched.sort(key=lambda pair: len(pair[1]))  # The closest match has the fewest further words.
     for line in expected:
@@ -72,14 +73,15 @@ def _list_words(line: str, world: World) -> list[str]:
     Most words with digits are times, process IDs, and counters. The exceptions are the name of a node, and a value
     after a label, such as a score. An operation such as ``httpd_monitor_10000`` counts as three words.
     """
-    words = re.findall(r"[A-Za-z0-9-]+", _DATE.sub("", line))
+    words = _WORD.findall(_DATE.sub("", line))
     stable = [word for word in words if word in world.machines or not re.search(r"\d", word)]
     return stable + _FINAL_VALUE.findall(line)
 
 
-def _list_ids(world: World) -> set[str]:
+def _list_id_words(world: World) -> set[str]:
     cib = get_current_cib(world)
-    return {element.id for element in cib.configuration.walk()} if cib else set()
+    elements = cib.configuration.walk() if cib else ()
+    return {word for element in elements for word in _WORD.findall(element.id)}
 
 
 def describe_status_differences(world: World, recorded: World, lang: str) -> Iterator[str]:
