@@ -20,11 +20,15 @@ _MAX_BLOCKERS: Final = 2
 
 
 class _Suspect(NamedTuple):
-    """An earlier warning, the position of the input that caused it, and the command that takes it back, if any."""
+    """An earlier warning, and how to take its cause back.
+
+    `reversal` runs after the position `last`, where the step ended. Without one, the inputs at `omitted` are left out.
+    """
 
     text: str
-    position: int
     reversal: Sequence[Mapping[str, Any]]
+    last: int
+    omitted: list[int]
 
 
 def can_solve(step: Task, solution: Sequence[Mapping[str, Any]], session: Session, since: int) -> bool:
@@ -64,7 +68,8 @@ def list_blocking_warnings(
 
     def can_solve_without(suspects: Sequence[_Suspect]) -> bool:
         with suppress(SessionError):  # A later input needs the change.
-            return can_solve(step, solution, _take_back(session, suspects), since)
+            trial = _take_back(session, suspects)
+            return can_solve(step, solution, trial, since + len(trial.history) - len(session.history))
         return False
 
     suspects = _list_suspects(session, since, tools)
@@ -76,13 +81,15 @@ def list_blocking_warnings(
 
 
 def _take_back(session: Session, suspects: Sequence[_Suspect]) -> Session:
-    """Return a fork in which the changes are reversed or, if no command does that, were never made."""
-    omitted = {suspect.position for suspect in suspects if not suspect.reversal}
-    trial = rewind(session, min(omitted, default=len(session.history)))
+    """Return a fork that repeats the history without the causes of some warnings."""
+    trial = rewind(session, min(position for suspect in suspects for position in (*suspect.omitted, suspect.last)))
     for position in range(len(trial.history), len(session.history)):
-        data = {"settle": True} if position in omitted else session.history[position].input.to_json()
-        trial = simulate(trial, data, settle=False)
-    return simulate(trial, *(data for suspect in suspects for data in suspect.reversal))
+        if not any(position in suspect.omitted for suspect in suspects):
+            trial = simulate(trial, session.history[position].input.to_json(), settle=False)
+        for suspect in suspects:
+            if position == suspect.last:
+                trial = simulate(trial, *suspect.reversal)
+    return trial
 
 
 def _list_suspects(session: Session, since: int, tools: str) -> list[_Suspect]:
@@ -96,9 +103,18 @@ def _list_suspects(session: Session, since: int, tools: str) -> list[_Suspect]:
             case [int(start), int(end)] if 0 <= start < end <= since and name in list_ids("step"):
                 attempt = hide_history(rewind(session, end), start)
                 for warning in load_step(name, tools).list_remaining_warnings(attempt, session.world, session.lang):
-                    if warning.origin is not None:
-                        suspects.append(_Suspect(warning.text, start + warning.origin, warning.reversal))
+                    omitted = []
+                    if not warning.reversal and warning.origin is not None:
+                        omitted = [start + index for index in _find_repeats(attempt, warning.origin)]
+                    suspects.append(_Suspect(warning.text, warning.reversal, end - 1, omitted))
     return suspects
+
+
+def _find_repeats(attempt: Session, index: int) -> list[int]:
+    """Return the indexes of an input and of its repetitions on any node, which get no warning of their own."""
+    inputs = [step.input.to_json() for step in attempt.history]
+    commands = [data.get("run", data) for data in inputs]
+    return [other for other, command in enumerate(commands) if command == commands[index]]
 
 
 def _read_warned_steps(session: Session) -> dict[str, object]:
