@@ -38,7 +38,7 @@ from tests.support import ROOT
 CLAIMS = tomllib.loads((ROOT / "tests/data/lesson-claims.toml").read_text(encoding="utf-8"))
 OWN_NAMES = {
     r"\b(mail-prefers-node2|app-with-db|db-before-mail|prefer-node2|url\.xml|score\.xml)": r"my-\1",
-    r"(mail |mail prefers node2=|location-mail-node2-)300": r"\g<1>250",  # pcs derives the ID from the score.
+    r"(mail |mail prefers node2=)300": r"\g<1>250",  # pcs derives the ID from the score.
 }
 """Replacements for the names that the steps leave to the learner."""
 OWN_PROJECT_NAMES = {
@@ -98,11 +98,13 @@ class Walk:
     def list_own_solution(self, step: Task) -> Lines:
         """Return the solution of a step with the learner's names, except for the names that the lesson has created."""
         solution = step.list_inputs(self.session, self.place.tools)
-        typed = self.session.dumps()
-        for pattern, name in (OWN_PROJECT_NAMES if self.is_project else OWN_NAMES).items():
-            for data in solution:
-                is_deleting_sample = " delete " in data.get("run", "") and re.search(r"mail (\w+ node2=)?300", typed)
-                if "run" in data and not is_deleting_sample:
+        names = OWN_PROJECT_NAMES if self.is_project else OWN_NAMES
+        for data in solution:
+            if re.search(" delete .*mail-", data.get("run", "")):  # The learner looks the IDs up.
+                ids = [each.id for each in self.session.cib().constraints.children if each.get("rsc") == "mail"]
+                data["run"] = re.sub(r"\S*mail-\S+", " ".join(ids), data["run"])
+            elif "run" in data:
+                for pattern, name in names.items():
                     data["run"] = re.sub(pattern, name, data["run"])
         return solution
 
