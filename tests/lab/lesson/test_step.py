@@ -143,7 +143,7 @@ def test_cluster_is_switched_before_question_is_asked(lesson: LessonKernel) -> N
         lesson.board, "node1", "crm configure primitive extra Dummy op monitor interval=10s", "pkill -9 httpd"
     )
     with patch.dict(os.environ, HASIM_PREDICT="on"):
-        assert "vip is not running on node2" in lesson.run("kill-3").partition("hasim-predict")[0]
+        assert "additional resource named extra" in lesson.run("kill-3").partition("hasim-predict")[0]
     assert "primitive extra" not in lesson.session.dumps()
     predict._pending[-1].submit("node2")
     assert lesson.session.running()["httpd"] == ["node2"]
