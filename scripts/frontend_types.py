@@ -21,6 +21,7 @@ import hasim.lab
 from hasim.course.learner.record import RecordData
 from hasim.course.lessons.cell_kinds import CellMetadata
 from hasim.lab.dock import BoardPlaceholder, DockState
+from hasim.lab.page import KernelReport
 from hasim.lab.panels.plots import PlotReply
 from hasim.lab.panels.terminal_messages import TerminalEditorCode, TerminalMessage
 from hasim.lab.panels.what_if import ComparisonReply
@@ -36,6 +37,7 @@ ROOTS = (
     CellMetadata,
     ComparisonReply,
     DockState,
+    KernelReport,
     MenuMessage,
     PlotReply,
     RecordData,

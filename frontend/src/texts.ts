@@ -1,7 +1,9 @@
 // Texts that the page must be able to show without a kernel.
 
 const en = {
-  stopped: "The simulation ended because the kernel stopped.",
+  paused: "The simulation is paused. Click or scroll to continue.",
+  stopped: "The simulation is not running. Restoring it runs the cells that opened the Board.",
+  course: "Course index",
   restore: "Restore the session",
   loading: "Loading the cluster…",
   slow: "The cluster is taking a long time to load. Reloading the page keeps your work.",
@@ -51,7 +53,9 @@ const en = {
 };
 
 const ja: typeof en = {
-  stopped: "カーネルが停止したため、シミュレーションが終了しました。",
+  paused: "シミュレーションは一時停止中です。クリックまたはスクロールすると再開します。",
+  stopped: "シミュレーションは停止しています。復元すると、ボードを開いたセルが実行されます。",
+  course: "コースの目次",
   restore: "セッションを復元",
   loading: "クラスタを読み込んでいます…",
   slow: "クラスタの読み込みに時間がかかっています。ページを再読み込みしても、作業内容は失われません。",

@@ -11,7 +11,7 @@ from weakref import WeakValueDictionary
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
-from hasim.lab.notebook import PAGE, get_cell_id, send_to_page
+from hasim.lab.notebook import PAGE, get_cell_id, get_request_metadata, send_to_page
 
 COMM_TARGET = "hasim.dock"
 """The name of the comm, which the page listens for."""
@@ -57,8 +57,11 @@ class BoardDock:
         self._views: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         self._front = ""
         self._cells: dict[str, str] = {}
-        self.resuming = False
+
+    @property
+    def resuming(self) -> bool:
         """Whether new Boards resume the saved session of their cell."""
+        return get_request_metadata().get("hasim_resuming") is True
 
     def add(self, view: BoardView) -> None:
         """Add a Board in front, replacing any Board with the same title from an earlier run of its cell."""

@@ -96,14 +96,19 @@ def wait_for_delivery() -> None:
         time.sleep(DELIVERY_SECONDS)
 
 
+def get_request_metadata() -> Mapping[str, Any]:
+    """Return what the front end has sent along with the running cell."""
+    return get_parent_message().get("metadata") or {}
+
+
 def get_cell_id() -> str:
     """Return the id of the running cell, or "" if the front end does not send one."""
-    return CELL.impersonated_id or str((get_parent_message().get("metadata") or {}).get("cellId") or "")
+    return CELL.impersonated_id or str(get_request_metadata().get("cellId") or "")
 
 
 def is_unrequested() -> bool:
     """Return whether the page runs the current cell by itself, and not because of a click or a key."""
-    return (get_parent_message().get("metadata") or {}).get("hasim_unrequested") is True
+    return get_request_metadata().get("hasim_unrequested") is True
 
 
 @contextmanager

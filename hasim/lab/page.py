@@ -4,11 +4,13 @@ import os
 from collections.abc import Iterator
 from importlib.machinery import all_suffixes
 from pathlib import Path
+from typing import Final, TypedDict
 
 import ipywidgets as widgets
+from IPython.core.getipython import get_ipython
 
-from hasim.course.lessons.notebooks import is_installed_lesson
-from hasim.course.lessons.shared_session import is_session_notebook
+from hasim.course.lessons.notebooks import list_installed_cells
+from hasim.course.lessons.shared_session import is_session_cell
 from hasim.lab import kernel
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
@@ -17,6 +19,20 @@ from hasim.lab.magics.shell import register_magics
 from hasim.lab.notebook import PAGE, send_to_page
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.static_copy import LIVE_WIDGETS
+
+REPLY_TARGET: Final = "hasim.reply"
+
+
+class KernelReport(TypedDict):
+    """What the page may run without being asked, and what the kernel still has from an earlier page."""
+
+    installed: list[str]
+    """The notebook's code cells that came with hasim."""
+    has_local_modules: bool
+    """Whether a cell could import code from the notebook's folder."""
+    has_boards: bool
+    copies: dict[str, str]
+    """The HTML of each static copy, by display ID."""
 
 
 def connect(saved_json: str, notebook_path: str = "", service: str = "", server_url: str = "") -> None:
@@ -56,11 +72,6 @@ def skip_card() -> None:
         kernel.CURRENT.lesson.skip_step()
 
 
-def set_resuming(enabled: bool) -> None:
-    """Set whether new Boards resume the saved session of their cell."""
-    DOCK.resuming = enabled
-
-
 def resend_widgets() -> None:
     """Send the state of the displayed widgets to a page that may have missed updates."""
     for root in (*(view.widget for view in kernel.VIEWS), *LIVE_WIDGETS):
@@ -74,14 +85,23 @@ def _walk(widget: widgets.DOMWidget) -> Iterator[widgets.Widget]:
         yield from _walk(child)
 
 
-def check_autorun(path: str, sources: list[str]) -> None:
-    """Tell the page to run the set-up cell, if that can execute nothing but installed code.
-
-    A cell's imports search the notebook's folder first, so that folder must not contain any modules.
-    """
+def report_state(path: str, sources: list[str]) -> None:
+    """Reply with what the page needs in order to start or resume a notebook that has these code cells."""
+    installed = list_installed_cells(path)
     suffixes = tuple(all_suffixes())
-    is_known = is_installed_lesson(path, sources) or is_session_notebook(sources)
-    if is_known and not any(
-        file.name.lower().endswith(suffixes) or file.is_symlink() for file in Path.cwd().rglob("*")
-    ):
-        send_to_page("hasim.autorun", {})
+    files = Path.cwd().rglob("*")
+    report: KernelReport = {
+        "installed": [source for source in sources if source in installed or is_session_cell(source)],
+        "has_local_modules": any(file.name.lower().endswith(suffixes) or file.is_symlink() for file in files),
+        "has_boards": bool(kernel.VIEWS),
+        "copies": {copy.display_id: copy.render() for copy in LIVE_WIDGETS.values()},
+    }
+    send_to_page(REPLY_TARGET, report)
+
+
+def report_history(path: str) -> None:
+    """Reply with the cells that this kernel has run, except those of the installed lesson."""
+    history = getattr(getattr(get_ipython(), "history_manager", None), "input_hist_raw", [])
+    installed = {source.strip() for source in list_installed_cells(path)}
+    sources = {source.strip() for source in history} - installed - {""}
+    send_to_page(REPLY_TARGET, {"sources": sorted(sources)})

@@ -17,7 +17,7 @@ from jupyter_client.manager import start_new_kernel
 
 from hasim.cli import lab, main
 from hasim.course.lessons import notebooks
-from hasim.course.lessons.shared_session import is_session_notebook
+from hasim.course.lessons.shared_session import is_session_cell
 from hasim.i18n import translate
 from hasim.importers import parse_config
 from hasim.lab import Board
@@ -87,8 +87,8 @@ def test_each_session_gets_its_own_notebook(opened: list[tuple[Path, str]], tmp_
     scenarios = []
     for folder, name in opened:
         [cell] = json.loads((folder / name).read_bytes())["cells"]
-        assert is_session_notebook([cell["source"]])
-        assert not is_session_notebook([cell["source"] + "; exit()"])
+        assert is_session_cell(cell["source"])
+        assert not is_session_cell(cell["source"] + "; exit()")
         scenarios.append(Session.load((folder / name).with_name(cell["source"].split('"')[1])).replay.scenario)
     assert scenarios == ["bare", "tutorial", "two-servers"]
 

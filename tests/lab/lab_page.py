@@ -36,6 +36,7 @@ DISPLAYED_STATE = """() => {
 
 SHOWS_STATE = f"(wanted) => JSON.stringify(({DISPLAYED_STATE})()) === JSON.stringify(wanted)"
 RESTORE_BUTTON = ".hasim-restore"
+PAUSED_NOTICE = ".hasim-dock-bar:has-text('is paused')"
 RESTART = """async () => {
   await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart();
 }"""

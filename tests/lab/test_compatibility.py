@@ -11,7 +11,7 @@ import pytest
 from hasim import Session
 from scripts import browser
 from tests.lab.board_plots import check_first_failover_is_plotted
-from tests.lab.lab_page import LAPTOP, RESTART, RESTORE_BUTTON, LabPage
+from tests.lab.lab_page import LAPTOP, RESTART, LabPage
 from tests.lab.terminal_pane import PaneDriver
 from tests.support import ROOT
 from tests.support.lesson_kernel import read_code_cells
@@ -131,7 +131,6 @@ def test_lesson_1_can_be_finished_with_hasim_only_in_the_kernel(
         lab_page.errors.clear()  # ipywidgets logs each model that it cannot load.
         page.reload()
         page.get_by_role("button", name="No", exact=True).click()  # Jupyter offers its news.
-        page.click(RESTORE_BUTTON)
         page.wait_for_selector(f".hasim-dock {browser.PLOT}")
         finish_lesson_1(lab_page)
         page.locator(".hasim-live .hasim-card", has_text="11 of 11 done").last.wait_for()

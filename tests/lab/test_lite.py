@@ -17,7 +17,8 @@ from hasim.i18n import translate
 from hasim.lab.libraries import LIBRARIES, PLOT_LIBRARIES, list_required_packages
 from scripts import browser, jupyterlite
 from tests import support
-from tests.lab.lab_page import RESTART, RESTORE_BUTTON
+from tests.lab import interruptions
+from tests.lab.lab_page import PAUSED_NOTICE, RESTART
 from tests.lab.terminal_pane import check_command_and_edit
 from tests.support import ROOT
 
@@ -193,8 +194,9 @@ def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSi
         page.evaluate(end)
         if end is SAVE:
             page.reload()
-        page.click(RESTORE_BUTTON, timeout=4 * MINUTE_MS)
-        page.wait_for_selector(RESTORE_BUTTON, state="detached", timeout=4 * MINUTE_MS)
+        else:
+            page.click(PAUSED_NOTICE)
+        page.wait_for_selector(interruptions.LIVE_BOARD, timeout=4 * MINUTE_MS)
         page.wait_for_function(browser.READY, timeout=4 * MINUTE_MS)
         page.wait_for_selector(FAILED)
 
@@ -204,12 +206,13 @@ def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSi
     assert page.locator(FAILED).count() == 0
     assert page.evaluate("history.length") == entries + 1  # The Back button leaves the lesson.
 
-    page.evaluate(SAVE)
-    page.reload()
-    page.wait_for_selector(RESTORE_BUTTON, timeout=4 * MINUTE_MS)
-    page.wait_for_function(browser.READY, timeout=4 * MINUTE_MS)
-    page.locator(".hasim-run:visible").first.click()  # A cell continues the lesson without that button.
-    page.wait_for_selector(FAILED)
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("seed", interruptions.SEEDS)
+def test_interrupted_lesson_continues_at_the_right_card(site: jupyterlite.ServedSite, page: Any, seed: int) -> None:
+    page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
+    page.set_default_timeout(4 * MINUTE_MS)  # Each interruption starts Pyodide again.
+    interruptions.check_interruptions(page, seed, reload_ends_kernel=True)
 
 
 def test_external_requests_are_detected(site: jupyterlite.ServedSite, page: Any) -> None:

@@ -30,8 +30,9 @@ def test_only_installed_code_runs_automatically(
     first, *others = ("".join(cell["source"]) for cell in cells if cell["cell_type"] == "code")
     (tmp_path / file).parent.mkdir(exist_ok=True)
     (tmp_path / file).touch()
-    sent: list[str] = []
+    sent: list[page.KernelReport] = []
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(page, "send_to_page", lambda target, _: sent.append(target))
-    page.check_autorun(path, [first + addition, *others])
-    assert bool(sent) == expected
+    monkeypatch.setattr(page, "send_to_page", lambda _, report: sent.append(report))
+    page.report_state(path, [first + addition, *others])
+    (report,) = sent
+    assert (first + addition in report["installed"] and not report["has_local_modules"]) == expected

@@ -9,11 +9,9 @@ import type { NotebookPanel } from "@jupyterlab/notebook";
 import { isRunning } from "../private_api";
 import type { Connection } from "./connection";
 import type { LessonFlow } from "./lesson_flow";
-import { isCodeCell, listOutputs } from "./notebooks";
+import { isCodeCell, listOutputs, waitUntilInFront } from "./notebooks";
 import { RECORD_KEY } from "./record";
 import { isFromLink } from "./share_link";
-
-const VISIBILITY_POLL_MS = 200;
 
 /** After `ready`, ask the kernel whether the notebook is an unmodified lesson, and if so, run its first code cell. */
 export async function attachAutorun(
@@ -29,20 +27,13 @@ export async function attachAutorun(
   const isIndex = () => listSources()[0]?.endsWith("; show_progress()");
   const isUntouched = () => !listOutputs(context.model).length && !context.model.getMetadata(RECORD_KEY);
   const shouldRun = () => !panel.isDisposed && (isIndex() || isUntouched()) && !notebook.widgets.some(isRunning);
-  let approve = () => {};
-  connection.subscribe("hasim.autorun", () => approve());
 
   async function run(): Promise<void> {
     if (!shouldRun()) return;
     const sources = listSources();
-    await new Promise<void>((resolve) => {
-      approve = resolve;
-      connection.call("check_autorun", context.path, sources);
-    });
-    // Only the notebook in front may take the focus, and that changes while Jupyter restores a workspace.
-    await app.restored;
-    while (shouldRun() && app.shell.currentWidget !== panel)
-      await new Promise((resolve) => setTimeout(resolve, VISIBILITY_POLL_MS));
+    const report = await connection.request("report_state", context.path, sources);
+    if (!report || report.has_local_modules || report.installed.length < sources.length) return;
+    await waitUntilInFront(app, panel); // no other notebook may take the focus
     if (shouldRun() && listSources()[0] === sources[0]) await flow.start();
   }
 

@@ -35,6 +35,14 @@ export function definesOnlyNames(source: string): boolean {
   return /^from hasim\.lab import [\w, ]+(; NUMBER = \d+)?$/.test(source.trimEnd());
 }
 
+/** Whether a cell contains no Python of its own, so that it can affect only the simulation. */
+export function isSimulationOnly(source: string): boolean {
+  const kind = classifyCode(source);
+  if (kind === "shell") return /^%%(on|write) [\w ./-]+\n/.test(source); // IPython can evaluate a magic's arguments
+  if (kind === "question") return canRunUnasked(source);
+  return kind !== "python" || definesOnlyNames(source);
+}
+
 export interface CellProgress {
   kind: CellKind;
   state: "new" | "open" | "finished";

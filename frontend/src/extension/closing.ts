@@ -1,15 +1,19 @@
-// Saves a lesson when its tab is closed, and then shuts down its kernel. The saved notebook can restore the session.
+// Saves a lesson when its tab is closed, and then shuts down its kernel. The saved notebook can restore the session,
+// but not the variables of the learner's own Python code, so a kernel that has run any is left alone.
 // Leaving the page does neither, because it cannot be told from a reload.
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
+import type { Cell } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { MessageLoop } from "@lumino/messaging";
 import { isRunning } from "../private_api";
 import { flushBackup } from "./backup";
 import { hasWork } from "./backup_content";
+import { isSimulationOnly } from "./cell_kinds";
 import type { Connection } from "./connection";
 import { canAutosave } from "./notebook_state";
-import { isCodeCell } from "./notebooks";
+import { getSource, isBuiltLesson, isCodeCell } from "./notebooks";
+import { markInterrupted } from "./unsaved_work";
 
 const OPEN_LINK_COMMAND = "rendermime:handle-local-link";
 const REPLY_TIMEOUT_MS = 3000;
@@ -21,12 +25,17 @@ const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 /** Whether a terminal's editor is open. Its text is not saved with the notebook. */
 const isEditingFile = (panel: NotebookPanel) => !!panel.node.querySelector(".hasim-terminal-editing");
 
-/** Whether a notebook was built as a lesson. Any other may have variables that only its kernel holds. */
-const isBuiltLesson = ({ context }: NotebookPanel) => !!context.model.getMetadata("hasim");
+/** Whether the kernel has run Python code that did not come with the lesson. */
+async function hasRunOwnCode({ content: notebook, context }: NotebookPanel, connection: Connection): Promise<boolean> {
+  const hasRun = (cell: Cell) => isRunning(cell) || (isCodeCell(cell.model) && cell.model.executionCount);
+  const estimate = { sources: notebook.widgets.filter(hasRun).map(getSource) }; // for a kernel that is busy
+  const timeout = sleep(REPLY_TIMEOUT_MS).then(() => estimate);
+  const history = await Promise.race([connection.request("report_history", context.path), timeout]);
+  return !(history ?? estimate).sources.every(isSimulationOnly);
+}
 
 async function saveWork(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): Promise<void> {
-  // The reply follows the results of the learner's last inputs.
-  await Promise.race([connection.kernel?.requestKernelInfo(), sleep(REPLY_TIMEOUT_MS)]);
+  markInterrupted(panel);
   await flushBackup(panel);
   const saveChanges = async () => {
     if (canAutosave(app, panel, connection) && panel.context.model.dirty) await panel.context.save();
@@ -91,11 +100,13 @@ export function attachClosing(app: JupyterFrontEnd, panel: NotebookPanel, connec
 
   async function saveAndClose(): Promise<void> {
     phase = "saving";
+    // The kernel's reply follows the results of the learner's last inputs, so they are saved too.
+    const hasVariables = await hasRunOwnCode(panel, connection);
     await saveWork(app, panel, connection).catch(console.warn);
     if (panel.isDisposed) return;
     const wasEditing = isEditingFile(panel);
     const hadWork = hasWork(context.model);
-    canRelease = () => !wasEditing && !(hadWork && context.model.dirty);
+    canRelease = () => !hasVariables && !wasEditing && !(hadWork && context.model.dirty);
     phase = "closing";
     panel.close(); // Jupyter asks about any unsaved changes, and the learner may cancel
     phase = "open";

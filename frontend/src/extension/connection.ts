@@ -4,6 +4,7 @@
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import type { Contents, Kernel, KernelMessage } from "@jupyterlab/services";
 import { Signal } from "@lumino/signaling";
+import type { KernelReport } from "../generated/messages";
 import { RECONNECTED_EVENT } from "../widgets/host";
 import { RECORD_KEY } from "./record";
 import { locateServer } from "./share_link";
@@ -11,6 +12,13 @@ import { locateServer } from "./share_link";
 /** `offline` means that the server or the kernel cannot be reached, and `stopped` that the notebook has no kernel. */
 export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped";
 
+/** The functions of `hasim.lab.page` that reply, and their replies. */
+interface Replies {
+  report_state: KernelReport;
+  report_history: { sources: string[] };
+}
+
+const REPLY_TARGET = "hasim.reply";
 const PROBE_INTERVAL_MS = 2000;
 const KERNEL_POLL_MS = 100;
 const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
@@ -101,19 +109,26 @@ export class Connection {
   }
 
   /** Call a function of `hasim.lab.page`, in order with the notebook's cells. */
-  call(
-    name:
-      | "connect"
-      | "choose_board"
-      | "follow_text"
-      | "set_resuming"
-      | "resend_widgets"
-      | "check_autorun"
-      | "skip_card",
-    ...args: unknown[]
-  ): void {
+  call(name: "connect" | "choose_board" | "follow_text" | "resend_widgets" | "skip_card", ...args: unknown[]): void {
+    this.send(name, args)?.done.catch(() => {}); // the kernel may end before it answers
+  }
+
+  /** Call a function and return its reply, or undefined if the kernel ends first or lacks hasim. */
+  async request<Name extends keyof Replies>(name: Name, ...args: unknown[]): Promise<Replies[Name] | undefined> {
+    const future = this.send(name, args);
+    if (!future) return;
+    let reply: Replies[Name] | undefined;
+    future.onIOPub = ({ content }) => {
+      const { target_name: target, data } = content as KernelMessage.ICommOpenMsg["content"];
+      if (target === REPLY_TARGET) reply = data as never;
+    };
+    await future.done.catch(() => {});
+    return reply;
+  }
+
+  private send(name: string, args: unknown[]) {
     const request = { code: formatCall(name, args), silent: true, store_history: false, stop_on_error: false };
-    this.kernel?.requestExecute(request).done.catch(() => {}); // the kernel may end before it answers
+    return this.kernel?.requestExecute(request);
   }
 
   /** Pass the notebook's record and location to the kernel, and request its state. */
@@ -128,7 +143,7 @@ export class Connection {
     // In a subshell, a click would change the session in another thread while a cell is using it.
     if (kernel) Object.assign(kernel, { commsOverSubshells: "disabled" });
     // A target has only one callback, but a notebook can have several views. Each reads the messages in `open`.
-    for (const target of this.commTargets.keys()) kernel?.registerCommTarget(target, () => {});
+    for (const target of [REPLY_TARGET, ...this.commTargets.keys()]) kernel?.registerCommTarget(target, () => {});
     this.sendHandshake();
     this.updateStatus();
   }

@@ -1,6 +1,5 @@
 // Shows the Boards of a notebook's kernel beside its text. `hasim.lab.dock` sends the list of Boards.
 
-import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createButton, createElement, createNotice } from "../dom";
@@ -15,6 +14,7 @@ import type { DockPanel } from "./dock_panel";
 import { readProgress } from "./lesson_flow";
 import { createCloseSignal, getLanguage } from "./notebooks";
 import { listPlaceholders } from "./placeholder";
+import type { Resumer } from "./resume";
 
 const DOCK_TARGET = "hasim.dock";
 const SCROLL_REST_MS = 150;
@@ -24,7 +24,6 @@ export class Dock {
   private state: DockState = { boards: [], front: "", large: false, cells: {}, has_boards: false };
   /** Whether the kernel that had the Boards has ended. Their last view stays on the screen. */
   private hasEnded = false;
-  private isRestoring = false;
   private hasState = false;
   /** The Board that belonged to the text when the notebook last scrolled. */
   private boardInView = "";
@@ -35,16 +34,16 @@ export class Dock {
   private readonly bar = createElement("div", "hasim-dock-bar");
 
   constructor(
-    private readonly app: JupyterFrontEnd,
     private readonly panel: NotebookPanel,
     private readonly area: DockPanel,
     private readonly connection: Connection,
-    private readonly onRestored: () => void,
+    private readonly resumer: Resumer,
   ) {
     area.sidebar.addWidget(new Widget({ node: this.bar }));
     area.sidebar.node.addEventListener("keydown", (event) => this.leaveTerminal(event), { capture: true });
     connection.subscribe(DOCK_TARGET, (state: DockState) => this.receive(state));
     connection.statusChanged.connect(() => this.render());
+    resumer.statusChanged.connect(() => this.render());
     connection.kernelEnded.connect(() => {
       this.hasEnded = true;
       this.render();
@@ -59,48 +58,6 @@ export class Dock {
       if (panel.isVisible && isMissingModelError(reason)) this.frames.get(this.state.front)?.setStatus("failed");
     };
     window.addEventListener("unhandledrejection", onRejection, { signal: createCloseSignal(panel) });
-  }
-
-  /** Rerun the cells that created the first and the front Board, which then resume their saved sessions. */
-  async restore(): Promise<void> {
-    this.isRestoring = true;
-    this.render();
-    try {
-      await this.connection.ensureKernel();
-      await this.rerunCells();
-      this.onRestored();
-    } finally {
-      this.isRestoring = false;
-      this.render();
-    }
-  }
-
-  private async rerunCells(): Promise<void> {
-    const { content: notebook, context } = this.panel;
-    this.connection.sendHandshake();
-    const cellIds = notebook.widgets.map((cell) => cell.model.id);
-    const origins = [...this.state.boards, ...listPlaceholders(context.model)].filter(({ cell }) =>
-      cellIds.includes(cell),
-    );
-    const front = origins.find(({ key }) => key === this.state.front) ?? origins.at(-1);
-    if (!front) return void (await this.app.commands.execute("notebook:run-all-above"));
-    const activeIndex = notebook.activeCellIndex;
-    this.connection.call("set_resuming", true);
-    try {
-      for (const index of new Set([
-        Math.min(...origins.map(({ cell }) => cellIds.indexOf(cell))),
-        cellIds.indexOf(front.cell),
-      ])) {
-        if (this.app.shell.currentWidget !== this.panel) break; // the command would run a cell of another notebook
-        notebook.deselectAll();
-        notebook.activeCellIndex = index;
-        await this.app.commands.execute("notebook:run-cell");
-      }
-    } finally {
-      this.connection.call("set_resuming", false);
-    }
-    notebook.activeCellIndex = activeIndex;
-    await notebook.scrollToItem(activeIndex, "smart").catch(() => {}); // rejected if another scroll replaces it
   }
 
   private scheduleFollow(): void {
@@ -152,6 +109,7 @@ export class Dock {
       this.frames.delete(key);
     }
     const front = state.boards.find(({ key }) => key === state.front);
+    if (front) this.resumer.boardCellIds = [...state.boards, front].map(({ cell }) => cell);
     if (front && !this.frames.has(front.key)) {
       const frame = new BoardFrame(this.panel.content, () => this.render());
       this.frames.set(front.key, frame);
@@ -191,9 +149,10 @@ export class Dock {
     const { boards, front } = this.state;
     const status = this.frames.get(front)?.status ?? "loading";
     if (this.hasEnded) {
-      const button = createButton("hasim-restore", texts.restore, () => this.restore().catch(console.warn));
-      button.disabled = this.isRestoring;
-      return [createNotice(this.isRestoring ? texts.loading : texts.stopped, button)];
+      const { resumer } = this;
+      if (resumer.status !== "manual") return [createNotice(texts[resumer.status])];
+      const button = createButton("hasim-restore", texts.restore, () => resumer.restore());
+      return [createNotice(texts.stopped, button)];
     }
     if (status === "loading") return [createNotice(texts.loading)];
     if (status !== "ready") {

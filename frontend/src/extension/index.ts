@@ -1,6 +1,7 @@
 // The entry point of the JupyterLab extension.
 
 import type { JupyterFrontEnd, JupyterFrontEndPlugin } from "@jupyterlab/application";
+import { PathExt } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createNotice } from "../dom";
@@ -10,17 +11,20 @@ import { attachAutorun } from "./autorun";
 import { attachBackup } from "./backup";
 import { attachClosing, attachTextPage } from "./closing";
 import { Connection } from "./connection";
+import { linkCourse } from "./course_link";
 import { Dock } from "./dock";
 import { DockPanel } from "./dock_panel";
 import { attachInlineCode } from "./inline_code";
 import { LessonFlow } from "./lesson_flow";
 import { attachLessonKeys } from "./lesson_keys";
 import { attachNotebookState } from "./notebook_state";
-import { createCloseSignal, getLanguage, isCodeCell } from "./notebooks";
+import { createCloseSignal, getLanguage, isBuiltLesson, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { removePreviews } from "./previews";
 import { attachRecord } from "./record";
+import { Resumer } from "./resume";
 import { shareLinkPlugin } from "./share_link";
+import { attachUnsavedWork } from "./unsaved_work";
 import { usesHasim } from "./usage";
 import { widgetsPlugin } from "./widgets";
 
@@ -66,24 +70,22 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   if (!layout) return; // the kernel then shows the Board below a cell, as in a page without the extension
   panel.addClass("hasim-notebook");
   panel.node.lang = getLanguage(panel);
+  attachUnsavedWork(panel);
   const connection = new Connection(panel, app.serviceManager.contents);
   connection.kernelEnded.connect(() => disconnectWidgets(panel.context));
   const flow = new LessonFlow(panel, connection);
-  const dock = new Dock(app, panel, new DockPanel(app, panel, layout), connection, () => flow.resume());
+  const resumer = new Resumer(app, panel, connection, flow);
+  new Dock(panel, new DockPanel(app, panel, layout), connection, resumer);
   attachRecord(panel.context.model, connection);
   attachNotebookState(app, panel, connection, () => flow.findSavedStop());
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
   attachClosing(app, panel, connection);
-  const autorun = attachAutorun(
-    app,
-    panel,
-    connection,
-    flow,
-    attachBackup(app, panel, connection, () => dock.restore()),
-  );
+  const ready = attachBackup(app, panel, connection, () => resumer.restore());
   connection.open();
-  await autorun;
+  await panel.sessionContext.ready; // JupyterLite starts no kernel if a folder is read while it creates its storage
+  if (isBuiltLesson(panel)) linkCourse(app, PathExt.dirname(panel.context.path)).catch(console.warn);
+  await attachAutorun(app, panel, connection, flow, resumer.open(ready));
 }
 
 const notebookPlugin: JupyterFrontEndPlugin<void> = {
@@ -95,6 +97,7 @@ const notebookPlugin: JupyterFrontEndPlugin<void> = {
     app.docRegistry?.addWidgetExtension("Notebook", {
       createNew: (panel) => void attachNotebook(app, panel as NotebookPanel),
     });
+    linkCourse(app).catch(console.warn); // the folder may be gone
   },
 };
 

@@ -16,7 +16,7 @@ import {
   isPlainCode,
 } from "./cell_kinds";
 import type { Connection } from "./connection";
-import { getLanguage, isCodeCell } from "./notebooks";
+import { getLanguage, getSource, isCodeCell } from "./notebooks";
 
 const SKIPPED_KEY = "hasim_skipped";
 const TITLE_KEY = "hasim_title";
@@ -25,7 +25,16 @@ const ANIMATION_POLL_MS = 150;
 const PREVIEW_HEIGHT_PX = 120; // of what follows a finished cell, which shows that the lesson goes on
 const SCROLL_MARGIN_PX = 4;
 
-const getSource = (cell: Cell) => cell.model.sharedModel.getSource();
+/** Why the page runs a cell. The kernel reads this with `hasim.lab.notebook.get_request_metadata`. */
+type RequestMetadata = {
+  /** The cell must not reset a cluster that is in use. */
+  hasim_unrequested?: boolean;
+  /** The cell's Board continues its saved session. */
+  hasim_resuming?: boolean;
+  /** The learner has already answered the cell's question. */
+  hasim_answer?: string;
+};
+
 const listOutputs = ({ outputs }: ICodeCellModel) =>
   Array.from({ length: outputs.length }, (_, index) => outputs.get(index));
 
@@ -65,6 +74,9 @@ export class LessonFlow {
   isLesson = false;
   /** The step, question or code cell at which the lesson waits. */
   stop: Cell | undefined;
+  /** Restores the simulation if its kernel has ended. The learner's requests wait for it. */
+  wake = (): Promise<void> => Promise.resolve();
+  isResuming = false;
   /** The last cell that has been selected. The table of contents and the search can select a withheld one. */
   private furthest: Cell | undefined;
   private hasUserActed = false;
@@ -117,6 +129,7 @@ export class LessonFlow {
   async run(cell: Cell): Promise<void> {
     this.select(cell);
     this.keepInView(cell);
+    await this.wake();
     const first = this.cells.find(({ model }) => isCodeCell(model));
     if (first && first !== cell && definesOnlyNames(getSource(first))) await this.execute(first);
     await this.execute(cell);
@@ -132,13 +145,11 @@ export class LessonFlow {
     await this.execute(this.cells[index]);
   }
 
-  /** Reopen the card that was open when the kernel ended. */
-  resume(): void {
-    const { stop } = this;
-    if (!this.isLesson || !stop || isLive(stop) || readProgress(stop).state !== "open") return;
-    if (!canRunUnasked(getSource(stop))) return;
-    this.keepInView(stop);
-    void this.execute(stop, true);
+  /** Let the next card open without waiting for a click or a key, because the learner has returned to the lesson. */
+  allowOpening(): void {
+    this.hasUserActed = true;
+    this.update();
+    this.scheduleUpdate();
   }
 
   /** Keep as much of a growing cell in view as possible without hiding the top of `anchor`, until the learner scrolls. */
@@ -178,24 +189,24 @@ export class LessonFlow {
     return box.height > 0 && box.top <= viewport.bottom && box.bottom >= viewport.top;
   }
 
-  /** Unlike Jupyter's command, this neither scrolls nor moves the focus. An unrequested cell never resets a cluster in use. */
-  private async execute(cell: Cell, isUnrequested = false): Promise<void> {
+  /** Unlike Jupyter's command, this neither scrolls nor moves the focus. */
+  async execute(cell: Cell, metadata: RequestMetadata = {}): Promise<void> {
+    if (cell.isDisposed) return;
     const { sessionContext } = this.panel;
     try {
       if (this.connection.status === "connecting") await sessionContext.ready;
       await this.connection.ensureKernel();
       if (isRunning(cell)) return;
       cell.model.deleteMetadata(SKIPPED_KEY);
-      await (cell.constructor as typeof CodeCell).execute(cell as CodeCell, sessionContext, {
-        hasim_unrequested: isUnrequested,
-      });
+      await (cell.constructor as typeof CodeCell).execute(cell as CodeCell, sessionContext, metadata);
     } catch (error) {
       console.warn(error); // the cell was run again, or the kernel has ended, which the dock reports
     }
     this.scheduleUpdate();
   }
 
-  private skip(cell: Cell): void {
+  private async skip(cell: Cell): Promise<void> {
+    await this.wake();
     this.connection.call("skip_card");
     cell.model.setMetadata(SKIPPED_KEY, true);
     this.select(cell);
@@ -249,6 +260,7 @@ export class LessonFlow {
       .findLastIndex(({ kind }, other) => kind !== "text" && isOriginal(cells[other]));
     cell.toggleClass("hasim-waiting", progress[previous]?.state === "new");
     const isReady =
+      !this.isResuming &&
       panel.hasClass("hasim-connected") &&
       this.connection.kernel?.status === "idle" &&
       progress[previous]?.state === "finished";
@@ -262,7 +274,7 @@ export class LessonFlow {
     if (!this.isOnScreen(cell)) return;
     this.opened.add(cell);
     this.keepInView(cell, cells[previous]);
-    void this.execute(cell, true);
+    void this.execute(cell, { hasim_unrequested: true });
   }
 
   /** Mark a cell for the style sheet, and give a code cell its buttons. */

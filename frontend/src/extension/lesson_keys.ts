@@ -66,7 +66,7 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     if (!cell || !hasCards || notebook.selectedCells.length > 1) return;
     if (target.closest(TEXT_INPUT) && !isEditing && !target.matches(TERMINAL_INPUT)) return;
     consume(event);
-    if (event.type !== "mousedown") proceed(cell, isEditing);
+    if (event.type !== "mousedown") void flow.wake().then(() => cell.isDisposed || proceed(cell, isEditing));
   }
 
   function onKey(event: KeyboardEvent, target: Element): void {

@@ -1,6 +1,7 @@
 // Queries on an open notebook, and the creation of a new one.
 
-import type { ICellModel, ICodeCellModel } from "@jupyterlab/cells";
+import type { JupyterFrontEnd } from "@jupyterlab/application";
+import type { Cell, ICellModel, ICodeCellModel } from "@jupyterlab/cells";
 import { PathExt } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { INotebookModel, NotebookPanel } from "@jupyterlab/notebook";
@@ -8,8 +9,13 @@ import type { Contents } from "@jupyterlab/services";
 import { chooseLanguage, type Language } from "../texts";
 
 export const WIDGET_MIME_TYPE = "application/vnd.jupyter.widget-view+json";
+const VISIBILITY_POLL_MS = 200;
 
 export const isCodeCell = (cell: ICellModel): cell is ICodeCellModel => cell.type === "code";
+export const getSource = (cell: Cell): string => cell.model.sharedModel.getSource();
+
+/** Whether a notebook was built as a lesson, or as another page of the course. */
+export const isBuiltLesson = ({ context }: NotebookPanel): boolean => !!context.model.getMetadata("hasim");
 
 /** Return the language of the notebook or its folder (`ja`, `ja-pcs`), or else that of the page. */
 export function getLanguage(panel: NotebookPanel): Language {
@@ -49,4 +55,11 @@ export async function saveNewNotebook(
   const path = PathExt.join(folder, unused);
   await contents.save(path, { type: "notebook", format: "json", content });
   return path;
+}
+
+/** Wait until a notebook is in front, which changes while Jupyter restores a workspace, or until it is closed. */
+export async function waitUntilInFront(app: JupyterFrontEnd, panel: NotebookPanel): Promise<void> {
+  await app.restored;
+  while (!panel.isDisposed && app.shell.currentWidget !== panel)
+    await new Promise((resolve) => setTimeout(resolve, VISIBILITY_POLL_MS));
 }

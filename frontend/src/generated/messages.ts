@@ -254,6 +254,13 @@ export interface InventoryData {
   has_fence_device: boolean;
 }
 
+export interface KernelReport {
+  installed: string[];
+  has_local_modules: boolean;
+  has_boards: boolean;
+  copies: Record<string, string>;
+}
+
 export interface MenuMessage {
   selection: string;
   title: string;

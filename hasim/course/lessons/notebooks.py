@@ -76,15 +76,15 @@ def find_lesson(name: str, lang: str) -> str | None:
     return None
 
 
-def is_installed_lesson(path: str, sources: list[str]) -> bool:
-    """Return whether a notebook has the folder name, the file name and the code cells of an installed lesson."""
+def list_installed_cells(path: str) -> list[str]:
+    """List the code cells of the installed lesson that has a notebook's folder name and file name, if there is one."""
     edition, name = Path(path).parent.name, Path(path).name
     lang, separator, tools = edition.partition("-")
     lesson = find_lessons_folder() / f"{resolve_lesson_language(lang)}{separator}{tools}" / name
     if lang not in LANGUAGES or not lesson.is_file():
-        return False
+        return []
     cells = json.loads(lesson.read_bytes())["cells"]
-    return sources == ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
+    return ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
 
 
 def get_learner_folder() -> Path:

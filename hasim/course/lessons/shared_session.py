@@ -38,6 +38,6 @@ def format_session_cell(file_name: str) -> str:
     return f'from hasim.lab import open_playground; open_playground(session="{file_name}")'
 
 
-def is_session_notebook(sources: list[str]) -> bool:
-    """Return whether the code cells do nothing but open a link, or a session file in the notebook's folder."""
-    return len(sources) == 1 and _CELL_PATTERN.fullmatch(sources[0]) is not None
+def is_session_cell(source: str) -> bool:
+    """Return whether a cell does nothing but open a link, or a session file in the notebook's folder."""
+    return _CELL_PATTERN.fullmatch(source) is not None

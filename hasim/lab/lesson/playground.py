@@ -169,7 +169,9 @@ class Playground:
         self.servers = ServerForm(self.board, environment, before_edit=self._close_example)
         self.builder = ClusterBuilder(self.board.controller, before_edit=self._close_example)
         self.settings = SettingsForm(self.board.controller, self.builder.edit)
-        self._start_row = create_row(self.start.description, self.start)
+        restart = create_button(translate("exercise.restart", lang), self._change_start)
+        restart.add_class("hasim-playground-restart")
+        self._start_row = create_row(self.start.description, self.start, restart)
         self._nodes_row = create_row(self.node_count.description, self.node_count)
         self._cluster_page = widgets.VBox()
         self._no_cluster = widgets.HTML(escape(translate("panel.configure.no_cluster", lang)))
@@ -217,7 +219,7 @@ class Playground:
 
     def _change_start(self) -> None:
         if not self._is_refreshing:
-            session = self._create_session(self.start.value)
+            session = self._create_session(self.start.value or "web")  # An imported cluster has no starting point.
             self._close_example()
             _start_over(self.board, session)
 

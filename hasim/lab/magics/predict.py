@@ -28,7 +28,7 @@ from hasim.lab import kernel
 from hasim.lab.autosave_folder import hash_text
 from hasim.lab.card_progress import CardProgress
 from hasim.lab.magics.cell_output import mirror_results
-from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id, is_batch_run
+from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id, get_request_metadata, is_batch_run
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import render_more
 from hasim.lab.widgets.card import (
@@ -197,6 +197,9 @@ class PredictionPrompt:
         self.card.display(widgets.VBox([self.card, self._out]).add_class("hasim-prediction"))
         display_output({"text/plain": ""}, display_id=self._result_id)
         RECORD.attach(self._key, *self._progress.keys)
+        answer = str(get_request_metadata().get("hasim_answer"))  # A reload has interrupted this answer.
+        if self in _pending and answer in self._choices:
+            self.submit(answer)
 
     def stop_watching(self) -> None:
         """Stop waiting for an answer, or for the learner to do what the cell does."""

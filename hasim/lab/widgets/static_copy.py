@@ -1,7 +1,7 @@
 """Plain HTML that stands in for a widget where no kernel is running, as in an exported notebook."""
 
 from uuid import uuid4
-from weakref import WeakSet
+from weakref import WeakKeyDictionary
 
 import ipywidgets as widgets
 
@@ -19,24 +19,24 @@ HIDE_DEAD_WIDGET = f""".jp-OutputArea-child:has(+ * > * > .hasim-static-copy):no
 {_EXPORT} :is(.hasim-live, .hasim-controls) {{ display: none !important; }}"""
 HIDE_PREVIEW_NOTE = ".hasim-preview-note { display: none; }"
 """A notebook that has been run has results, so its export omits the line on how to get them."""
-LIVE_WIDGETS: WeakSet[widgets.Widget] = WeakSet()
-"""The widgets that have been displayed in cells."""
+LIVE_WIDGETS: "WeakKeyDictionary[widgets.Widget, StaticCopy]" = WeakKeyDictionary()
+"""The widgets that have been displayed in cells, and their copies."""
 
 
 class StaticCopy:
     """An output that is saved with the notebook, and hidden for as long as its widget is connected to a kernel."""
 
     def __init__(self) -> None:
-        self._name = f"hasim-copy-{uuid4().hex}"
+        self.display_id = f"hasim-copy-{uuid4().hex}"
         self._html, self._is_displayed = "", False
 
     def display(self, widget: widgets.Widget) -> None:
         """Display `widget` without its repr, followed by the copy. A batch run displays only the copy."""
-        output = f":is(.jp-OutputArea-child, .output_area):has(> * > .{self._name})"  # JupyterLab or nbclassic
+        output = f":is(.jp-OutputArea-child, .output_area):has(> * > .{self.display_id})"  # JupyterLab or nbclassic
         page = f":where(body:not({_EXPORT}))"
-        style = f"<style>{page} .{self._name}, {page} {output} {{ display: none; }}</style>"
+        style = f"<style>{page} .{self.display_id}, {page} {output} {{ display: none; }}</style>"
         box = widgets.VBox([widget, widgets.HTML(style, layout={"display": "none"})]).add_class("hasim-live")
-        LIVE_WIDGETS.add(widget)
+        LIVE_WIDGETS[widget] = self
         model = {"version_major": 2, "version_minor": 0, "model_id": box.model_id}
         if not is_batch_run():
             display_output({WIDGET_MIME_TYPE: model, "text/plain": ""})
@@ -49,7 +49,10 @@ class StaticCopy:
         if is_changed and self._is_displayed:
             self._publish(update=True)
 
-    def _publish(self, *, update: bool) -> None:
+    def render(self) -> str:
+        """Return the HTML of the output."""
         style = HIDE_DEAD_WIDGET + HIDE_PREVIEW_NOTE
-        html = f'<div class="hasim-static-copy {self._name}"><style>{style}</style>{self._html}</div>'
-        display_output({"text/plain": "", "text/html": html}, display_id=self._name, update=update)
+        return f'<div class="hasim-static-copy {self.display_id}"><style>{style}</style>{self._html}</div>'
+
+    def _publish(self, *, update: bool) -> None:
+        display_output({"text/plain": "", "text/html": self.render()}, display_id=self.display_id, update=update)

@@ -14,7 +14,7 @@ import pytest
 
 from hasim.i18n import translate
 from scripts import browser
-from tests.lab.lab_page import RESTORE_BUTTON, LabPage
+from tests.lab.lab_page import PAUSED_NOTICE, RESTORE_BUTTON, LabPage
 from tests.support.lesson_runner import NOTEBOOKS
 
 pytestmark = pytest.mark.browser
@@ -177,7 +177,7 @@ def test_file_neither_runs_code_nor_replaces_work(lab_page: LabPage, tmp_path: P
     file.write_text(json.dumps(notebook), encoding="utf-8")
     choose_file(page.locator(OPEN_BUTTON), file)
     page.get_by_text("Forged output").wait_for()
-    page.click(RESTORE_BUTTON)
+    page.click(PAUSED_NOTICE)
     check_continued(lab_page, state)
     assert lab_page.path.with_stem("01-failover-original").exists()
 

@@ -5,23 +5,15 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import RESTORE_BUTTON, LabPage
+from tests.lab.interruptions import CLOSE_ICON, HAS_NO_SESSIONS, OPEN_FILE, close_tab
+from tests.lab.lab_page import LabPage
 from tests.lab.terminal_pane import PaneDriver
 
 pytestmark = pytest.mark.browser
 
 LESSON = "01-failover.ipynb"
-CLOSE_ICON = ".lm-DockPanel-tabBar .jp-mod-current .lm-TabBar-tabCloseIcon"
-OPEN_FILE = "(path) => void window.jupyterapp.commands.execute('docmanager:open', {path})"
-HAS_NO_SESSIONS = "() => ![...window.jupyterapp.serviceManager.sessions.running()].length"
 SHUTDOWN_MS = 3000
 """Time in which an unwanted shutdown would happen."""
-
-
-def close_tab(page: Any) -> None:
-    panel = page.evaluate_handle("window.jupyterapp.shell.currentWidget")
-    page.click(CLOSE_ICON)
-    page.wait_for_function("(panel) => panel.isDisposed", arg=panel)
 
 
 def get_path(lab_page: LabPage) -> str:
@@ -48,7 +40,6 @@ def test_closed_lesson_frees_its_kernel_and_resumes(lab_page: LabPage) -> None:
     page.wait_for_function(HAS_NO_SESSIONS)
     assert "pkill" in lab_page.read_saved().partition("hasim_record")[2]
     page.evaluate(OPEN_FILE, get_path(lab_page))
-    page.click(RESTORE_BUTTON)
     lab_page.wait_for_board()
     assert browser.evaluate_in_kernel(page, "session.fail_count('httpd', 'node1')") == 1
 
@@ -96,14 +87,32 @@ def test_kernel_lasts_until_the_last_view_is_closed(lab_page: LabPage, other: st
 
 
 @pytest.mark.exhaustive
-def test_running_cell_finishes_before_the_shutdown(lab_page: LabPage) -> None:
+@pytest.mark.parametrize(("source", "is_kept"), [("mine = 1", True), ("%%on node1\nhostname", False)])
+def test_only_own_python_keeps_the_kernel(lab_page: LabPage, source: str, is_kept: bool) -> None:
+    page = lab_page.page
+    start_lesson(lab_page)
+    lab_page.add_cell(source)
+    browser.run_lab_command(page, "notebook:delete-cell")
+    lab_page.save()
+    page.reload()
+    lab_page.wait_for_board()
+    close_tab(page)
+    if is_kept:
+        assert keeps_kernel(page)
+    else:
+        page.wait_for_function(HAS_NO_SESSIONS)
+
+
+@pytest.mark.exhaustive
+def test_own_running_cell_keeps_the_kernel(lab_page: LabPage) -> None:
     page = lab_page.page
     start_lesson(lab_page)
     source = "import time; print('begun', flush=True); time.sleep(8); open('finished', 'w').close()"
     page.evaluate(f"(args) => void ({browser.RUN_CELL})(args).catch(() => {{}})", ["", source])
     page.locator(".jp-OutputArea", has_text="begun").wait_for()
     close_tab(page)
-    page.wait_for_function(HAS_NO_SESSIONS)
+    page.wait_for_timeout(8000)
+    assert keeps_kernel(page)
     assert lab_page.path.with_name("finished").exists()
 
 

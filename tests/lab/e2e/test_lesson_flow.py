@@ -10,7 +10,7 @@ from hasim.course.lessons.compiled import get_lesson
 from hasim.course.lessons.progress import list_cards
 from hasim.host_files import HIDDEN_FOLDER
 from scripts import browser
-from tests.lab.lab_page import RESTORE_BUTTON, LabPage
+from tests.lab.lab_page import LabPage
 from tests.lab.terminal_pane import PaneDriver
 from tests.support.lesson_runner import NOTEBOOKS
 
@@ -247,7 +247,6 @@ def test_next_link_closes_a_lesson_whose_work_is_saved(lab_page: LabPage, has_op
     server = lab_page.server("jupyter")
     open_file = "(path) => void window.jupyterapp.commands.execute('docmanager:open', {path})"
     page.evaluate(open_file, lab_page.path.relative_to(server.folder).as_posix())
-    page.click(RESTORE_BUTTON)
     lab_page.open_tab("terminal")
     pane.run("tr a-z A-Z < /root/notes")
     pane.wait_for_text("MY-OWN-WORK")

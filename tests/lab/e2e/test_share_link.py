@@ -11,7 +11,8 @@ import pytest
 
 from hasim.session import Session
 from scripts import browser, jupyterlite
-from tests.lab.lab_page import LAPTOP, RESTART, RESTORE_BUTTON, LabPage
+from tests.lab.interruptions import LIVE_BOARD
+from tests.lab.lab_page import LAPTOP, PAUSED_NOTICE, RESTART, LabPage
 
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
@@ -93,8 +94,8 @@ def test_local_link_opens_copy_and_keeps_earlier_work(lab_page: LabPage, recipie
     second_tab.page.close()
     assert len(list(server.folder.glob("hasim-shared/en/*.ipynb"))) == 2
     recipient.page.evaluate(RESTART)
-    recipient.page.click(RESTORE_BUTTON)
-    recipient.page.wait_for_selector(RESTORE_BUTTON, state="hidden")
+    recipient.page.click(PAUSED_NOTICE)
+    recipient.page.wait_for_selector(LIVE_BOARD)
     assert read_session(recipient) == own_work
 
 

@@ -4,7 +4,7 @@ import pytest
 
 from hasim.i18n import translate
 from scripts import browser
-from tests.lab.lab_page import RESTART, RESTORE_BUTTON, LabPage
+from tests.lab.lab_page import PAUSED_NOTICE, RESTART, LabPage
 from tests.lab.terminal_pane import PaneDriver
 
 NOTICE, REOPEN = ".hasim-checkpoint:visible", ".hasim-reopen-experiment"
@@ -74,13 +74,13 @@ def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPa
     output = lab_page.run_cell("unmove")
     output.locator(".hasim-step[data-hasim-card=open]").wait_for()
     page.evaluate(RESTART)
-    page.wait_for_selector(RESTORE_BUTTON)
+    page.wait_for_selector(PAUSED_NOTICE)
     output.locator(".hasim-static-copy [data-hasim-card=open]").wait_for()
     assert output.locator(".hasim-card button:visible").count() == 0
     page.wait_for_function(browser.READY)
     output = lab_page.run_cell("show")
     output.filter(has_text="cli-ban-web-on-node2").wait_for()
-    page.wait_for_selector(RESTORE_BUTTON, state="detached")
+    page.wait_for_selector(PAUSED_NOTICE, state="detached")
     lab_page.wait_for_resource("vip", "node1")
     assert output.locator(NOTICE).count() == page.locator(".hasim-autosave:visible").count() == 0
     assert len(browser.evaluate_in_kernel(page, "list(board.controller.branches.names)")) == 4

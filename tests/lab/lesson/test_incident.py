@@ -132,7 +132,7 @@ def test_watch_is_offered_only_after_repair() -> None:
 @pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("is_restoring", [False, True])
 def test_rerun_resumes_variant_and_hints(is_restoring: bool, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(DOCK, "resuming", is_restoring)
+    monkeypatch.setattr(type(DOCK), "resuming", is_restoring)
     run_cell(incident, NAME).open_new_session()
     run_cell(incident, NAME).show_hint()
     again = run_cell(incident, NAME)

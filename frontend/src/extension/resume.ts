@@ -1,0 +1,179 @@
+// Brings a lesson back to where the learner left it: when it opens, and at the first action after its kernel has ended.
+// Starting a kernel any sooner would keep the server from freeing the idle ones.
+
+import type { JupyterFrontEnd } from "@jupyterlab/application";
+import type { Cell } from "@jupyterlab/cells";
+import type { NotebookPanel } from "@jupyterlab/notebook";
+import { Signal } from "@lumino/signaling";
+import type { KernelReport } from "../generated/messages";
+import { classifyCode, definesOnlyNames, isCardKind, isSimulationOnly } from "./cell_kinds";
+import type { Connection } from "./connection";
+import { isOriginal, type LessonFlow, readProgress } from "./lesson_flow";
+import { getSource, isBuiltLesson, isCodeCell, listOutputs, waitUntilInFront } from "./notebooks";
+import { listPlaceholders } from "./placeholder";
+import { RECORD_KEY } from "./record";
+import { INTERRUPTED_KEY, type Interruption } from "./unsaved_work";
+
+const ACTION_EVENTS = ["pointerdown", "keydown", "wheel"];
+
+export class Resumer {
+  /** What happens without a simulation. It is `manual` if restoring one would run code that needs the user's consent. */
+  status: "loading" | "paused" | "manual";
+  readonly statusChanged = new Signal<this, void>(this);
+  /** The cells that created the Boards of the last kernel, with that of the front Board last. */
+  boardCellIds: string[] = [];
+  private isDue = false;
+  private pending: Promise<void> = Promise.resolve();
+
+  constructor(
+    private readonly app: JupyterFrontEnd,
+    private readonly panel: NotebookPanel,
+    private readonly connection: Connection,
+    private readonly flow: LessonFlow,
+  ) {
+    this.status = this.isCoursePage ? "loading" : "manual";
+    connection.kernelEnded.connect(() => {
+      this.isDue = true;
+    });
+    flow.wake = () => this.wake();
+    for (const type of ACTION_EVENTS)
+      panel.node.addEventListener(type, () => void this.wake(), { capture: true, passive: true });
+  }
+
+  private get isCoursePage(): boolean {
+    return this.flow.isLesson || isBuiltLesson(this.panel);
+  }
+
+  private get cells(): Cell[] {
+    return this.panel.content.widgets.filter(({ model }) => isCodeCell(model));
+  }
+
+  /** Resume a notebook that has just been opened, after `ready`. */
+  async open(ready: Promise<void>): Promise<void> {
+    const { app, panel } = this;
+    await Promise.all([ready, panel.sessionContext.ready, panel.revealed]);
+    if (!panel.isVisible) await waitUntilInFront(app, panel);
+    await this.enqueue(() => this.resume());
+  }
+
+  /** Replace the simulation with the saved one at the user's request, even if that runs their own cells. */
+  restore(): Promise<void> {
+    return this.enqueue(async () => {
+      await this.connection.ensureKernel();
+      this.connection.sendHandshake();
+      const cells = this.listBoardCells();
+      if (!cells.length) await this.app.commands.execute("notebook:run-all-above");
+      for (const cell of cells) await this.flow.execute(cell, { hasim_resuming: true });
+      await this.reopenCard(isHarmless, {});
+      return true;
+    });
+  }
+
+  /** Resume if the kernel has ended. Resolves when the notebook is ready to run a cell. */
+  private wake(): Promise<void> {
+    const canResume = this.isDue && this.status === "paused" && this.connection.status !== "offline";
+    return canResume ? this.enqueue(() => this.resume()) : this.pending;
+  }
+
+  /** Run an attempt after the previous one. An attempt returns false if it needs the user's consent. */
+  private enqueue(attempt: () => Promise<boolean>): Promise<void> {
+    this.isDue = false;
+    this.setStatus("loading");
+    this.pending = this.pending
+      .then(attempt)
+      .catch(console.warn)
+      .then((hasResumed) => this.setStatus(hasResumed && this.isCoursePage ? "paused" : "manual"));
+    return this.pending;
+  }
+
+  private setStatus(status: Resumer["status"]): void {
+    this.status = status;
+    this.flow.isResuming = status === "loading";
+    this.statusChanged.emit();
+  }
+
+  private async resume(): Promise<boolean> {
+    const { panel, connection, flow } = this;
+    if (panel.isDisposed || !this.isCoursePage || !this.hasBegun()) return true;
+    await connection.ensureKernel();
+    const report = await connection.request("report_state", panel.context.path, this.cells.map(getSource));
+    if (!report || panel.isDisposed) return true; // the kernel has ended again
+    this.updateCopies(report.copies);
+    const canRun = (cell: Cell) =>
+      report.installed.includes(getSource(cell)) || (cell.model.trusted && isHarmless(cell));
+    if (!report.has_boards) {
+      const cells = this.listBoardCells();
+      if (report.has_local_modules || !cells.length || !canRun(cells[0])) return false;
+      for (const cell of cells.filter(canRun)) await flow.execute(cell, { hasim_resuming: true });
+      if (cells.some(hasFailed)) return false;
+    }
+    const repeated = await this.repeatInterrupted(canRun);
+    await this.reopenCard((cell) => cell !== repeated && canRun(cell), report.copies);
+    return true;
+  }
+
+  private hasBegun(): boolean {
+    const { model } = this.panel.context;
+    if (this.boardCellIds.length || listPlaceholders(model).length) return true;
+    if (this.cells.some((cell) => cell.model.getMetadata(INTERRUPTED_KEY))) return true;
+    // The output of a set-up cell is missing while that cell is being run again.
+    return !!model.getMetadata(RECORD_KEY) && this.flow.isLesson && readProgress(this.cells[0]).state === "new";
+  }
+
+  /** List the set-up cell, or else the cell of the first Board, and then the cell of the front Board. */
+  private listBoardCells(): Cell[] {
+    const { cells } = this;
+    const ids = [...listPlaceholders(this.panel.context.model).map(({ cell }) => cell), ...this.boardCellIds];
+    const origins = ids.flatMap((id) => cells.filter(({ model }) => model.id === id));
+    const source = cells.length ? getSource(cells[0]) : "";
+    const hasSetup = classifyCode(source) === "setup" || definesOnlyNames(source);
+    const first = hasSetup ? cells[0] : cells.find((cell) => origins.includes(cell));
+    return cells.filter((cell) => cell === first || cell === origins.at(-1));
+  }
+
+  /** Catch up with the cards that changed while no page was listening. The lesson reads its progress from the copies. */
+  private updateCopies(copies: KernelReport["copies"]): void {
+    for (const { cell, index, output } of listOutputs(this.panel.context.model)) {
+      const html = copies[String(output.metadata.hasim_display_id)];
+      if (!html || html === output.data["text/html"]) continue;
+      cell.outputs.set(index, { ...output.toJSON(), data: { "text/plain": "", "text/html": html } });
+    }
+  }
+
+  /** Repeat the learner's last click on a cell if its result never reached the notebook, and return that cell. */
+  private async repeatInterrupted(canRun: (cell: Cell) => boolean): Promise<Cell | undefined> {
+    if (this.panel.isDisposed) return;
+    const marked = this.cells.filter(({ model }) => model.getMetadata(INTERRUPTED_KEY));
+    const cell = marked.at(-1);
+    if (!cell || !isCodeCell(cell.model)) return;
+    const { answer }: Interruption = cell.model.getMetadata(INTERRUPTED_KEY);
+    for (const { model } of marked) model.deleteMetadata(INTERRUPTED_KEY);
+    const { kind, state } = readProgress(cell);
+    const isUnfinished = answer ? state === "open" : !cell.model.executionCount;
+    if (!isUnfinished || !canRun(cell)) return;
+    if (answer) await this.flow.execute(cell, { hasim_answer: answer });
+    else await this.flow.execute(cell, { hasim_unrequested: isCardKind(kind), hasim_resuming: kind === "setup" });
+    return cell;
+  }
+
+  /** Open the card at which the lesson waits, unless the kernel still has it. */
+  private async reopenCard(canRun: (cell: Cell) => boolean, copies: KernelReport["copies"]): Promise<void> {
+    const { flow, panel } = this;
+    if (panel.isDisposed) return;
+    flow.allowOpening();
+    const { stop } = flow;
+    if (!flow.isLesson || !stop || readProgress(stop).state !== "open" || !canRun(stop)) return;
+    const isInKernel = listOutputs(panel.context.model).some(
+      ({ cell, output }) => cell === stop.model && String(output.metadata.hasim_display_id) in copies,
+    );
+    if (!isInKernel) await flow.execute(stop, { hasim_unrequested: true });
+  }
+}
+
+function isHarmless(cell: Cell): boolean {
+  return isOriginal(cell) && isSimulationOnly(getSource(cell));
+}
+
+function hasFailed({ model }: Cell): boolean {
+  return !!model && isCodeCell(model) && model.outputs.toJSON().some((output) => output.output_type === "error");
+}
