@@ -42,6 +42,14 @@ const en = {
     cannotSave: (error: string) =>
       `A notebook for the cluster could not be created. Check that you can save files here, and open the link again. (${error})`,
   },
+  update: {
+    done: "This lesson has been updated. Your work has been kept.",
+    backedUp: (file: string) => `Lesson updated. Your progress is kept, and the replaced cells are in ${file}.`,
+    showChanged: "Show the changed task",
+    close: "Close",
+    changed: "This task has changed, so try it again. An earlier pass still counts.",
+    edited: "Your version of a cell that the update has changed or removed:",
+  },
   magics: {
     on: "Shell on ",
     write: "File on ",
@@ -93,6 +101,14 @@ const ja: typeof en = {
       "リンクが途中で切れているか、書き換えられているか、長すぎます。リンク全体をコピーして開き直すか、送信者にセッションファイルを依頼してください。作業内容は変更されていません。",
     cannotSave: (error) =>
       `クラスタ用のノートブックを作成できませんでした。ファイルを保存できることを確認して、リンクを開き直してください（${error}）。`,
+  },
+  update: {
+    done: "このレッスンは更新されました。作業内容は残っています。",
+    backedUp: (file) => `レッスンを更新しました。進捗は残っています。更新前のセルの保存先: ${file}`,
+    showChanged: "変更された課題を表示",
+    close: "閉じる",
+    changed: "この課題は変更されました。もう一度取り組んでください。以前の合格は有効です。",
+    edited: "更新で変更または削除されたセルの、あなたが編集した内容です。",
   },
   magics: {
     on: "シェル: ",

@@ -143,8 +143,6 @@ def _print_copy_report(report: notebooks.LessonCopyReport, folder: Path, lang: s
         print(translate("launch.refreshed", lang, count=len(report.refreshed)))
     for name, backup in report.damaged.items():
         print(translate("launch.damaged", lang, file=name, backup=backup))
-    if report.outdated:
-        print(translate("launch.outdated", lang, files=", ".join(map(str, report.outdated))))
 
 
 def resolve_lesson(query: str, lang: str) -> str:

@@ -9,9 +9,11 @@ from typing import Final, TypedDict
 import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
 
-from hasim.course.lessons.notebooks import list_installed_cells
+from hasim.course.lessons.notebooks import back_up_sources, list_installed_cells, merge_installed_lesson
 from hasim.course.lessons.shared_session import is_session_cell
+from hasim.course.lessons.updates import Notebook
 from hasim.lab import kernel
+from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
 from hasim.lab.magics.predict import run_pending_cell
@@ -45,6 +47,18 @@ def connect(saved_json: str, notebook_path: str = "", service: str = "", server_
     register_cell_hook()
     RECORD.connect(saved_json)
     DOCK.send_state()
+
+
+def update_lesson(path: str, saved: Notebook) -> None:
+    """Reply with a notebook, merged with the installed version of the lesson. See ``updates.ts``."""
+    folder, file_name = get_notebook_folder(), Path(path).name
+    merge = merge_installed_lesson(folder, file_name, saved)
+    if merge is None:
+        return
+    update = merge.notebook | {"backup": back_up_sources(folder, Path(file_name), merge)}
+    if update["cells"] == saved["cells"]:
+        update["cells"] = None
+    send_to_page(REPLY_TARGET, update)
 
 
 def choose_board(key: str) -> None:

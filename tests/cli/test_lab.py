@@ -105,7 +105,8 @@ LESSON = Path("en", "01-failover.ipynb")
 
 
 def dump_lesson(source: str) -> str:
-    return json.dumps({"cells": [{"cell_type": "code", "source": [source], "outputs": []}], "metadata": {}})
+    cell = {"id": "start", "cell_type": "code", "source": [source], "outputs": [], "metadata": {}}
+    return json.dumps({"cells": [cell], "metadata": {}})
 
 
 @pytest.fixture
@@ -129,45 +130,33 @@ def edit_notebook(path: Path, cell: dict[str, Any], metadata: dict[str, Any]) ->
 
 
 def read_backups(copy: Path) -> list[str]:
-    return [path.read_text() for path in copy.parents[1].rglob("*.bak")]
+    return [path.read_text() for path in copy.parents[1].glob(".hasim/replaced/*/*")]
 
 
 def test_lesson_that_was_only_opened_is_refreshed_once(copy: Path) -> None:
-    edit_notebook(copy, {}, {"language_info": {"version": "3.11"}})
+    edit_notebook(copy, {"outputs": [{}], "execution_count": 1}, {"language_info": {"version": "3.11"}})
     assert LESSON in notebooks.copy_lessons(copy.parents[1]).refreshed
     assert '"new"' in copy.read_text()
     assert notebooks.copy_lessons(copy.parents[1]).refreshed == []
 
 
-@pytest.mark.parametrize(
-    ("cell", "metadata"), [({"source": "mine"}, {}), ({"outputs": [{}]}, {}), ({}, {"hasim_record": {}})]
-)
-def test_lesson_with_work_is_kept_and_reported(
-    copy: Path, capsys: pytest.CaptureFixture[str], cell: dict[str, Any], metadata: dict[str, Any]
-) -> None:
-    work = edit_notebook(copy, cell, metadata)
+def test_lesson_with_a_record_is_left_to_the_page(copy: Path) -> None:
+    work = edit_notebook(copy, {}, {"hasim_record": {}})
     assert main(["lab"]) == 0
     assert copy.read_bytes() == work
-    assert f"were not updated: {LESSON}." in capsys.readouterr().out
 
 
-def test_index_is_refreshed_although_it_has_an_output(copy: Path, tmp_path: Path) -> None:
-    source = tmp_path / "package" / LESSON
-    edit_notebook(source, {"source": f"old{notebooks.INDEX_CALL}", "outputs": [{}]}, {})
-    notebooks.copy_lessons(copy.parents[1])
-    source.write_text(dump_lesson("new"))
-    assert LESSON in notebooks.copy_lessons(copy.parents[1]).refreshed
+def test_conflicting_edit_follows_the_new_cell(copy: Path) -> None:
+    edit_notebook(copy, {"source": ["mine"]}, {})
+    main(["lab"])
+    assert [cell["source"] for cell in json.loads(copy.read_bytes())["cells"]] == [["new"], ["mine"]]
 
 
-def test_copy_from_earlier_release_is_refreshed_unless_jupyter_saved_it(copy: Path) -> None:
-    copy.write_text(dump_lesson("old"))
+def test_copy_without_a_merge_base_is_updated_and_backed_up(copy: Path) -> None:
+    copy.write_text(dump_lesson("perhaps mine"))
     main(["lab"])
     assert '"new"' in copy.read_text()
-    assert read_backups(copy) == [dump_lesson("old")]
-    copy.write_text(dump_lesson("old"))
-    work = edit_notebook(copy, {"source": "mine"}, {"language_info": {"version": "3.11"}})
-    assert notebooks.copy_lessons(copy.parents[1]).outdated == [LESSON]
-    assert copy.read_bytes() == work
+    assert read_backups(copy) == ["perhaps mine\n"]
 
 
 @pytest.mark.parametrize("length", [0, 30])

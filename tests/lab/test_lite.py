@@ -19,6 +19,7 @@ from scripts import browser, jupyterlite
 from tests import support
 from tests.lab import interruptions
 from tests.lab.lab_page import PAUSED_NOTICE, RESTART
+from tests.lab.lesson_update import check_update_keeps_work
 from tests.lab.terminal_pane import check_command_and_edit
 from tests.support import ROOT
 
@@ -156,6 +157,13 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     while not remote <= set(site.external_requests):
         assert site.reported.acquire(timeout=60)
     assert set(site.external_requests) == remote
+
+
+@pytest.mark.exhaustive
+def test_update_keeps_work(site: jupyterlite.ServedSite, page: Any, tmp_path: Path) -> None:
+    page.goto(f"{site.address}/lab/index.html")
+    page.wait_for_selector(".jp-Launcher")
+    check_update_keeps_work(page, tmp_path)
 
 
 def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.ServedSite, page: Any) -> None:

@@ -13,6 +13,7 @@ import { attachOfflineNotice } from "./backup_offline";
 import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
 import type { Connection } from "./connection";
 import { getLanguage, saveNewNotebook } from "./notebooks";
+import type { LessonUpdater } from "./updates";
 
 const COPY_DELAY_MS = 2000;
 const OPEN_COMMAND = "hasim:continue-from-file";
@@ -31,6 +32,7 @@ class Backup {
   constructor(
     private readonly app: JupyterFrontEnd,
     private readonly panel: NotebookPanel,
+    private readonly updater: LessonUpdater,
     private readonly restore: () => Promise<void>,
   ) {}
 
@@ -125,9 +127,10 @@ class Backup {
   }
 
   /** Load earlier work into this panel. If the panel has other work or another lesson, open a new one instead. */
-  private async continueFrom(notebook: INotebookContent, name: string): Promise<void> {
+  private async continueFrom(saved: INotebookContent, name: string): Promise<void> {
     const { content, context, sessionContext } = this.panel;
     await sessionContext.ready;
+    const notebook = await this.updater.updateContent(saved, name);
     const current = this.model.sharedModel.toJSON();
     if (hasWork(current) || !hasWork(notebook) || !isCopyOf(notebook, current)) {
       await this.app.commands.execute("docmanager:open", { path: await this.saveBeside(notebook, name) });
@@ -193,9 +196,10 @@ export async function attachBackup(
   app: JupyterFrontEnd,
   panel: NotebookPanel,
   connection: Connection,
+  updater: LessonUpdater,
   restore: () => Promise<void>,
 ): Promise<void> {
-  const backup = new Backup(app, panel, restore);
+  const backup = new Backup(app, panel, updater, restore);
   backups.set(panel, backup);
   if (!app.commands.hasCommand(OPEN_COMMAND)) addCommands(app);
   attachOfflineNotice(app, panel, connection);

@@ -8,6 +8,7 @@ import type { KernelReport } from "../generated/messages";
 import { RECONNECTED_EVENT } from "../widgets/host";
 import { RECORD_KEY } from "./record";
 import { locateServer } from "./share_link";
+import type { LessonUpdate } from "./updates";
 
 /** `offline` means that the server or the kernel cannot be reached, and `stopped` that the notebook has no kernel. */
 export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped";
@@ -15,6 +16,7 @@ export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped
 /** The functions of `hasim.lab.page` that reply, and their replies. */
 interface Replies {
   report_state: KernelReport;
+  update_lesson: LessonUpdate;
   report_history: { sources: string[] };
 }
 

@@ -25,6 +25,7 @@ import { attachRecord } from "./record";
 import { Resumer } from "./resume";
 import { shareLinkPlugin } from "./share_link";
 import { attachUnsavedWork } from "./unsaved_work";
+import { LessonUpdater } from "./updates";
 import { usesHasim } from "./usage";
 import { widgetsPlugin } from "./widgets";
 
@@ -81,11 +82,12 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
   attachClosing(app, panel, connection);
-  const ready = attachBackup(app, panel, connection, () => resumer.restore());
+  const updater = new LessonUpdater(panel, connection);
+  const ready = attachBackup(app, panel, connection, updater, () => resumer.restore());
   connection.open();
   await panel.sessionContext.ready; // JupyterLite starts no kernel if a folder is read while it creates its storage
   if (isBuiltLesson(panel)) linkCourse(app, PathExt.dirname(panel.context.path)).catch(console.warn);
-  await attachAutorun(app, panel, connection, flow, resumer.open(ready));
+  await attachAutorun(app, panel, connection, flow, resumer.open(ready, updater.updateNotebook()));
 }
 
 const notebookPlugin: JupyterFrontEndPlugin<void> = {

@@ -48,12 +48,12 @@ export class Resumer {
     return this.panel.content.widgets.filter(({ model }) => isCodeCell(model));
   }
 
-  /** Resume a notebook that has just been opened, after `ready`. */
-  async open(ready: Promise<void>): Promise<void> {
+  /** Resume a notebook that has just been opened, after `ready` and after `update`, which tells whether it changed. */
+  async open(ready: Promise<void>, update: Promise<boolean>): Promise<void> {
     const { app, panel } = this;
-    await Promise.all([ready, panel.sessionContext.ready, panel.revealed]);
+    const [isUpdated] = await Promise.all([update, ready, panel.sessionContext.ready, panel.revealed]);
     if (!panel.isVisible) await waitUntilInFront(app, panel);
-    await this.enqueue(() => this.resume());
+    await this.enqueue(() => this.resume(isUpdated));
   }
 
   /** Replace the simulation with the saved one at the user's request, even if that runs their own cells. */
@@ -92,7 +92,7 @@ export class Resumer {
     this.statusChanged.emit();
   }
 
-  private async resume(): Promise<boolean> {
+  private async resume(isUpdated = false): Promise<boolean> {
     const { panel, connection, flow } = this;
     if (panel.isDisposed || !this.isCoursePage || !this.hasBegun()) return true;
     await connection.ensureKernel();
@@ -101,6 +101,7 @@ export class Resumer {
     this.updateCopies(report.copies);
     const canRun = (cell: Cell) =>
       report.installed.includes(getSource(cell)) || (cell.model.trusted && isHarmless(cell));
+    if (isUpdated) Object.assign(report, { has_boards: false, copies: {} }); // the kernel's are of the old version
     if (!report.has_boards) {
       const cells = this.listBoardCells();
       if (report.has_local_modules || !cells.length || !canRun(cells[0])) return false;

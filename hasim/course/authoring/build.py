@@ -12,7 +12,7 @@ from hasim.course.activities.factory import classify_table
 from hasim.course.activities.incidents import INCIDENT_PREFIX
 from hasim.course.activities.revisions import update_archive
 from hasim.course.authoring.compiler import COURSE_DEFAULTS, NAME_PATTERN, NAME_RULE, EditionCell, LessonSource
-from hasim.course.authoring.notebook import LANGUAGE_KEY, format_notebook
+from hasim.course.authoring.notebook import format_notebook
 from hasim.course.authoring.schema import compile_activity
 from hasim.course.authoring.self_test import verify_activity
 from hasim.course.authoring.source import Block, SourceError
@@ -31,7 +31,7 @@ from hasim.course.lessons.compiled import (
     read_compiled,
 )
 from hasim.course.lessons.demos import verify_demo
-from hasim.course.lessons.notebooks import find_lessons_folder, find_sources_folder
+from hasim.course.lessons.notebooks import LANGUAGE_KEY, find_lessons_folder, find_sources_folder
 from hasim.course.lessons.registry import register_activities
 from hasim.course.lessons.setup_errors import create_session, find_broken_line, list_causes
 from hasim.host_files import read_text
@@ -118,6 +118,8 @@ class LessonBuild(Build):
             path = self._get_notebook_path(edition)
             previous = read_text(str(path)) if path.exists() and not lesson.folder else ""
             files[path] = format_notebook(source, edition, course, _read_reference_page, previous)
+        if lesson.folder:
+            self._compiled["notebooks"] = {path.stem: json.loads(text) for path, text in files.items()}
         if self._stamp and (text := write_stamps(source.text, source.cells, lesson.languages[0])) != source.text:
             files[self.path] = text
         return files | super().render(course)

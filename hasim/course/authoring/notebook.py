@@ -13,15 +13,14 @@ from hasim.course.authoring.compiler import EditionCell, LessonSource
 from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
 from hasim.course.lessons.compiled import Edition, Lesson
 from hasim.course.lessons.navigation import format_header, format_index, format_next_steps
-from hasim.course.lessons.notebooks import INDEX_CALL
+from hasim.course.lessons.notebooks import INDEX_CALL, LANGUAGE_KEY
 from hasim.course.lessons.previews import is_preview
+from hasim.course.lessons.updates import hash_cells
 from hasim.course.variants import select_variant
 from hasim.export.markdown import render_code_spans, render_markdown
 from hasim.i18n import translate
 from hasim.simulator.tools.equivalents.verbs import CRM
 
-LANGUAGE_KEY: Final = "hasim_language"
-"""The metadata key for the language of an instructor's notebook, which has no folder that names it."""
 PREVIEW_NOTE: Final = re.compile(r'<blockquote class="hasim-preview-note">.*\n*')
 """The line that tells the reader of a preview how to run the notebook. hasim's style sheet hides it."""
 _PAGE: Final = re.compile(r"\{page ([\w-]+)\}")
@@ -53,7 +52,12 @@ def format_notebook(
             cell.source = _PAGE.sub(lambda match: _select_sections(read_page(match[1]), edition.lang), cell.source)
     _keep_previews(cells, previous)
     _add_preview_note(cells, source.lesson, edition)
-    role = {"kind": "lesson" if source.lesson.setups else "page", "language": edition.lang}
+    role = {
+        "kind": "lesson" if source.lesson.setups else "page",
+        "language": edition.lang,
+        "name": f"{edition}/{source.lesson.get_notebook_name(edition)}",
+        "version": hash_cells(cells),
+    }
     metadata: dict[str, Any] = {**METADATA, METADATA_KEY: role}
     if source.folder:
         metadata[LANGUAGE_KEY] = edition.lang

@@ -60,6 +60,8 @@ class Lesson:
         The tables that the lesson defines, by id.
     revisions : mapping
         The archive of the activities' earlier definitions.
+    notebooks : mapping of str to dict
+        The content of an instructor's notebooks by name, from which the learners' copies are updated.
     incidents : sequence of str
         The ids of the library's incidents in the lesson.
     clusters : mapping of str to dict
@@ -85,6 +87,7 @@ class Lesson:
     activities: Mapping[str, Any] = field(repr=False)
     demos: Mapping[str, Any] = field(repr=False)
     revisions: Mapping[str, Any] = field(repr=False)
+    notebooks: Mapping[str, Any] = field(default_factory=dict, repr=False)
     incidents: Sequence[str] = ()
     clusters: Mapping[str, Any] = field(default_factory=dict, repr=False)
     minutes: int = 0
@@ -101,6 +104,7 @@ class Lesson:
             "title": Text(settings["title"]),
             "setups": setups,
             "revisions": compiled.get("revisions", {}),
+            "notebooks": compiled.get("notebooks", {}),
         }
         return cls(name, folder, activities=compiled["activities"], demos=compiled["demos"], **fields)
 

@@ -1,4 +1,4 @@
-"""Locate and copy the lesson notebooks, and detect the language of the open notebook."""
+"""Locate, copy, and update the lesson notebooks, and detect the language of the open notebook."""
 
 import json
 import locale
@@ -8,20 +8,20 @@ from dataclasses import dataclass, field
 from functools import cache
 from hashlib import blake2b
 from pathlib import Path
-from typing import Any
 
 import hasim
 from hasim.course.learner.record import METADATA_KEY
-from hasim.course.lessons.compiled import LESSONS, Edition
+from hasim.course.lessons.compiled import LESSONS, Edition, list_own_lessons
 from hasim.course.lessons.previews import remove_previews
+from hasim.course.lessons.updates import LessonMerge, Notebook, merge_lesson
 from hasim.host_files import HIDDEN_FOLDER, create_autosave_folder, write_bytes, write_text
 from hasim.i18n import LANGUAGES
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
 INDEX_CALL = "; show_progress()"
-"""The end of the cell that shows the course index. Its output is built with the notebook, and holds no work."""
-COPY_KEY = "hasim_lesson"
-"""The metadata key for the hash that a lesson's cells had when it was copied."""
+"""The end of the cell that shows the course index. Its output is built with the notebook."""
+LANGUAGE_KEY = "hasim_language"
+"""The metadata key for the language of an instructor's notebook, which has no folder that names it."""
 BACKUP_FOLDER = Path(HIDDEN_FOLDER, "replaced")
 
 
@@ -98,8 +98,6 @@ class LessonCopyReport:
 
     is_new: bool
     refreshed: list[Path] = field(default_factory=list)
-    outdated: list[Path] = field(default_factory=list)
-    """Lessons that have a newer version but were kept, because the learner has worked on them."""
     damaged: dict[Path, Path] = field(default_factory=dict)
     """The backup of each damaged lesson that was replaced."""
     failed: dict[Path, OSError] = field(default_factory=dict)
@@ -107,7 +105,7 @@ class LessonCopyReport:
 
 
 def copy_lessons(folder: Path) -> LessonCopyReport:
-    """Copy missing lessons to `folder`, and refresh those that the learner has neither run nor edited.
+    """Copy missing lessons to `folder`, and update the copies that the page will not update when it opens them.
 
     Each file is replaced atomically. One that cannot be read or written is reported, and left as it was.
     """
@@ -121,77 +119,77 @@ def copy_lessons(folder: Path) -> LessonCopyReport:
                 edition = lang + path.parent.name.removeprefix("en")
                 sources[Path(edition, path.name)] = path
     for name, source in sorted(sources.items()):
-        lesson = remove_previews(json.loads(source.read_bytes()))
-        target = folder / name
         try:
-            exists = os.path.lexists(target)
-            if exists and not _prepare_refresh(folder, name, lesson, report):
-                continue
-            lesson["metadata"][COPY_KEY] = _hash_cells(lesson)
-            target.parent.mkdir(parents=True, exist_ok=True)
-            write_text(str(target), json.dumps(lesson, ensure_ascii=False, indent=1) + "\n")
+            _copy_lesson(folder, name, source, report)
         except OSError as error:
             report.failed[name] = error
             report.damaged.pop(name, None)
-        else:
-            if exists:
-                report.refreshed.append(name)
     return report
 
 
-def _prepare_refresh(folder: Path, name: Path, lesson: Any, report: LessonCopyReport) -> bool:
-    """Return whether the learner's copy should be replaced, after backing it up if it might contain any work.
-
-    A truncated copy is replaced, and so is an untouched copy of another version. One that has been run or edited is
-    kept. `report` gains the damaged and the outdated copies.
-    """
+def _copy_lesson(folder: Path, name: Path, source: Path, report: LessonCopyReport) -> None:
+    """Create, update, or repair one copy, and note that in `report`. Any other file of that name is left alone."""
     target = folder / name
     # Jupyter keeps the previous content in ".~NAME" while it saves, and uses that to recover from a failed save.
-    if target.is_symlink() or not target.is_file() or target.with_name(f".~{target.name}").exists():
-        return False
-    data = target.read_bytes()
+    if target.is_symlink() or target.is_dir() or target.with_name(f".~{target.name}").exists():
+        return
+    installed = remove_previews(json.loads(source.read_bytes()))
+    data = target.read_bytes() if target.exists() else b""
     try:
-        copy = json.loads(data)
-        current_hash = _hash_cells(copy)
-        original_hash = copy["metadata"].get(COPY_KEY)
-        was_run = _was_run(remove_previews(copy))
-    except (ValueError, RecursionError):  # It is not valid JSON.
-        is_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
-        if is_truncated and data:
-            report.damaged[name] = _back_up(folder, name, data)
-        return is_truncated
-    except (AttributeError, KeyError, TypeError):  # It is JSON, but not a notebook.
-        return False
-    if _hash_cells(lesson) in (current_hash, original_hash):  # The copy is of the installed version.
-        return False
-    if original_hash:
-        has_changed = current_hash != original_hash
-    else:
-        # A copy without a hash is from an earlier release. Jupyter changes its metadata as soon as it has a kernel.
-        has_changed = copy["metadata"] != lesson["metadata"]
-    if was_run or has_changed:
-        report.outdated.append(name)
-        return False
-    if not original_hash:  # It may have been edited with another program.
-        _back_up(folder, name, data)
-    return True
+        saved = json.loads(data)
+    except (ValueError, RecursionError):
+        is_missing_or_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
+        if is_missing_or_truncated:
+            if data:
+                report.damaged[name] = _back_up(folder, name, data, ".ipynb.bak")
+            _write_notebook(target, merge_lesson(installed, installed, {}).notebook)
+        return
+    try:
+        if METADATA_KEY in saved["metadata"]:  # Jupyter would distrust the outputs of a file that has changed.
+            return
+        merge = merge_lesson(saved, installed, {})
+    except (AttributeError, KeyError, TypeError):  # It is JSON, but not a lesson.
+        return
+    if merge.notebook != saved:
+        back_up_sources(folder, name, merge)
+        _write_notebook(target, merge.notebook)
+    if merge.notebook["cells"] != saved["cells"]:
+        report.refreshed.append(name)
 
 
-def _was_run(notebook: Any) -> bool:
-    """Return whether a notebook has a record of work, or a cell with an output, an execution count or an attachment."""
-    if METADATA_KEY in notebook["metadata"]:
-        return True
-    cells = (cell for cell in notebook["cells"] if not "".join(cell["source"]).endswith(INDEX_CALL))
-    return any(cell.get("outputs") or cell.get("execution_count") or cell.get("attachments") for cell in cells)
+def _write_notebook(path: Path, notebook: Notebook) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    write_text(str(path), json.dumps(notebook, ensure_ascii=False, indent=1) + "\n")
 
 
-def _hash_cells(notebook: Any) -> str:
-    cells = [(cell["cell_type"], "".join(cell["source"])) for cell in notebook["cells"]]
-    return blake2b(json.dumps(cells).encode(), digest_size=8).hexdigest()
+def merge_installed_lesson(folder: Path, file_name: str, saved: Notebook) -> LessonMerge | None:
+    """Merge a notebook in `folder` with the installed version of its lesson. Return None if there is none.
+
+    The text of an instructor's lesson is that of the compiled file in the same folder.
+    """
+    # A notebook from an earlier build does not name its lesson.
+    name = Path(saved["metadata"]["hasim"].get("name") or Path(folder.name, file_name))
+    if LANGUAGE_KEY in saved["metadata"]:
+        for lesson in list_own_lessons(folder):
+            if name.stem in lesson.notebooks:
+                return merge_lesson(saved, lesson.notebooks[name.stem], lesson.activities)
+        return None
+    path = find_lessons_folder() / name.parent.name / f"{name.stem}.ipynb"
+    if name.parent.name.partition("-")[0] not in LANGUAGES or not path.is_file():
+        return None
+    return merge_lesson(saved, json.loads(path.read_bytes()), {})
 
 
-def _back_up(folder: Path, name: Path, data: bytes) -> Path:
-    backup = BACKUP_FOLDER / name.with_suffix(f".{blake2b(data, digest_size=4).hexdigest()}.ipynb.bak")
+def back_up_sources(folder: Path, name: Path, merge: LessonMerge) -> str:
+    """Save the sources that a merge has replaced, if any. Return the file's path relative to `folder`, or ""."""
+    if not merge.replaced_sources:
+        return ""
+    text = "\n\n---\n\n".join(merge.replaced_sources) + "\n"
+    return _back_up(folder, name, text.encode(), ".txt").as_posix()
+
+
+def _back_up(folder: Path, name: Path, data: bytes, suffix: str) -> Path:
+    backup = BACKUP_FOLDER / name.with_suffix(f".{blake2b(data, digest_size=4).hexdigest()}{suffix}")
     create_autosave_folder(folder / HIDDEN_FOLDER)
     (folder / backup).parent.mkdir(parents=True, exist_ok=True)
     write_bytes(str(folder / backup), data, sources=[str(folder / name)])

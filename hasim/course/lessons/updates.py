@@ -1,0 +1,159 @@
+"""Bring a learner's notebook up to the installed version of its lesson, with a three-way merge by cell ID.
+
+The merge base is a list of hashes in the notebook's metadata. It is written when the lesson is copied or first opened,
+and not by the build, because ``git pull`` would then replace it. The record of the learner's work is never changed.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from hashlib import blake2b
+from typing import Any, Final, NamedTuple, TypeAlias
+from uuid import uuid4
+
+from hasim.course.activities.factory import classify_table
+from hasim.course.activities.revisions import compute_revision
+from hasim.course.learner.record import MIME_TYPE
+from hasim.course.lessons.cell_kinds import CARD_KINDS, METADATA_KEY, classify_cell
+from hasim.course.lessons.registry import expand_id, list_tables
+from hasim.course.variants import Table
+
+BASE_KEY: Final = "hasim_base"
+"""The key of the merge base in a notebook's metadata."""
+NOTE_KEY: Final = "hasim_update"
+"""The key of a cell's metadata that makes the page show a note: "changed" for a task, or "edited" for a conflict."""
+_ACTIVITY_CALL: Final = re.compile(r'(?:your_turn|exercise|incident)\("([\w/-]+)"')
+_GENERATED_ID: Final = re.compile(r"[0-9a-f]{8}(-[0-9a-f-]{27})?")
+
+Cell: TypeAlias = dict[str, Any]
+Notebook: TypeAlias = dict[str, Any]
+
+
+class CellVersion(NamedTuple):
+    """The hash of a cell's source as it was built, and the revision of the task that it opens, if any."""
+
+    source: str
+    revision: str
+
+
+@dataclass(frozen=True, slots=True)
+class LessonMerge:
+    """An updated notebook, and the sources that it no longer has although the learner may have written them."""
+
+    notebook: Notebook
+    replaced_sources: list[str]
+
+
+def hash_cells(cells: Iterable[Cell]) -> str:
+    """Hash the types and the sources of cells."""
+    contents = [(cell["cell_type"], _get_source(cell)) for cell in cells]
+    return blake2b(json.dumps(contents).encode(), digest_size=6).hexdigest()
+
+
+def merge_lesson(saved: Notebook, installed: Notebook, own_tables: Mapping[str, Table]) -> LessonMerge:
+    """Apply the changes of a lesson to a learner's notebook. Neither argument is modified.
+
+    The learner's own cells, edits, and deletions are kept. If both sides have changed a cell, the learner's version
+    follows the lesson's. `own_tables` has the activities of an instructor's lesson.
+    """
+    tables = {**list_tables(), **own_tables}
+    versions = {cell["id"]: _compute_version(cell, tables) for cell in installed["cells"]}
+    metadata = saved["metadata"]
+    role = installed["metadata"].get(METADATA_KEY)  # It includes a hash of the cells. The tour has none.
+    is_same_build = role is not None and metadata.get(METADATA_KEY) == role
+    replaced_sources = []
+    if BASE_KEY in metadata:
+        base = {cell_id: CellVersion(*version) for cell_id, version in metadata[BASE_KEY].items()}
+    elif is_same_build:
+        base = versions
+    else:
+        # Without a base, an edit cannot be told from outdated text, so the lesson's version wins.
+        built = [cell for cell in saved["cells"] if cell["id"] in versions or not _GENERATED_ID.fullmatch(cell["id"])]
+        base = {cell["id"]: _compute_version(cell, tables) for cell in built}
+        replaced_sources = [_get_source(cell) for cell in built if base[cell["id"]] != versions.get(cell["id"])]
+
+    cells = saved["cells"]
+    if base != versions or not is_same_build:
+        cells = _merge_cells(cells, installed["cells"], base, versions)
+    new_base = {cell_id: list(version) for cell_id, version in versions.items()}
+    metadata = metadata | {BASE_KEY: new_base}
+    if role:
+        metadata[METADATA_KEY] = role
+    return LessonMerge(saved | {"cells": cells, "metadata": metadata}, replaced_sources)
+
+
+def _compute_version(cell: Cell, tables: Mapping[str, Table]) -> CellVersion:
+    revision = ""
+    if call := _ACTIVITY_CALL.match(_get_source(cell)):
+        table = tables.get(expand_id(call[1]))
+        if table and classify_table(table) != "quiz":  # Only the first answer to a quiz counts.
+            revision = compute_revision(table)
+    return CellVersion(hash_cells([cell]), revision)
+
+
+def _merge_cells(
+    saved: list[Cell], installed: list[Cell], base: Mapping[str, CellVersion], versions: Mapping[str, CellVersion]
+) -> list[Cell]:
+    """Return the lesson's cells in their new order, each followed by the learner's cells that followed it before."""
+    own_cells = _group_own_cells(saved, base, versions)
+    saved_by_id = {cell["id"]: cell for cell in saved}
+    merged = own_cells[""]
+    for cell in installed:
+        cell_id = cell["id"]
+        previous = saved_by_id.get(cell_id)
+        if base.get(cell_id) != versions[cell_id]:
+            merged.append(_update_cell(previous, cell))
+        elif previous is not None:  # Otherwise, the learner has deleted it.
+            merged.append(previous | {"metadata": previous["metadata"] | cell["metadata"]})
+        merged += own_cells[cell_id]
+    return merged
+
+
+def _group_own_cells(
+    saved: list[Cell], base: Mapping[str, CellVersion], versions: Mapping[str, CellVersion]
+) -> defaultdict[str, list[Cell]]:
+    """Return the learner's cells and conflicting edits, by the ID of the lesson's cell above them ("" at the top)."""
+    groups = defaultdict(list)
+    anchor = ""
+    for cell in saved:
+        old, new = base.get(cell["id"]), versions.get(cell["id"])
+        if new:
+            anchor = cell["id"]
+        is_edited = hash_cells([cell]) not in [version.source for version in (old, new) if version]
+        if old is None and new is None:
+            groups[anchor].append(cell)
+        elif is_edited and old != new:
+            # The page recognizes a learner's cell by its UUID.
+            groups[anchor].append(cell | {"id": str(uuid4()), "metadata": {NOTE_KEY: "edited"}})
+        elif new is None and _list_record_outputs(cell):
+            groups[anchor].append(cell)
+    return groups
+
+
+def _update_cell(previous: Cell | None, installed: Cell) -> Cell:
+    """Return the new version of a cell, without the outputs that no longer apply."""
+    if installed["cell_type"] != "code":
+        return installed
+    cell = installed | {"outputs": []}
+    if previous is None or not previous.get("outputs"):
+        return cell
+    kind = classify_cell(_get_source(cell))
+    if kind == "setup":  # Its output tells the page that there is a session to resume.
+        return previous | {"source": cell["source"]}
+    cell["outputs"] = _list_record_outputs(previous)
+    if kind in (*CARD_KINDS, "exercise"):
+        cell["metadata"] = cell["metadata"] | {NOTE_KEY: "changed"}
+    return cell
+
+
+def _list_record_outputs(cell: Cell) -> list[Any]:
+    """List the outputs in which a front end without the extension has saved the learner's work."""
+    return [output for output in cell.get("outputs", ()) if MIME_TYPE in output.get("data", ())]
+
+
+def _get_source(cell: Cell) -> str:
+    return "".join(cell["source"])

@@ -1,0 +1,92 @@
+"""Tests of the merge of a learner's notebook with a newer version of its lesson."""
+
+import json
+from copy import deepcopy
+from random import Random
+
+import nbformat
+import pytest
+
+from hasim.course.learner.record import MIME_TYPE, NotebookRecord
+from hasim.course.lessons.notebooks import find_lessons_folder
+from hasim.course.lessons.registry import get_table
+from hasim.course.lessons.updates import NOTE_KEY, Cell, Notebook, merge_lesson
+
+OUTPUT = {"output_type": "stream", "name": "stdout", "text": "done"}
+
+
+@pytest.fixture
+def lesson() -> Notebook:
+    return dict(json.loads((find_lessons_folder() / "en" / "01-failover.ipynb").read_bytes()))
+
+
+@pytest.fixture
+def saved(lesson: Notebook) -> Notebook:
+    """A copy of the lesson in which every code cell has run."""
+    notebook = deepcopy(merge_lesson(lesson, lesson, {}).notebook)
+    for cell in notebook["cells"]:
+        if cell["cell_type"] == "code":
+            cell["outputs"] = [OUTPUT]
+    return notebook
+
+
+def find_cell(notebook: Notebook, cell_id: str) -> Cell:
+    return next(cell for cell in notebook["cells"] if cell["id"] == cell_id)
+
+
+def list_sources(notebook: Notebook, prefix: str = "") -> list[str]:
+    sources = ("".join(cell["source"]) for cell in notebook["cells"])
+    return [source for source in sources if source.startswith(prefix)]
+
+
+def edit_at_random(notebook: Notebook, author: str, random: Random) -> None:
+    cells = notebook["cells"]
+    for number in range(6):
+        name = f"{author}-{number}"
+        del cells[random.randrange(len(cells))]
+        random.choice(cells)["source"] = f"{name} edited"
+        added = {"id": name, "cell_type": "markdown", "metadata": {}, "source": f"{name} added"}
+        cells.insert(random.randrange(len(cells)), added)
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_merge_has_the_changes_of_both_sides(lesson: Notebook, saved: Notebook, seed: int) -> None:
+    random = Random(seed)
+    edit_at_random(saved, "learner", random)
+    edit_at_random(lesson, "instructor", random)
+    merged = merge_lesson(saved, lesson, {}).notebook
+    nbformat.validate(merged)
+    assert list_sources(merged, "learner") == list_sources(saved, "learner")
+    assert list_sources(merged, "instructor") == list_sources(lesson, "instructor")
+    untouched = [cell for cell in saved["cells"] if "".join(cell["source"]) in list_sources(lesson)]
+    assert [cell for cell in merged["cells"] if isinstance(cell["source"], list)] == untouched
+    assert merge_lesson(merged, lesson, {}).notebook == merged
+
+
+@pytest.mark.parametrize(("change", "asked"), [({"text": "Reworded"}, []), ({"goals": [{"served": {}}]}, ["kill-2"])])
+def test_task_is_asked_again_only_if_its_meaning_changed(
+    lesson: Notebook, saved: Notebook, change: dict[str, object], asked: list[str]
+) -> None:
+    cells = merge_lesson(saved, lesson, {"failover/kill": {**get_table("failover/kill"), **change}}).notebook["cells"]
+    assert [cell["id"] for cell in cells if cell.get("outputs") == []] == asked
+    assert [cell["id"] for cell in cells if NOTE_KEY in cell["metadata"]] == asked
+
+
+@pytest.mark.parametrize("change", [{"source": "exercise('other')"}, {"id": "other"}])
+def test_attempt_in_an_output_survives_its_cell(lesson: Notebook, saved: Notebook, change: dict[str, str]) -> None:
+    record = NotebookRecord(attempts={"failover/bring-back": "passed"})
+    find_cell(saved, "exercise-bring-back")["outputs"] = [{"data": {MIME_TYPE: record.to_json()}}]
+    find_cell(lesson, "exercise-bring-back").update(change)
+    assert NotebookRecord.from_notebook(merge_lesson(saved, lesson, {}).notebook) == record
+
+
+def test_change_that_git_has_merged_is_no_conflict(lesson: Notebook, saved: Notebook) -> None:
+    for notebook in (lesson, saved):
+        find_cell(notebook, "about-title")["source"] = "Corrected"
+    assert list_sources(merge_lesson(saved, lesson, {}).notebook) == list_sources(lesson)
+
+
+def test_edit_before_the_first_merge_is_kept(lesson: Notebook) -> None:
+    saved = deepcopy(lesson)
+    find_cell(saved, "kill-1")["source"] = "mine"
+    assert merge_lesson(saved, lesson, {}).notebook["cells"] == saved["cells"]
