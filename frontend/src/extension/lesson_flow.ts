@@ -225,7 +225,12 @@ export class LessonFlow {
     const first = cells.find(({ model }) => isCodeCell(model));
     this.isLesson = !!first && isOriginal(first) && /^from hasim\.lab import .*$/.test(getSource(first));
     panel.toggleClass("hasim-lesson", this.isLesson);
-    const reached = Math.max(this.furthest ? cells.indexOf(this.furthest) : 0, panel.content.activeCellIndex);
+    // Running or selecting a cell of one's own does not leave the open card behind.
+    for (const [index, cell] of cells.entries())
+      if (this.isLesson && !isOriginal(cell) && isPlainCode(progress[index].kind)) progress[index].state = "new";
+    const { activeCell, activeCellIndex } = panel.content;
+    const selected = activeCell && isOriginal(activeCell) ? activeCellIndex : 0;
+    const reached = Math.max(this.furthest ? cells.indexOf(this.furthest) : 0, selected);
     this.furthest = cells[reached];
     // The text of a lesson describes the results of its cells. That of the playground, for example, does not.
     const describesResults = this.isLesson && !!first && getSource(first).includes("start_lesson(");

@@ -48,6 +48,8 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
       else highlight(cell);
     } else if (kind === "text" && flow.isLesson && isOriginal(cell) && next && next === flow.stop && !isEditing) {
       highlight(next); // Jupyter would not follow the card as it grows
+    } else if (kind !== "text" && !isOriginal(cell) && flow.isWithheld(next)) {
+      void app.commands.execute("notebook:run-cell"); // selecting the next cell would pass the open card
     } else if (isShown && next && !isEditing) {
       flow.select(next);
       flow.keepInView(next);
