@@ -23,6 +23,7 @@ UPLOAD = """async ([path, text]) => {
   await window.jupyterapp.serviceManager.contents.save(path, {type, format, content});
 }"""
 OPEN = "async (path) => void await window.jupyterapp.commands.execute('docmanager:open', {path})"
+IS_IN_VIEW = "(node) => node.getBoundingClientRect().top > 0 && node.getBoundingClientRect().top < innerHeight - 40"
 READ_NOTEBOOK = "() => window.jupyterapp.shell.currentWidget.model.toJSON()"
 
 
@@ -58,6 +59,7 @@ def check_update_keeps_work(page: Any, folder: Path) -> None:
     page.locator(".hasim-stop").scroll_into_view_if_needed()
     open_card = page.locator(".hasim-stop .hasim-live:not(.jupyter-widgets-disconnected)", has_text="Put node2")
     open_card.wait_for()
+    open_card.get_by_text("Put node2").click()
     browser.run_cell(page, "", OWN_CELL)
     inputs = browser.evaluate_in_kernel(page, "len(session.history)")
     browser.run_lab_command(page, "docmanager:save")
@@ -69,6 +71,7 @@ def check_update_keeps_work(page: Any, folder: Path) -> None:
     page.reload()
     page.get_by_text("This lesson has been updated").wait_for()
     open_card.wait_for()
+    page.wait_for_function(IS_IN_VIEW, arg=open_card.element_handle())
     page.screenshot(path=folder / "updated.png")
     after = page.evaluate(READ_NOTEBOOK)
     [own] = [cell for cell in before["cells"] if cell["source"] == OWN_CELL]

@@ -82,7 +82,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
   attachClosing(app, panel, connection);
-  const updater = new LessonUpdater(panel, connection);
+  const updater = new LessonUpdater(panel, connection, flow);
   const ready = attachBackup(app, panel, connection, updater, () => resumer.restore());
   connection.open();
   await panel.sessionContext.ready; // JupyterLite starts no kernel if a folder is read while it creates its storage

@@ -106,7 +106,8 @@ export class LessonFlow {
     if (this.panel.isDisposed || this.hasUserActed) return;
     this.update();
     const hasBegun = this.cells.map(readProgress).some(({ kind, state }) => kind !== "setup" && state !== "new");
-    return this.isLesson && hasBegun ? this.stop?.model.id : undefined;
+    const current = this.stop ?? this.cells.findLast((cell) => readProgress(cell).state === "open"); // an exercise
+    return this.isLesson && hasBegun ? current?.model.id : undefined;
   }
 
   private get cells(): readonly Cell[] {

@@ -126,7 +126,11 @@ async function keepPosition(panel: NotebookPanel, findStart: () => string | unde
   const store = () => sessionStorage.setItem(getKey(), JSON.stringify(getPosition(panel.content)));
   window.addEventListener("pagehide", store, { signal: createCloseSignal(panel) });
   if (position) return restorePosition(panel, JSON.parse(position));
-  const id = findStart();
+  showCell(panel, findStart());
+}
+
+/** Select a cell, and hold it in view until the user acts. */
+export function showCell(panel: NotebookPanel, id: string | undefined): void {
   if (id) restorePosition(panel, { active: id, first: id, offset: panel.content.outerNode.clientHeight / 3 });
 }
 

@@ -6,7 +6,8 @@ import { Widget } from "@lumino/widgets";
 import { createButton, createNotice } from "../dom";
 import { TEXTS } from "../texts";
 import type { Connection } from "./connection";
-import { readProgress } from "./lesson_flow";
+import { type LessonFlow, readProgress } from "./lesson_flow";
+import { showCell } from "./notebook_state";
 import { getLanguage } from "./notebooks";
 
 const BASE_KEY = "hasim_base";
@@ -31,6 +32,7 @@ export class LessonUpdater {
   constructor(
     private readonly panel: NotebookPanel,
     private readonly connection: Connection,
+    private readonly flow: LessonFlow,
   ) {
     panel.context.model.contentChanged.connect(() => this.showNotes(), panel);
     this.showNotes();
@@ -57,6 +59,7 @@ export class LessonUpdater {
     const activeId = notebook.activeCell?.model.id;
     model.fromJSON(this.apply(update, current));
     notebook.activeCellIndex = update.cells.findIndex(({ id }) => id === activeId);
+    showCell(this.panel, this.flow.findSavedStop() ?? activeId);
     this.showNotes();
     return true;
   }
@@ -88,20 +91,16 @@ export class LessonUpdater {
   }
 
   private showNotice(cells: ICell[], backup: string): void {
-    const { content: notebook, contentHeader } = this.panel;
     const texts = TEXTS[getLanguage(this.panel)].update;
     const node = createNotice(backup ? texts.backedUp(backup) : texts.done);
     const changed = cells.find(({ metadata }) => metadata[NOTE_KEY] === "changed");
-    const showChanged = () => {
-      const index = notebook.widgets.findIndex(({ model }) => model.id === changed?.id);
-      notebook.scrollToItem(index, "center").catch(() => {}); // rejected if another scroll replaces it
-    };
+    const showChanged = () => showCell(this.panel, changed?.id as string);
     if (changed) node.append(createButton("hasim-show-changed", texts.showChanged, showChanged));
     node.append(createButton("", texts.close, () => this.notice?.dispose()));
     this.notice?.dispose();
     this.notice = new Widget({ node });
     this.notice.addClass("hasim-updated");
-    contentHeader.addWidget(this.notice);
+    this.panel.contentHeader.addWidget(this.notice);
   }
 
   /** Give the style sheet the line above a conflicting edit, and above a changed task until it is done again. */

@@ -21,7 +21,7 @@ import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
 from IPython.utils.capture import capture_output
 
-from hasim.course.lessons.cell_kinds import CARD_KINDS
+from hasim.course.lessons.cell_kinds import CARD_KINDS, classify_cell
 from hasim.course.lessons.checkpoints import (
     FOLDER,
     SUFFIX,
@@ -474,6 +474,8 @@ def register_cell_hook() -> None:
 def _on_cell_start(info: Any) -> None:
     if not info.store_history:  # A magic or an extension runs this code, and not the learner.
         return
+    if DOCK.resuming and classify_cell(info.raw_cell) == "setup":
+        kernel.CURRENT.lesson = None  # The page will reopen the open step, so it must not count as skipped.
     if predict := sys.modules.get("hasim.lab.magics.predict"):
         predict.run_pending_cell(info)  # An unanswered prediction comes before this cell.
     with RENDER_LOCK:

@@ -27,6 +27,7 @@ from hasim.i18n import join_sentences, translate
 from hasim.lab import kernel
 from hasim.lab.autosave_folder import hash_text
 from hasim.lab.card_progress import CardProgress
+from hasim.lab.dock import DOCK
 from hasim.lab.magics.cell_output import mirror_results
 from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id, get_request_metadata, is_batch_run
 from hasim.lab.record import RECORD
@@ -122,6 +123,8 @@ def run_pending_cell(next_cell: object = None) -> None:
     due = [prompt for prompt in _pending if not (next_cell and lesson and lesson.can_wait(prompt.cell_id))]
     for prompt in due:  # Running a prompt's cell calls this function again.
         prompt.stop_watching()
+    if DOCK.resuming:  # The page will ask the question again.
+        return
     for prompt in reversed(due):
         if not prompt.cell_id or prompt.cell_id != get_cell_id():
             prompt.submit("")
