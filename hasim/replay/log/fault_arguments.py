@@ -20,6 +20,7 @@ _KEYWORDS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(inputs.REACH_FAULTS, ("node", "host")),
     **dict.fromkeys(inputs.HOST_FAULTS, ("host",)),
     **dict.fromkeys(inputs.DISK_FAULTS, ("node", "disk")),
+    **dict.fromkeys(inputs.RESOURCE_FAULTS, ("node", "resource")),
 }
 
 

@@ -63,6 +63,7 @@ LINK_FAULTS = ("unplug", "plug")
 REACH_FAULTS = ("unreachable", "reachable")
 HOST_FAULTS = ("host-down", "host-up")
 DISK_FAULTS = ("disk-lost", "disk-found")
+RESOURCE_FAULTS = ("crash-loop", "crash-loop-end")
 
 
 @dataclass(frozen=True, slots=True)
@@ -236,8 +237,10 @@ def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str]
         where = {"host": _parse_text(data, "host")}
     elif kind in DISK_FAULTS:
         where = {"node": _parse_node(data, "node", nodes), "disk": _parse_text(data, "disk")}
+    elif kind in RESOURCE_FAULTS:
+        where = {"node": _parse_node(data, "node", nodes), "resource": _parse_text(data, "resource")}
     else:
-        known = (*NODE_FAULTS, *PATH_FAULTS, *REACH_FAULTS, *HOST_FAULTS, *DISK_FAULTS)
+        known = (*NODE_FAULTS, *PATH_FAULTS, *REACH_FAULTS, *HOST_FAULTS, *DISK_FAULTS, *RESOURCE_FAULTS)
         raise SessionError(f"unknown fault {kind!r}; choose from: {', '.join(known)}")
     if "link" in data and kind in (*LINK_FAULTS, *PATH_FAULTS):
         if data["link"] not in (0, 1):

@@ -10,6 +10,7 @@ HANDLER_MODULES = (
     "hasim.simulator.linux.power",
     "hasim.simulator.linux.services.httpd",
     "hasim.simulator.stack.faults.injection",
+    "hasim.simulator.stack.faults.crash_loops",
     "hasim.simulator.stack.daemons.backlog",
     "hasim.simulator.stack.corosync.totem",
     "hasim.simulator.stack.daemons.pacemakerd",

@@ -200,6 +200,8 @@ class Machine:
     """Whether its management controller has failed with it."""
     storage_fenced: bool = False
     """Whether a fence device has revoked the machine's access to shared storage."""
+    crash_loops: frozenset[str] = frozenset()
+    """The primitives that crash after every start on this machine. A reboot does not repair that."""
 
     @property
     def on(self) -> bool:

@@ -1,4 +1,4 @@
-"""External faults that a learner can inject into power, cables, connections, hosts, and paths to shared disks."""
+"""External faults that a learner can inject into power, cables, connections, hosts, shared disks, and resources."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from hasim.simulator.linux.network.state import Network
 from hasim.simulator.linux.power import power_off, power_on
 from hasim.simulator.linux.storage.disks import SHARED_DISKS
 from hasim.simulator.linux.storage.mounting import save
+from hasim.simulator.stack.faults.crash_loops import CrashDue
 from hasim.simulator.stack.status.records import FaultRecord
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
@@ -112,6 +113,23 @@ def _restore_disk(sim: Simulation, where: Mapping[str, Any]) -> None:
     sim.record(FaultRecord(sim.time, node, f"{node} regained access to {disk}", fault="disk-found", disk=disk))
 
 
+def _begin_crash_loop(sim: Simulation, where: Mapping[str, Any]) -> None:
+    node, resource = _read_node(sim, where), where["resource"]
+    machine = sim.machines[node]
+    sim.machines[node] = replace(machine, crash_loops=machine.crash_loops | {resource})
+    text = translate("event.fault.crash-loop", "en", node=node, where=resource)
+    sim.record(FaultRecord(sim.time, node, text, fault="crash-loop", where=resource))
+    sim.emit(CrashDue(resource), node)
+
+
+def _end_crash_loop(sim: Simulation, where: Mapping[str, Any]) -> None:
+    node, resource = _read_node(sim, where), where["resource"]
+    machine = sim.machines[node]
+    sim.machines[node] = replace(machine, crash_loops=machine.crash_loops - {resource})
+    text = translate("event.fault.crash-loop-end", "en", node=node, where=resource)
+    sim.record(FaultRecord(sim.time, node, text, fault="crash-loop-end", where=resource))
+
+
 FAULTS: Mapping[str, Callable[..., None]] = {
     "power-off": _power_off,
     "power-on": _power_on,
@@ -130,6 +148,8 @@ FAULTS: Mapping[str, Callable[..., None]] = {
     "host-up": _make_network_fault(lambda net, sim, where: net.switch_on(_read_host(where)), "host-up"),
     "disk-lost": _lose_disk,
     "disk-found": _restore_disk,
+    "crash-loop": _begin_crash_loop,
+    "crash-loop-end": _end_crash_loop,
 }
 """All faults by their names in session files."""
 
@@ -137,7 +157,7 @@ FAULTS: Mapping[str, Callable[..., None]] = {
 def apply_fault(sim: Simulation, fault: str, where: Mapping[str, Any]) -> None:
     """Inject a fault, or raise ValueError if it is invalid.
 
-    ``where`` specifies the location with the keys ``node``, ``between``, ``host``, or ``disk``.
+    ``where`` specifies the location with the keys ``node``, ``between``, ``host``, ``disk``, or ``resource``.
     """
     if fault not in FAULTS:
         raise ValueError(f"unknown fault {fault!r}; choose from: {', '.join(FAULTS)}")
