@@ -311,7 +311,7 @@ class Session(Replay):
     # Configuration. Each method records crm or pcs commands as one undo step, or raises and records nothing.
 
     @show_keywords(ResourceSettings)
-    def add_resource(self, id: str, **settings: Unpack[ResourceSettings]) -> None:
+    def add_resource(self, id: str, *, start_time: float | timedelta = 0, **settings: Unpack[ResourceSettings]) -> None:
         """Add a monitored resource, and let the cluster start it.
 
         The resource uses the agent ``ocf:pacemaker:Dummy``, which stands for any service. Without constraints, it
@@ -321,6 +321,9 @@ class Session(Replay):
         ----------
         id : str
             The name of the resource.
+        start_time : float or timedelta, default 0
+            The seconds that each start takes, up to one day. The resource is down until the start ends. With a start
+            time, it uses the agent ``ocf:heartbeat:Delay``, with a start timeout that is 30 seconds longer.
         **settings
             The settings of `configure` that can differ between resources, such as `migration_threshold` and
             `stickiness`. The defaults are the values that were configured for all resources.
@@ -328,7 +331,7 @@ class Session(Replay):
         Raises
         ------
         ValueError
-            If the name is invalid or in use, or if a setting is unknown or invalid.
+            If the name is invalid or in use, if `start_time` is invalid, or if a setting is unknown or invalid.
 
         Examples
         --------
@@ -341,8 +344,11 @@ class Session(Replay):
         for name in settings:
             check_setting_name(name, list_resource_settings(), self.lang)
         values = convert_settings(self._read_defaults() | settings, self.nodes, self.lang)
+        call: dict[str, Any] = {"verb": "create", "target": id, "settings": values, "tools": self.replay.tools or CRM}
+        if seconds := configuration.convert_start_time(start_time, self.lang):
+            call["start_time"] = seconds
         with self._edit(new_name=id) as editor:
-            editor.perform({"verb": "create", "target": id, "settings": values, "tools": self.replay.tools or CRM})
+            editor.perform(call)
 
     def add_group(self, id: str, members: Iterable[str]) -> None:
         """Group existing resources, so that they run on one node, start in order, and stop in reverse order.
@@ -875,7 +881,7 @@ class Session(Replay):
         self.partition(self.nodes, settle=settle)
 
     def fault(self, kind: str, **where: Any) -> Step:
-        """Inject or repair a power, network, or disk fault.
+        """Inject or repair a power, network, disk, or resource fault.
 
         The cluster reacts only as time passes: call `settle` or `wait` afterward.
 
@@ -890,6 +896,8 @@ class Session(Replay):
             - "unreachable", "reachable": `node`, `host`.
             - "host-down", "host-up": `host`.
             - "disk-lost", "disk-found": `node`, `disk`.
+            - "crash-loop", "crash-loop-end": `node`, `resource`. The primitive crashes on that node as with `kill`: at
+              once, and half a second after every start, even after a reboot.
         **where
             `node` is a node name, `between` a pair of them, `host` an IP address, `disk` the path of a shared disk, and
             `link` 0 (default) or 1 for the second network.

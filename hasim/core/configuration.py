@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from math import inf
+from datetime import timedelta
+from math import ceil, inf
 from numbers import Real
 from typing import Any, Final
 
@@ -17,18 +18,42 @@ from hasim.util.numpy_values import convert_timedelta64
 
 MONITOR_SECONDS: Final = 10
 """The default monitor interval of a new resource."""
+_MAX_START_SECONDS: Final = 86_400
+_START_MARGIN_SECONDS: Final = 30
+"""What a start timeout adds to the start time. crmsh warns about a timeout below this value for the Delay agent."""
 RESOURCE_TAGS: Final = ("primitive", "group", "clone", "master", "bundle")
 _REFERENCE_TAGS: Final = ("resource_ref", "obj_ref", "role", "node", "acl_target")
 """The elements whose ID names something that is defined elsewhere."""
 _NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
 
 
-def add_primitive(cib: Cib, id: str, lang: str, interval: int = MONITOR_SECONDS) -> Cib:
-    """Add an ``ocf:pacemaker:Dummy`` resource that is monitored every `interval` seconds."""
+def add_primitive(cib: Cib, id: str, lang: str, interval: int = MONITOR_SECONDS, start_time: float = 0) -> Cib:
+    """Add a resource that is monitored every `interval` seconds, and takes `start_time` seconds to start."""
     (id,) = convert_names([id], lang)
-    operations = Element("operations", {}, (build_monitor(id, interval),))
     agent = {"id": id, "class": "ocf", "provider": "pacemaker", "type": "Dummy"}
-    return _check_ids(append(cib, "resources", Element("primitive", agent, (operations,))), lang)
+    parameters = []
+    operations = [build_monitor(id, interval)]
+    if seconds := convert_start_time(start_time, lang):
+        # The op_sleep of Dummy would also slow down stops and monitors.
+        agent |= {"provider": "heartbeat", "type": "Delay"}
+        delays = {"startdelay": str(seconds).removesuffix(".0"), "stopdelay": "0", "mondelay": "0"}
+        parameters.append(build_set("instance_attributes", f"{id}-instance_attributes", delays))
+        timeout = f"{ceil(seconds) + _START_MARGIN_SECONDS}s"
+        operations.append(
+            Element("op", {"id": f"{id}-start-0s", "name": "start", "interval": "0s", "timeout": timeout})
+        )
+    primitive = Element("primitive", agent, (*parameters, Element("operations", {}, tuple(operations))))
+    return _check_ids(append(cib, "resources", primitive), lang)
+
+
+def convert_start_time(value: Any, lang: str) -> float:
+    """Return a number or a timedelta as seconds, rounded to milliseconds. Raises VerbError."""
+    seconds = convert_timedelta64(value)
+    if isinstance(seconds, timedelta):
+        seconds = seconds.total_seconds()
+    if isinstance(seconds, bool) or not isinstance(seconds, Real) or not 0 <= float(seconds) <= _MAX_START_SECONDS:
+        raise VerbError(translate("session.start_time", lang, value=repr(value), maximum=_MAX_START_SECONDS))
+    return round(float(seconds), 3)
 
 
 def add_group(cib: Cib, id: str, members: Iterable[str], lang: str) -> Cib:

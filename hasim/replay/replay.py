@@ -15,6 +15,7 @@ from hasim.i18n.display import display_text
 from hasim.replay.files.autosave_journal import has_same_start
 from hasim.replay.files.masking import mask_header
 from hasim.replay.log.board_actions import resolve_input
+from hasim.replay.log.fault_arguments import check_crash_loop
 from hasim.replay.log.inputs import (
     CLOCK_KEY,
     JOINED_KEY,
@@ -437,6 +438,7 @@ class Replay:
             data = dict(action)
         resolved = resolve_input(data, self.world, self._tools or CRM)
         session_input = parse_input(resolved, self.world.machines)
+        check_crash_loop(self.world, session_input.action, self.lang)
         if self._group_start is not None:
             # Within an undo group, each input but the first is joined to the previous one.
             session_input = session_input.with_joined(len(self._steps) > self._group_start)

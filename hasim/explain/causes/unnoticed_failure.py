@@ -86,6 +86,14 @@ def find_hidden_cause(context: Context, name: str) -> Statement | None:
     return None
 
 
+def find_crash_loop(world: World, primitive: str) -> Statement | None:
+    """Name the nodes on which a primitive crashes after every start, if any."""
+    nodes = [node for node, machine in world.machines.items() if primitive in machine.crash_loops]
+    if not nodes:
+        return None
+    return Statement(HIDDEN_CAUSE, "hidden_cause.crash-loop", {"resource": primitive, "nodes": nodes})
+
+
 def _is_member_while_unplugged(world: World, node: str) -> bool:
     """Return whether another Corosync link keeps a node in the cluster although its cable is unplugged."""
     corosync = world.stacks[node].corosync

@@ -77,6 +77,7 @@ def explain_in_context(context: Context, name: str) -> Explanation:
     explanation = add_device_fault(explanation, world, context.records, context.cib, view.members)
     explanation = add_storage_fault(explanation, context)
     explanation = add_machine_facts(explanation, world, context.records)
+    explanation = add_statements(explanation, unnoticed.find_crash_loop(world, explanation.primitive))
     if name in world.nodes:
         explanation = add_statements(explanation, *note_omitted(explanation, merge_causes(diagnose_pcsd(world))))
     if not view.is_partitioned:

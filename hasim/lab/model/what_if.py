@@ -39,7 +39,7 @@ def suggest_setting(session: Session) -> str:
     """Return the setting that governs the cluster's reaction to the user's last fault or move."""
     timeline = session.replay.timeline(actions=RECENT_ACTIONS)
     for action in reversed(timeline.actions):
-        if action.is_kill and set(action.targets) <= set(timeline.resources):
+        if action.verb == "crash-loop" or (action.is_kill and set(action.targets) <= set(timeline.resources)):
             break
         if action.verb in ("cut", "partition", "unplug", "power-off", "crash", "broken", "kill", "freeze"):
             has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)

@@ -76,7 +76,8 @@ class ConfigEditor:
                 if can_kill(session.world, victim):  # Killing an earlier target may have stopped this one.
                     self.run(*build_kill_command(session.world, victim))
         elif verb == "create":
-            self._create_resource(target, convert_settings(call["settings"], session.nodes, session.lang))
+            values = convert_settings(call["settings"], session.nodes, session.lang)
+            self._create_resource(target, values, call.get("start_time", 0))
         elif verb == "configure":
             self.configure(target, convert_settings(call["settings"], session.nodes, session.lang))
         else:
@@ -167,10 +168,10 @@ class ConfigEditor:
             raise VerbError(translate("setting.suicide", self._session.lang))
         self.commit(cib)
 
-    def _create_resource(self, id: str, values: dict[str, Any]) -> None:
+    def _create_resource(self, id: str, values: dict[str, Any], start_time: float) -> None:
         """Add a resource, which does not start before its constraints exist."""
         interval = values.pop("monitor_interval", configuration.MONITOR_SECONDS)
-        cib = configuration.add_primitive(self.cib, id, self._session.lang, interval)
+        cib = configuration.add_primitive(self.cib, id, self._session.lang, interval, start_time)
         cib = write_settings(cib, values, id)
         if cib.constraints != self.cib.constraints:
             # Create it stopped, together with its constraints, and start it afterward.

@@ -224,6 +224,8 @@ def _name_fault(fault: FaultAction, after: World, *, is_single: bool) -> Sequenc
         where = fault.where
         if where.get("between"):
             return fault.kind, *where["between"]
+        if "resource" in where:
+            return fault.kind, where["resource"], where["node"]
         return fault.kind, where.get("node") or where["host"]
     if len(sides) == 1:  # The network is intact again.
         return ["heal-all"]

@@ -16,7 +16,7 @@ from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.moves import BAN_PREFIX, is_clearable
 from hasim.data import load_table, split_toml
 from hasim.replay.history.state_sampling import StateSampler
-from hasim.replay.log.inputs import HOST_FAULTS, FaultAction, RunAction
+from hasim.replay.log.inputs import HOST_FAULTS, RESOURCE_FAULTS, FaultAction, RunAction
 from hasim.replay.log.partitions import Sides, find_partition_changes
 from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.linux.events import ShutdownCheckDue
@@ -177,7 +177,9 @@ def _has_died(before: World, after: World, resource: str, node: str) -> bool:
 def _find_changes(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
     """Describe a fault, or the changes to the machines and the configuration."""
     action, after = step.input.action, step.world
-    if isinstance(action, FaultAction) and _has_effect(before, action, after):
+    if isinstance(action, FaultAction) and action.kind in RESOURCE_FAULTS:
+        yield from _describe_crash_loop(before, action, step, make)
+    elif isinstance(action, FaultAction) and _has_effect(before, action, after):
         yield from _describe_fault(before, action, after, make)
     yield from _find_restarts(before, step, make)
     if not isinstance(action, RunAction):
@@ -358,6 +360,17 @@ def _has_gained_quorum_in_place(before: World, after: World, node: str) -> bool:
 def _is_quorum_device(world: World, host: str) -> bool:
     devices = (stack.corosync.conf.device for stack in world.stacks.values() if stack.corosync)
     return any(device and device.host == host for device in devices)
+
+
+def _describe_crash_loop(
+    before: World, fault: FaultAction, step: Step, make: Callable[..., Effect]
+) -> Iterator[Effect]:
+    """Describe the beginning or the end of a crash loop, unless the record of its first crash does."""
+    node = fault.where["node"]
+    has_changed = before.machines[node].crash_loops != step.world.machines[node].crash_loops
+    if has_changed and not any(isinstance(record, records.CrashRecord) for record in step.records):
+        kind = "crash_loop" if fault.kind == "crash-loop" else "crash_loop.end"
+        yield make(kind, resources=(fault.where["resource"],), nodes=(node,))
 
 
 def _describe_fault(before: World, fault: FaultAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:

@@ -27,7 +27,7 @@ RecordT = TypeVar("RecordT", bound=EventRecord)
 
 QUIET_MS: Final = 60_000
 """A transition that follows this much silence is the work of a timer, not a part of the earlier reaction."""
-KILLS: Final = ("killed", "killed.resource", "service.stopped", "frozen")
+KILLS: Final = ("killed", "killed.resource", "crashed", "service.stopped", "frozen")
 """The triggers that a monitor operation detects."""
 NETWORK_FAULTS: Final = (
     "fault.unplug",
@@ -441,6 +441,8 @@ class _EpisodeBuilder:
     def _add_effect(self, effect: Effect) -> None:
         """Add the effect of an input as a trigger, unless it only completes a shutdown or a fencing."""
         current = self.episodes[-1]
+        if effect.kind.startswith("crash_loop"):  # The cluster reacts only to the crashes.
+            return
         if effect.kind.startswith("machine."):
             # A machine goes down only after the cluster has reacted to the announcement of its shutdown, or fenced it.
             for index, trigger in enumerate(current.triggers):
@@ -490,6 +492,8 @@ class _EpisodeBuilder:
     def _find_takedown(self, record: EventRecord) -> Effect | None:
         """Return the trigger for a crash, a manual fencing, or a reset that no earlier loss of a node explains."""
         match record:
+            case records.CrashRecord():
+                return Effect("crashed", (record.resource,), (record.node,), time=record.time)
             case records.FaultRecord(fault="crash"):
                 kind, node = "fault.crash", record.node
             case records.FenceRequestRecord() if record.client.startswith("stonith_admin"):

@@ -188,6 +188,10 @@ def _find_hosts(episode: Episode, primitives: Collection[str], time_ms: int) -> 
     """Return the nodes that ran any of the primitives at a time in an episode."""
     running = find_running(episode.before)
     hosts = {(name, node) for name in primitives for node in running.get(name, ())}
+    # A crash loop can start and crash a primitive within one step, so the state before that step lacks it.
+    for crash in episode.select(records.CrashRecord):
+        if crash.resource in primitives and crash.time <= time_ms:
+            hosts.add((crash.resource, crash.node))
     for outcome in episode.outcomes:
         if outcome.resource in primitives and outcome.time <= time_ms:
             hosts.discard((outcome.resource, outcome.origin))

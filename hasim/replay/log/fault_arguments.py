@@ -7,8 +7,10 @@ from itertools import combinations
 from typing import Any
 
 from hasim.core.errors import SessionError, check_name
+from hasim.core.resource import Primitive
 from hasim.i18n import translate
 from hasim.replay.log import inputs
+from hasim.replay.log.board_actions import get_resource
 from hasim.replay.log.inputs import FaultAction
 from hasim.simulator.linux.storage.disks import SHARED_DISKS
 from hasim.simulator.stack import World
@@ -45,6 +47,18 @@ def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) ->
     for node in pair:
         check_name("node", node, world.machines, lang)
     return FaultAction(kind, {**where, "between": list(pair)})
+
+
+def check_crash_loop(world: World, action: inputs.InputAction, lang: str) -> None:
+    """Raise SessionError if an action begins or ends the crash loop of something that cannot crash."""
+    if not isinstance(action, FaultAction) or action.kind not in inputs.RESOURCE_FAULTS:
+        return
+    name = action.where["resource"]
+    if name in world.machines[action.where["node"]].crash_loops:  # The fault outlives a deleted resource.
+        return
+    resource = get_resource(world, name, lang)
+    if not isinstance(resource, Primitive) or resource.is_fence_device:
+        raise SessionError(translate("session.crash_loop", lang, resource=name))
 
 
 def build_partition_faults(world: World, partitions: Sequence[Sequence[str]]) -> list[FaultAction]:

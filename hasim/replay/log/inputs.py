@@ -98,7 +98,8 @@ class WaitAction:
 class SettleAction:
     """A wait until the cluster is idle, for at most 600 simulated seconds.
 
-    It includes one run of every monitor or, with `is_quick`, of those that will find something new.
+    It includes one run of every monitor or, with `is_quick`, of those that will find something new. The latter also
+    waits for a resource whose start time exceeds the limit.
     """
 
     is_quick: bool = False

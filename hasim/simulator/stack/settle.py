@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from hasim.simulator.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
 from hasim.simulator.linux.services import systemd
+from hasim.simulator.stack.agents import ocf
+from hasim.simulator.stack.agents.simple import START_DELAY_PHASE
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.remote.router_node import find_router_node
 from hasim.simulator.stack.world import Simulation
@@ -32,8 +34,31 @@ def settle(sim: Simulation, *, quick: bool = False) -> bool:
     changes, elections, joins, transitions and dampened attributes count as activity. Expiring failures, rechecks and
     clients do not.
 
-    With `quick`, do not wait for monitors that will find nothing new.
+    With `quick`, do not wait for monitors that will find nothing new, but wait beyond the limit for a slow start.
     """
+    awaited: set[tuple[str, str]] = set()
+    while not _settle_within_limit(sim, quick=quick):
+        # Each resource extends the limit only once per node, because a crash loop never ends.
+        starts = _find_slow_starts(sim) - awaited
+        if not quick or not starts:
+            return False
+        awaited |= starts
+        while starts & _find_slow_starts(sim):
+            if not sim.step():
+                return False
+    return True
+
+
+def _find_slow_starts(sim: Simulation) -> set[tuple[str, str]]:
+    """Return the node and the resource of each start that is sleeping for its configured time."""
+    starts = set()
+    for node, stack in sim.stacks.items():
+        flights = stack.executor.in_flight if stack.executor else {}
+        starts |= {(node, name) for name, flight in flights.items() if flight.phase == START_DELAY_PHASE}
+    return starts
+
+
+def _settle_within_limit(sim: Simulation, *, quick: bool) -> bool:
     started_at, was_idle_in_second_half = sim.time, False
     halfway = started_at + SETTLE_TIMEOUT_MS // 2
     next_record_at = started_at
@@ -91,10 +116,13 @@ def is_only_monitoring(sim: Simulation) -> bool:
 
 
 def _has_pending_monitor(sim: Simulation, started_at: int) -> bool:
-    """Return whether a recurring operation has not run since the time ``started_at``."""
+    """Return whether a recurring operation has not run since ``started_at``, or has yet to find a crash."""
     for node in sim.machines:
         executor, host = sim.stacks[node].executor, find_router_node(sim, node)
         controller = host and sim.stacks[host].controller
-        if executor and controller and any(monitor.last_run_at < started_at for monitor in executor.recurring.values()):
-            return True
+        if executor and controller:
+            for monitor in executor.recurring.values():
+                is_looping = monitor.request.resource.partition(":")[0] in sim.machines[node].crash_loops
+                if monitor.last_run_at < started_at or (is_looping and monitor.rc in (ocf.OK, ocf.PROMOTED)):
+                    return True
     return False

@@ -185,6 +185,10 @@ class EventCaptioner:
             key = "killed.daemon"
         return Claim(key, CAUSE, nodes=(record.node,), values={"process": record.process})
 
+    def on_crash(self, record: records.CrashRecord) -> Claim:
+        """Caption one crash of a crash loop."""
+        return Claim("crashed", CAUSE, resources=(record.resource,), nodes=(record.node,))
+
     def on_fault(self, record: records.FaultRecord) -> Claim | None:
         """Track a node failure, and caption a crash. The claims of injected faults come from their effects."""
         if record.fault in ("power-off", "broken", "crash"):
@@ -359,6 +363,7 @@ REPORTED_OPERATIONS: Final = ("start", "stop", "promote", "demote", "migrate_to"
 
 _HANDLERS: Mapping[type[EventRecord], Callable[[EventCaptioner, Any], Claim | None]] = {
     records.KillRecord: EventCaptioner.on_killed,
+    records.CrashRecord: EventCaptioner.on_crash,
     records.FaultRecord: EventCaptioner.on_fault,
     records.PanicRecord: EventCaptioner.on_reset,
     records.WatchdogRecord: EventCaptioner.on_reset,

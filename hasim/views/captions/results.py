@@ -36,7 +36,7 @@ SPREAD_KEYS: Final = ("result.single", "result.running")
 """The results with a separate message for resources that are on different nodes."""
 DOWN_KEYS: Final = ("fault.power-off", "fault.broken", "fault.crash", "fenced", "reset")
 """The key prefixes of the events that stop a machine without warning."""
-LOSS_KEYS: Final = (*DOWN_KEYS, "killed", "service.stopped")
+LOSS_KEYS: Final = (*DOWN_KEYS, "killed", "crashed", "service.stopped")
 """The key prefixes of the events that end an instance without a stop operation."""
 DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1

@@ -54,7 +54,7 @@ def assert_translated(records: list[EventRecord]) -> None:
 
 
 def test_every_record_kind_has_label() -> None:
-    assert len(list_kinds()) == 27
+    assert len(list_kinds()) == 28
     assert all(describe_kind(kind, "ja") and describe_kind(kind) == kind for kind in list_kinds())
 
 

@@ -10,10 +10,18 @@ from hasim.core.cib import is_number
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import TERM, kill, spawn
-from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
+from hasim.simulator.stack.agents import (
+    ActionOutcome,
+    ActionPending,
+    ActionResult,
+    AgentCall,
+    ResourceAgent,
+    register_agent,
+)
 from hasim.simulator.stack.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_RUNNING, OK
 
 ACTION_MS = 60
+START_DELAY_PHASE = "startdelay"
 _SECONDS = re.compile(r"[0-9]{1,12}(\.[0-9]*)?|\.[0-9]+")
 
 
@@ -140,17 +148,36 @@ class DelayAgent(StateFileAgent):
 
     def start(self, call: AgentCall) -> ActionOutcome:
         """Start the resource, then sleep for `startdelay`."""
-        return self._change_state(call, up=True, delay="startdelay")
-
-    def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the resource, then sleep for `stopdelay`."""
-        return self._change_state(call, up=False, delay="stopdelay")
-
-    def _change_state(self, call: AgentCall, up: bool, delay: str) -> ActionResult:
-        """Start or stop the resource. `delay` names the parameter that sets the duration."""
-        if self._is_up(call) == up:
+        if call.phase:
+            self._end_sleep(call)
+            return ActionResult(OK, after=ACTION_MS)
+        if self._is_up(call):
             return ActionResult(OK, after=ACTION_MS)
         if (check := self.validate_all(call)).rc:
             return check
-        self._set_started(call, up)
-        return ActionResult(OK, after=ACTION_MS + self._get_delay(call, delay))
+        self._set_started(call, True)
+        delay_ms = self._get_delay(call, "startdelay")
+        spawn(call.sim, call.node, "sleep", f"sleep {delay_ms / 1000:g}", data={"starting": call.request.resource})
+        return ActionPending(START_DELAY_PHASE, delay_ms)
+
+    def stop(self, call: AgentCall) -> ActionOutcome:
+        """Stop the resource, then sleep for `stopdelay`."""
+        self._end_sleep(call)  # The start may have timed out.
+        if not self._is_up(call):
+            return ActionResult(OK, after=ACTION_MS)
+        if (check := self.validate_all(call)).rc:
+            return check
+        self._set_started(call, False)
+        return ActionResult(OK, after=ACTION_MS + self._get_delay(call, "stopdelay"))
+
+    def is_serving(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
+        """Return whether the start has finished. The state file exists from its beginning."""
+        return self.is_running(machine, parameters) and not self._list_sleeps(machine, parameters.get("#id", ""))
+
+    def _list_sleeps(self, machine: Machine, resource: str) -> list[int]:
+        sleeps = machine.processes.find_by_name("sleep")
+        return [process.pid for process in sleeps if process.data.get("starting") == resource]
+
+    def _end_sleep(self, call: AgentCall) -> None:
+        for pid in self._list_sleeps(call.machine, call.request.resource):
+            kill(call.sim, call.node, pid, TERM)

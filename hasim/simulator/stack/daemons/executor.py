@@ -201,6 +201,8 @@ def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> No
     )
     if outcome.observation:
         flight = replace(flight, observation=outcome.observation)
+    if flight.inspected is None:  # An agent with several phases may look at its resource only in the first.
+        flight = replace(flight, inspected=(sim.machines[node], sim.network))
     remaining_ms = flight.started_at + request.timeout - sim.time
     will_time_out = request.timeout and outcome.after > remaining_ms
     if will_time_out:
@@ -213,8 +215,7 @@ def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> No
     else:
         exited = events.AgentExited(request.resource, outcome.rc, outcome.reason, outcome.status)
         timer = sim.schedule(outcome.after, exited, node)
-        inspected = sim.machines[node], sim.network
-        _set_in_flight(sim, node, replace(flight, event=timer, is_volatile=outcome.is_volatile, inspected=inspected))
+        _set_in_flight(sim, node, replace(flight, event=timer, is_volatile=outcome.is_volatile))
 
 
 def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> ActionOutcome:

@@ -29,7 +29,7 @@ from hasim.simulator.stack.daemons.transition_engine import (
     skip_idle_rechecks,
 )
 from hasim.simulator.stack.remote.router_node import find_router_node
-from hasim.simulator.stack.status.records import KillRecord
+from hasim.simulator.stack.status.records import CrashRecord, KillRecord
 from hasim.simulator.stack.world import Simulation
 
 
@@ -156,7 +156,10 @@ def on_recheck(sim: Simulation, event: ScheduledEvent[events.RecheckDue]) -> Non
 
 @on(ProcessEnded)
 def on_service_killed(sim: Simulation, event: ScheduledEvent[ProcessEnded]) -> None:
-    """Record that a process of a web server was killed."""
+    """Record that a process of a web server was killed, unless a crash loop has just recorded it."""
+    last = sim.records[-1] if sim.records else None
+    if isinstance(last, CrashRecord) and (last.time, last.node) == (sim.time, event.node):
+        return
     process = event.data.process
     unit = sim.machines[event.node].units.get(process.unit)
     is_leftover = unit is not None and unit.active != "active" and process.user != "root"  # systemd removes workers.

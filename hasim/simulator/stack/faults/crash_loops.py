@@ -10,7 +10,7 @@ from hasim.simulator.stack.agents.ocf import OK
 from hasim.simulator.stack.daemons.events import OperationCompleted
 from hasim.simulator.stack.faults.kill_commands import build_kill_command, find_kill_targets, index_resources
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
-from hasim.simulator.stack.status.records import FaultRecord
+from hasim.simulator.stack.status.records import CrashRecord
 from hasim.simulator.stack.world import Simulation
 
 CRASH_DELAY_MS: Final = 500
@@ -43,6 +43,6 @@ def _crash(sim: Simulation, event: ScheduledEvent[CrashDue]) -> None:
     if resource is None:  # It has been deleted.
         return
     for target in find_kill_targets(world, resource, [node]):
-        sim.record(FaultRecord(sim.time, node, f"{name} crashed on {node}", fault="resource-crash", where=name))
+        sim.record(CrashRecord(sim.time, node, f"{name} crashed on {node}", resource=name))
         host, line = build_kill_command(world, target)
         sim.request(UnitCommand(("sh", "-c", line), {}), host)

@@ -23,6 +23,14 @@ class FaultRecord(EventRecord):
 
 
 @dataclass(frozen=True, slots=True)
+class CrashRecord(EventRecord):
+    """A primitive crashed because it is in a crash loop."""
+
+    kind = "crashed"
+    resource: str
+
+
+@dataclass(frozen=True, slots=True)
 class KillRecord(EventRecord):
     """A daemon was killed, or exited on its own if ``died`` is set. ``pid`` is set only for a web server."""
 
