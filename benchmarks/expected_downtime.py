@@ -41,12 +41,12 @@ def measure(name: str, session: Session, rates: dict[str, Any]) -> None:
     result = session.expected_downtime(**rates)
     figure = repr(result)
     explored = time.process_time()
-    result.set_rates(response_time=2 * HOUR)
+    result._set_rates(response_time=2 * HOUR)
     repr(result)
     solved = time.process_time()
     megabytes = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
     print(
-        f"{name}: {len(result.rows[0].chain.states)} states in {explored - start:.1f} s, another rate in "
+        f"{name}: {len(result._rows[0].chain.states)} states in {explored - start:.1f} s, another rate in "
         f"{1000 * (solved - explored):.0f} ms, peak memory {megabytes:.0f} MB, {figure}"
     )
 

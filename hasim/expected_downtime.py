@@ -12,8 +12,12 @@ from numbers import Integral, Real
 from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, TypeVar
 
 from hasim.analysis.failure_model import (
+    FAILURE_RATES,
+    PROCESS_RATES,
     RATE_NAMES,
+    FailureEvent,
     FailureModel,
+    MeanSeconds,
     list_enabled_services,
     list_failing_primitives,
     prepare_cluster,
@@ -23,7 +27,6 @@ from hasim.analysis.markov_chain import MAX_WORK, CauseTotal, MarkovChain
 from hasim.analysis.random_failures import RandomHistory
 from hasim.core.errors import SessionError, check_name
 from hasim.core.roles import Role
-from hasim.core.settings import read_property
 from hasim.i18n import translate
 from hasim.i18n.display import display_text
 from hasim.replay.dataframes import build_frame
@@ -33,6 +36,7 @@ from hasim.replay.log.admin_node import read_resources
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
 from hasim.util.numpy_values import convert_timedelta64
+from hasim.views import downtime_caveats as caveats
 from hasim.views import expected_downtime as wording
 from hasim.views.expected_downtime import YEAR_SECONDS, DowntimeRow, PlotText
 from hasim.views.progress import ProgressLine
@@ -86,13 +90,13 @@ class ExpectedDowntime(Generic[ReplayT]):
         settings: Mapping[str, Any] | None = None,
         lang: str = "",
     ) -> None:
-        """Validate the arguments. Nothing is simulated before `explore` or `refine`."""
+        """Validate the arguments. Nothing is simulated before `refine`."""
         self.lang = lang = lang or session.lang
         self._original, self._resource = session.fork(), resource
         self._duration = _convert_duration(duration, _MAX_DURATION_SECONDS, lang)
-        self._rates: dict[str, list[float | None]] = {}
-        self._rows: list[DowntimeRow] | None = None
-        self.set_rates(**rates)
+        self._rates: dict[str, list[MeanSeconds]] = {}
+        self._solved_rows: list[DowntimeRow] | None = None
+        self._set_rates(**rates)
         if resource is not None:
             check_name("resource", resource, read_resources(session.world), lang)
         self._combinations = _list_combinations(session, settings or {}, lang)
@@ -100,74 +104,36 @@ class ExpectedDowntime(Generic[ReplayT]):
 
     # Exploration
 
-    def set_rates(self, **rates: Any) -> None:
-        """Change some of the mean times. The states that were explored are kept, so new results are ready at once.
-
-        Call `refine` afterward, because the new rates may make other states likely. Until then, a result can be
-        incomplete.
-
-        Parameters
-        ----------
-        **rates
-            The mean times of `Session.expected_downtime`, such as ``node_mttf`` or ``response_time``.
-
-        Raises
-        ------
-        ValueError
-            If a rate is invalid. Nothing is changed.
-
-        Examples
-        --------
-        >>> result = Session("tutorial").expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600)
-        >>> result.set_rates(node_mttr=[3600, 8 * 3600])
-        >>> result.refine()
-        >>> result.summary()["node_mttr"].tolist()
-        [3600.0, 28800.0]
-        """
-        changed = self._rates | {name: _convert_rates(name, value, self.lang) for name, value in rates.items()}
+    def _set_rates(self, **rates: Any) -> None:
+        """Change some of the mean times, and keep the states that were explored. An invalid one changes nothing."""
+        changed = dict(self._rates)
+        for name, value in rates.items():
+            changed[name] = []
+            for each in _list_values(name, value, self.lang):
+                mean = _convert_rate(name, each, self._original, self.lang)
+                if mean not in changed[name]:
+                    changed[name].append(mean)
         self._models = _list_models(changed, self.lang)
-        self._rates, self._rows = changed, None
+        self._rates, self._solved_rows = changed, None
 
-    def explore(self, executor: Executor | None = None) -> Iterator[int]:
-        """Do the work of `refine` in small steps. The results can be read, or the work abandoned, after each.
-
-        Parameters
-        ----------
-        executor : concurrent.futures.Executor, optional
-            Where to simulate. By default, in this process.
-
-        Yields
-        ------
-        int
-            The number of states that have been found.
-
-        Raises
-        ------
-        ValueError
-            In the first step, if a setting cannot be applied or there is no service to measure.
-
-        Examples
-        --------
-        >>> result = ExpectedDowntime(Session("tutorial"), {"node_mttf": 86400, "node_mttr": 3600})
-        >>> next(result.explore()), result.is_complete
-        (1, False)
-        """
+    def _explore(self, executor: Executor | None = None) -> Iterator[int]:
+        """Do the work of `refine` in small steps, and yield the number of states after each."""
         if executor is not None and not isinstance(executor, Executor):
             raise SessionError(translate("downtime.invalid_executor", self.lang, value=executor))
         if not self._designs:
             self._designs = [self._prepare_design(settings) for settings in self._combinations]
-            self._rows = None
+            self._solved_rows = None
             yield self._count_states()
         for design in self._designs:
             design.chain.runner.executor = executor
             max_work = design.chain.work + MAX_WORK
             for model in self._models:
                 for _ in design.chain.explore(model, self._duration, max_work):
-                    self._rows = None
+                    self._solved_rows = None
                     yield self._count_states()
 
     def refine(self, executor: Executor | None = None) -> None:
-        """Explore more states, until the results are complete or about another minute has passed for each design.
+        """Explore more states, for up to about a minute for each design, to narrow the bounds of the results.
 
         Parameters
         ----------
@@ -177,7 +143,7 @@ class ExpectedDowntime(Generic[ReplayT]):
         Warns
         -----
         UserWarning
-            If a result is still incomplete. An interrupt also keeps what has been explored.
+            If a result still has no figure. An interrupt also keeps what has been explored.
 
         Examples
         --------
@@ -188,15 +154,15 @@ class ExpectedDowntime(Generic[ReplayT]):
         """
         progress = ProgressLine()
         try:
-            for count in self.explore(executor):
+            for count in self._explore(executor):
                 progress.update(translate("downtime.progress", self.lang, number=count))
         except KeyboardInterrupt:
             if not self._designs:
                 raise
-            self._rows = None
+            self._solved_rows = None
         finally:
             progress.clear()
-        if not self.is_complete:
+        if not self._has_figures:
             warnings.warn(self._describe_incompleteness(), stacklevel=2)
 
     def _prepare_design(self, settings: Mapping[str, Any]) -> _Design[ReplayT]:
@@ -210,11 +176,11 @@ class ExpectedDowntime(Generic[ReplayT]):
     # Results
 
     @property
-    def rows(self) -> Sequence[DowntimeRow]:
+    def _rows(self) -> Sequence[DowntimeRow]:
         """The data behind the tables and the plot, with one item for each row of `summary`, without using pandas."""
-        if self._rows is None:
-            self._rows = [self._solve(design, model) for design in self._designs for model in self._models]
-        return self._rows
+        if self._solved_rows is None:
+            self._solved_rows = [self._solve(design, model) for design in self._designs for model in self._models]
+        return self._solved_rows
 
     def _solve(self, design: _Design[ReplayT], model: FailureModel) -> DowntimeRow:
         rates = {name: getattr(model, name) for name, values in self._rates.items() if len(values) > 1}
@@ -230,7 +196,11 @@ class ExpectedDowntime(Generic[ReplayT]):
     @property
     def is_complete(self) -> bool:
         """Whether the bounds of each result are within 1% of each other."""
-        return bool(self.rows) and all(row.solution.is_complete for row in self.rows)
+        return bool(self._rows) and all(row.solution.is_complete for row in self._rows)
+
+    @property
+    def _has_figures(self) -> bool:
+        return bool(self._rows) and all(row.solution.is_reliable for row in self._rows)
 
     def summary(self) -> pd.DataFrame:
         """Return the expected downtime of each combination of settings and rates.
@@ -244,7 +214,7 @@ class ExpectedDowntime(Generic[ReplayT]):
             - ``availability``: the remaining fraction of the period.
             - ``downtime_low``, ``downtime_high``: bounds for ``downtime``. They assume that the service is always up,
               or always down, from the first event that was not explored. If they are more than 10% apart,
-              ``downtime`` is only what has been found so far, and ``availability`` is NaN.
+              ``downtime`` and ``availability`` are NaN.
 
         Examples
         --------
@@ -253,23 +223,15 @@ class ExpectedDowntime(Generic[ReplayT]):
         ['downtime', 'availability', 'downtime_low', 'downtime_high']
         """
         values = []
-        for solution in (row.solution for row in self.rows):
-            availability = 1 - solution.downtime / self._duration if solution.has_reliable_causes else nan
-            values.append((solution.downtime, availability, solution.low, solution.high))
+        for solution in (row.solution for row in self._rows):
+            downtime = solution.downtime if solution.is_reliable else nan
+            values.append((downtime, 1 - downtime / self._duration, solution.low, solution.high))
         frame = build_frame(values, dict.fromkeys(("downtime", "availability", "downtime_low", "downtime_high"), float))
-        return _insert_values(frame, self.rows)
+        return _insert_values(frame, self._rows)
 
-    def list_causes(self) -> list[tuple[DowntimeRow, CauseTotal]]:
-        """Return the rows of `causes` without using pandas.
-
-        Examples
-        --------
-        >>> result = Session("tutorial").expected_downtime(partition_mttf=365 * 86400, partition_mttr=3600)
-        >>> row, cause = result.list_causes()[0]
-        >>> row.label, cause.services
-        ('2 nodes', ('web',))
-        """
-        causes = [(row, cause) for row in self.rows for cause in row.solution.causes]
+    def _list_causes(self) -> list[tuple[DowntimeRow, CauseTotal]]:
+        """Return the rows of `causes` without using pandas."""
+        causes = [(row, cause) for row in self._rows for cause in row.solution.causes]
         return sorted(causes, key=lambda pair: -pair[1].downtime)
 
     def causes(self) -> pd.DataFrame:
@@ -281,7 +243,8 @@ class ExpectedDowntime(Generic[ReplayT]):
             One row for each combination and cause, the largest first. The columns are those of the combination, as in
             `summary`, and:
 
-            - ``cause``: a short name, such as "failover", "no quorum", "split brain", or "never recovers".
+            - ``cause``: a short name, such as "failover", "no quorum", "split brain", or "never recovers". In a
+              group, it ends with the member that has failed, as in "recovery of a process (db)".
             - ``service``: the services that are unavailable together, separated by commas.
             - ``frequency``: the expected number of such outages in the period.
             - ``downtime``: their expected seconds. The rows of a combination add up to its downtime.
@@ -293,10 +256,10 @@ class ExpectedDowntime(Generic[ReplayT]):
                  cause service  frequency  downtime
         0  split brain     web        2.0    7206.0
         """
-        causes = self.list_causes()
+        causes = self._list_causes()
         values = [
             (
-                translate(f"downtime.cause.{each.cause}", self.lang),
+                wording.name_cause(each, each.services, self.lang),
                 ", ".join(each.services),
                 each.frequency,
                 each.downtime,
@@ -333,12 +296,12 @@ class ExpectedDowntime(Generic[ReplayT]):
         >>> result.session(0).running()["httpd"]
         ['node1', 'node2']
         """
-        row, cause = _select_row(self.list_causes(), index, "causes", self.lang)
+        row, cause = _select_row(self._list_causes(), index, "causes", self.lang)
         session = restart_history(next(design.session for design in self._designs if design.chain is row.chain))
-        for edge in cause.route:
-            assert edge.result is not None
+        path = tuple(edge.event for edge in cause.route)
+        for inputs in row.chain.runner.state_space.list_example_inputs(path):
             with session.replay.undo_group():
-                for data in edge.result.inputs:
+                for data in inputs:
                     session.apply(data)
         return session
 
@@ -369,7 +332,7 @@ class ExpectedDowntime(Generic[ReplayT]):
         >>> {event for _, _, event in graph.out_edges(0, data="event")}
         {'node failure'}
         """
-        return wording.build_chain_graph(_select_row(self.rows, index, "summary", self.lang), self.lang)
+        return wording.build_chain_graph(_select_row(self._rows, index, "summary", self.lang), self.lang)
 
     def plot(self, *, figsize: tuple[float, float] | None = None, figure: Figure | None = None) -> Figure:
         """Plot the downtime of each combination on a logarithmic scale, and the shares of its causes.
@@ -392,8 +355,8 @@ class ExpectedDowntime(Generic[ReplayT]):
         """
         from hasim.plotting.expected_downtime import plot_expected_downtime
 
-        text = self.compose_text()
-        return plot_expected_downtime(self.rows, self._duration, text, self.lang, figsize=figsize, figure=figure)
+        text = self._compose_text()
+        return plot_expected_downtime(self._rows, self._duration, text, self.lang, figsize=figsize, figure=figure)
 
     def plot_chain(self, index: int = 0, *, ax: Axes | None = None) -> Axes:
         """Draw the states of a small Markov chain, with the expected time in each.
@@ -419,54 +382,49 @@ class ExpectedDowntime(Generic[ReplayT]):
 
         graph = self.graph(index)
         period = wording.format_period(self._duration, self.lang)
-        title = translate("plot.downtime.chain", self.lang, label=self.rows[index].label, period=period)
+        title = translate("plot.downtime.chain", self.lang, label=self._rows[index].label, period=period)
         return plot_chain(graph, title, self.lang, ax)
 
     @property
     def notes(self) -> tuple[str, ...]:
         """The warnings about the results, followed by their assumptions and the failures that they leave out."""
-        text = self.compose_text()
+        text = self._compose_text()
         return (*text.warnings, *text.assumptions)
 
-    def compose_text(self) -> PlotText:
-        """Return the title, and the warnings and the assumptions of `notes` separately.
-
-        Examples
-        --------
-        >>> result = Session("tutorial").expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600)
-        >>> result.compose_text().title
-        'Expected downtime of web in a year'
-        """
+    def _compose_text(self) -> PlotText:
+        """Return the title, and the warnings and the assumptions of `notes` separately."""
         lang = self.lang
-        cautions = [] if self.is_complete else [self._describe_incompleteness()]
-        for row in self.rows:
-            cautions += wording.describe_dead_ends(row, lang, is_labeled=len(self.rows) > 1)
-        protections = {_read_protection(design.session) for design in self._designs}
-        if len(protections) > 1 and not any(model.partition_mttf for model in self._models):
-            cautions.append(translate("downtime.needs_partitions", lang))
-        for design in self._designs:
-            cautions += _list_caveats(design.session, design.chain, self._resource, lang)
+        cautions = [] if self._has_figures else [self._describe_incompleteness()]
+        cautions += caveats.list_comparison_caveats(self._rows, lang)
+        for row in self._rows:
+            cautions += wording.describe_dead_ends(row, lang, is_labeled=len(self._rows) > 1)
+            cautions += caveats.list_design_caveats(row, self._resource, lang)
+            if row.values.get(COMMAND):
+                cautions += caveats.describe_lone_change(self._original.world, row.start, lang)
 
-        is_unfenced = not all(protection.has_fencing for protection in protections)
-        omissions = wording.describe_omissions(self._models, lang, is_unfenced=is_unfenced)
+        assumptions = wording.describe_model(self._models, lang)
+        is_unfenced = not all(caveats.read_protection(row.start).has_fencing for row in self._rows)
+        assumptions.append(wording.describe_omissions(self._models, lang, is_unfenced=is_unfenced))
+        if any(row.solution.is_reliable and not row.solution.is_complete for row in self._rows):
+            assumptions.append(translate("downtime.approximate", lang))
         services = list(dict.fromkeys(name for design in self._designs for name in design.chain.services))
         period = wording.format_period(self._duration, lang)
         title = translate("downtime.title", lang, services=wording.format_services(services, lang), period=period)
-        return PlotText(title, list(dict.fromkeys(cautions)), [*wording.describe_model(self._models, lang), omissions])
+        return PlotText(title, list(dict.fromkeys(cautions)), assumptions)
 
     def _describe_incompleteness(self) -> str:
-        can_continue = any(row.solution.can_improve for row in self.rows if not row.solution.is_complete)
+        can_continue = any(row.solution.can_improve for row in self._rows if not row.solution.is_reliable)
         return translate("downtime.incomplete" if can_continue else "downtime.incomplete.final", self.lang)
 
     _repr_pretty_ = display_text
 
     def __repr__(self) -> str:
-        figures = ", ".join(wording.format_downtime(row.solution, "en") for row in self.rows)
+        figures = ", ".join(wording.format_downtime(row.solution, "en") for row in self._rows)
         return f"<ExpectedDowntime in {wording.format_period(self._duration, 'en')}: {figures}>"
 
     def __str__(self) -> str:
-        rows = (f"  {wording.describe_row(row, self._duration, self.lang)}" for row in self.rows)
-        text = self.compose_text()
+        rows = (f"  {wording.describe_row(row, self._duration, self.lang)}" for row in self._rows)
+        text = self._compose_text()
         return "\n".join([text.title, *rows, *text.warnings, *text.assumptions])
 
 
@@ -476,11 +434,12 @@ def simulate_history(session: ReplayT, duration: object, seed: object, rates: Ma
     seconds = _convert_duration(duration, _MAX_HISTORY_SECONDS, lang)
     if not isinstance(seed, Integral) or isinstance(seed, bool):
         raise SessionError(translate("downtime.history.invalid_seed", lang, value=seed))
-    (model,) = _list_models({name: [_convert_rate(name, value, lang)] for name, value in rates.items()}, lang)
+    (model,) = _list_models({name: [_convert_rate(name, value, session, lang)] for name, value in rates.items()}, lang)
 
-    cycles = [(model.node_mttf, len(session.nodes)), (model.partition_mttf, len(session.nodes))]
-    cycles.append((model.resource_mttf, len(list_failing_primitives(StateSampler().sample(session.world).catalog))))
-    failures = round(sum(count * seconds / mean for mean, count in cycles if mean))
+    means = [model.node_mttf, model.partition_mttf] * len(session.nodes)
+    for primitive in list_failing_primitives(StateSampler().sample(session.world).catalog):
+        means += [model.get_mean_seconds(FailureEvent(kind, resource=primitive)) for kind in PROCESS_RATES.values()]
+    failures = round(sum(seconds / mean for mean in means if mean))
     if failures > _MAX_HISTORY_FAILURES:
         raise SessionError(translate("downtime.history.too_many", lang, failures=failures, limit=_MAX_HISTORY_FAILURES))
 
@@ -512,37 +471,44 @@ def _convert_duration(value: object, max_seconds: int, lang: str) -> float:
     return seconds
 
 
-def _convert_rate(name: str, value: object, lang: str) -> float | None:
+def _convert_rate(name: str, value: object, session: Replay, lang: str) -> MeanSeconds:
     check_name("setting", name, RATE_NAMES, lang)
     if value is None:
         return None
+    if not (name in PROCESS_RATES and isinstance(value, Mapping)):
+        return _convert_mean(name, value, lang)
+    primitives = list_failing_primitives(StateSampler().sample(session.world).catalog)
+    for primitive in value:
+        if primitive not in primitives:
+            names = ", ".join(primitives)
+            raise SessionError(translate("downtime.not_primitive", lang, name=name, value=primitive, names=names))
+    return {primitive: _convert_mean(name, mean, lang) for primitive, mean in value.items() if mean is not None}
+
+
+def _convert_mean(name: str, value: object, lang: str) -> float:
     seconds = _convert_seconds(name, value, lang)
-    if name.endswith("_mttf") and seconds < _MIN_MTTF_SECONDS:
+    if name in FAILURE_RATES and seconds < _MIN_MTTF_SECONDS:
         raise SessionError(translate("downtime.too_frequent", lang, name=name, value=value))
     return seconds
 
 
-def _convert_rates(name: str, value: object, lang: str) -> list[float | None]:
-    return list(dict.fromkeys(_convert_rate(name, each, lang) for each in _list_values(name, value, lang)))
-
-
 def _list_values(name: str, value: object, lang: str) -> list[Any]:
     """Return the values to compare. A value that is not a list stands for itself."""
-    if not isinstance(value, Iterable) or isinstance(value, str | bytes):
+    if not isinstance(value, Iterable) or isinstance(value, str | bytes | Mapping):
         return [value]
     if not (values := list(value)):
         raise SessionError(translate("downtime.no_values", lang, name=name))
     return values
 
 
-def _list_models(rates: Mapping[str, Sequence[float | None]], lang: str) -> list[FailureModel]:
+def _list_models(rates: Mapping[str, Sequence[Any]], lang: str) -> list[FailureModel]:
     """Return every combination of the rates. Raises SessionError if one is missing."""
     models = [FailureModel(**dict(zip(rates, means, strict=True))) for means in product(*rates.values())]
     for failure, repair in (("node_mttf", "node_mttr"), ("partition_mttf", "partition_mttr")):
         failures, repairs = rates.get(failure, [None]), rates.get(repair, [None])
         if (any(failures) and not all(repairs)) or (any(repairs) and not any(failures)):
             raise SessionError(translate("downtime.needs_both", lang, failure=failure, repair=repair))
-    if not any(model.node_mttf or model.partition_mttf or model.resource_mttf for model in models):
+    if not any(getattr(model, name) for model in models for name in FAILURE_RATES):
         raise SessionError(translate("downtime.no_failures", lang))
     return models
 
@@ -591,38 +557,3 @@ def _insert_values(frame: pd.DataFrame, rows: Sequence[DowntimeRow]) -> pd.DataF
     for position, name in enumerate(rows[0].values if rows else ()):
         frame.insert(position, name, [row.values[name] for row in rows])
     return frame
-
-
-class _Protection(NamedTuple):
-    """The settings whose purpose is to prevent a split brain."""
-
-    has_fencing: bool
-    no_quorum_policy: str
-    has_quorum_device: bool
-
-
-def _read_protection(session: Replay) -> _Protection:
-    cib = session.cib()
-    assert cib is not None
-    has_device = any(stack.corosync and stack.corosync.conf.device for stack in session.world.stacks.values())
-    return _Protection(read_property(cib, "fencing"), read_property(cib, "no_quorum_policy"), has_device)
-
-
-def _list_caveats(session: Replay, chain: MarkovChain, resource: str | None, lang: str) -> Iterator[str]:
-    """Yield a sentence for each part of a design that makes its result easy to misread."""
-    sample, cib = StateSampler().sample(session.world), session.cib()
-    assert cib is not None
-    if resource is None and (disabled := sorted(sample.catalog.disabled)):
-        yield translate("downtime.caveat.disabled", lang, services=wording.format_services(disabled, lang))
-    if set(sample.node_states.values()) & {"standby", "maintenance"}:
-        yield translate("downtime.caveat.not_online", lang)
-    if not all(each.managed for each in read_resources(session.world).values()):
-        yield translate("downtime.caveat.unmanaged", lang)
-    if any(element.tag == "date_expression" for element in cib.configuration.walk()):
-        yield translate("downtime.caveat.date_rules", lang)
-    if any(session.world.stacks[node].remoted for node in session.nodes):
-        yield translate("downtime.caveat.remote", lang)
-    if any(state.is_restless for state in chain.states):
-        yield translate("downtime.caveat.restless", lang)
-    if chain.runner.worker_error:
-        yield translate("downtime.caveat.worker", lang, error=chain.runner.worker_error)

@@ -101,6 +101,8 @@ __all__ = [
 
 MeanTimes = float | timedelta | Iterable[float | timedelta | None] | None
 """A mean time in seconds, None for never, or several of these to compare."""
+ProcessMeanTime = float | timedelta | Mapping[str, float | timedelta] | None
+"""A mean time for every primitive, one for each of some primitives, or None for never."""
 
 
 class Session(Replay):
@@ -1501,7 +1503,8 @@ class Session(Replay):
         node_mttr: MeanTimes = None,
         partition_mttf: MeanTimes = None,
         partition_mttr: MeanTimes = None,
-        resource_mttf: MeanTimes = None,
+        resource_mttf: ProcessMeanTime | Iterable[ProcessMeanTime] = None,
+        crash_loop_mttf: ProcessMeanTime | Iterable[ProcessMeanTime] = None,
         response_time: MeanTimes = 3600,
         duration: float | timedelta = timedelta(days=365),
         executor: Executor | None = None,
@@ -1526,11 +1529,15 @@ class Session(Replay):
         partition_mttf, partition_mttr : float, timedelta or list, optional
             The mean time until a given node is cut off from the others, on all links, and until it is connected again.
             Clients, fence devices, and a quorum device still reach it. Split brain counts as downtime.
-        resource_mttf : float, timedelta or list, optional
-            The mean time between two kills of each primitive of a service.
+        resource_mttf : float, timedelta, mapping or list, optional
+            The mean time between two crashes of each primitive of a service, which a restart cures. With a mapping
+            from primitives to mean times, the other primitives never crash.
+        crash_loop_mttf : float, timedelta, mapping or list, optional
+            The mean time until a primitive begins to crash after every start on its current node. A restart does not
+            help, but another node does. The fault lasts until the administrator comes.
         response_time : float, timedelta, list or None, default 3600
-            The mean time until an administrator powers on fenced nodes and, if a service is down, cleans up all
-            failures. Nobody forces quorum, confirms fencing, or repairs anything else. None means no administrator.
+            The mean time until an administrator ends crash loops, powers on fenced nodes and, only if a service is
+            down, cleans up all failures. Nobody forces quorum or confirms fencing. None means no administrator.
         duration : float or timedelta, default 365 days
             The length of the period.
         executor : concurrent.futures.Executor, optional
@@ -1552,8 +1559,8 @@ class Session(Replay):
         Warns
         -----
         UserWarning
-            If an interrupt, or the limit of about a minute for each design, leaves a result incomplete. It then has
-            only bounds, which ``refine()`` narrows.
+            If an interrupt, or the limit of about a minute for each design, leaves a result without a figure. It
+            then has only bounds, and the warning says what to simplify.
 
         See Also
         --------
@@ -1584,6 +1591,7 @@ class Session(Replay):
             "partition_mttf": partition_mttf,
             "partition_mttr": partition_mttr,
             "resource_mttf": resource_mttf,
+            "crash_loop_mttf": crash_loop_mttf,
             "response_time": response_time,
         }
         result = ExpectedDowntime(self, rates, resource=resource, duration=duration, settings=settings)
@@ -1599,7 +1607,8 @@ class Session(Replay):
         node_mttr: float | timedelta | None = None,
         partition_mttf: float | timedelta | None = None,
         partition_mttr: float | timedelta | None = None,
-        resource_mttf: float | timedelta | None = None,
+        resource_mttf: ProcessMeanTime = None,
+        crash_loop_mttf: ProcessMeanTime = None,
         response_time: float | timedelta | None = 3600,
     ) -> Self:
         """Return one random history of failures and repairs, starting from a healthy copy of this cluster.
@@ -1613,8 +1622,10 @@ class Session(Replay):
             The simulated length of the history, in seconds.
         seed : int, default 0
             Selects the failures. With the same seed, a node or resource fails at the same times in every cluster.
-        node_mttf, node_mttr, partition_mttf, partition_mttr, resource_mttf, response_time : float or timedelta
+        node_mttf, node_mttr, partition_mttf, partition_mttr : float or timedelta
             The mean times, as in `expected_downtime`.
+        resource_mttf, crash_loop_mttf, response_time : float, timedelta or mapping
+            Likewise. Each restart of a crash loop is simulated, so an hour of one takes a few seconds.
 
         Returns
         -------
@@ -1641,6 +1652,7 @@ class Session(Replay):
             "partition_mttf": partition_mttf,
             "partition_mttr": partition_mttr,
             "resource_mttf": resource_mttf,
+            "crash_loop_mttf": crash_loop_mttf,
             "response_time": response_time,
         }
         return simulate_history(self, duration, seed, rates)

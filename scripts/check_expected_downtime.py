@@ -108,7 +108,7 @@ def compare(design: Design, history_count: int) -> Agreement:
         session.simulate_failures(DURATION_SECONDS, seed=seed, **design.rates) for seed in range(history_count)
     )
     seconds = [(1 - history.availability()) * DURATION_SECONDS for history in histories]
-    return Agreement(result.rows[0].solution.downtime, fmean(seconds), stdev(seconds) / sqrt(history_count))
+    return Agreement(result._rows[0].solution.downtime, fmean(seconds), stdev(seconds) / sqrt(history_count))
 
 
 def main() -> int:

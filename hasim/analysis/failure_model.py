@@ -18,13 +18,15 @@ from hasim.replay.log.steps import SETUP_KEY
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
 from hasim.simulator.linux.services.unitfile import list_boot_units
-from hasim.simulator.stack import World
+from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
 from hasim.simulator.stack.status.cluster_status import read_fail_counts
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 InputData = dict[str, Any]
 """An input in the format of a session file."""
+MeanSeconds = float | Mapping[str, float] | None
+"""A mean time, one for each of some primitives, or None for never."""
 
 _WARMUP_SECONDS: Final = 60
 """Time for a freshly imported or repaired cluster to set its node attributes."""
@@ -38,21 +40,23 @@ class EventKind(StrEnum):
     ISOLATE = "partition"
     RECONNECT = "partition repair"
     KILL = "process failure"
+    CRASH_LOOP = "crash loop"
     VISIT = "administrator"
     EXPIRE = "failure timeout"
 
     @property
     def is_failure(self) -> bool:
         """Whether the event breaks something."""
-        return self in (EventKind.FAIL, EventKind.ISOLATE, EventKind.KILL)
+        return self in (EventKind.FAIL, EventKind.ISOLATE, EventKind.KILL, EventKind.CRASH_LOOP)
 
 
 class FailureEvent(NamedTuple):
-    """A failure or repair. Only a process failure has a `resource`."""
+    """A failure or repair. `reaches_threshold` selects one of the two outcomes of a kill in the Markov chain."""
 
     kind: EventKind
     node: str = ""
     resource: str = ""
+    reaches_threshold: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,10 +67,11 @@ class FailureModel:
     node_mttr: float | None = None
     partition_mttf: float | None = None
     partition_mttr: float | None = None
-    resource_mttf: float | None = None
+    resource_mttf: MeanSeconds = None
+    crash_loop_mttf: MeanSeconds = None
     response_time: float | None = None
 
-    def get_mean_seconds(self, kind: EventKind) -> float | None:
+    def get_mean_seconds(self, event: FailureEvent) -> float | None:
         """Return the mean time until an event. The time until a failure expires is a setting of the cluster."""
         means = {
             EventKind.FAIL: self.node_mttf,
@@ -74,12 +79,16 @@ class FailureModel:
             EventKind.ISOLATE: self.partition_mttf,
             EventKind.RECONNECT: self.partition_mttr,
             EventKind.KILL: self.resource_mttf,
+            EventKind.CRASH_LOOP: self.crash_loop_mttf,
             EventKind.VISIT: self.response_time,
         }
-        return means[kind]
+        mean = means[event.kind]
+        return mean.get(event.resource) if isinstance(mean, Mapping) else mean
 
 
 RATE_NAMES: Final = tuple(field.name for field in fields(FailureModel))
+PROCESS_RATES: Final = {"resource_mttf": EventKind.KILL, "crash_loop_mttf": EventKind.CRASH_LOOP}
+FAILURE_RATES: Final = ("node_mttf", "partition_mttf", *PROCESS_RATES)
 
 
 # The healthy cluster at the start
@@ -94,7 +103,8 @@ def prepare_cluster(original: ReplayT, settings: Mapping[str, Any]) -> ReplayT:
             pass
         session = builder.alternative.fork()
 
-    if repairs := [*_list_network_repairs(session.world), *_list_power_inputs(session.world, session.nodes)]:
+    world = session.world
+    if repairs := [*_list_network_repairs(world), *_list_loop_repairs(world), *_list_power_inputs(world, world.nodes)]:
         _apply_all(session, [*repairs, {"settle": True}])
     _apply_all(session, list(_list_boot_inputs(session.world)))
     _apply_all(
@@ -186,6 +196,8 @@ def build_event_inputs(
         case EventKind.KILL:
             node, line = build_kill_command(world, find_instances(world, event.resource)[event.node])
             return [{"at": node, "run": line}]
+        case EventKind.CRASH_LOOP:
+            return [{"fault": "crash-loop", "node": event.node, "resource": event.resource}]
     # The links to another isolated node are already cut, and stay so.
     peers = [node for node in nodes if node != event.node and node not in isolated]
     fault = "cut" if event.kind is EventKind.ISOLATE else "heal"
@@ -194,12 +206,26 @@ def build_event_inputs(
 
 
 def build_visit_inputs(world: World, sample: StateSample) -> list[InputData]:
-    """Return what the administrator does: power on fenced nodes, and clean up if a service is down."""
+    """Return what the administrator does: end crash loops, power on fenced nodes, and clean up if a service is down."""
     intact = [node for node in world.nodes if not world.machines[node].broken]
-    inputs = _list_power_inputs(world, intact)
-    if not sample.down.keys().isdisjoint(list_enabled_services(sample.catalog)):
+    inputs = _list_loop_repairs(world) + _list_power_inputs(world, intact)
+    if needs_cleanup(sample):
         inputs += _list_cleanup_inputs(world)
     return inputs
+
+
+def needs_cleanup(sample: StateSample) -> bool:
+    """Return whether the administrator would clean up, because a service is down."""
+    return bool(sample.select_unavailable(list_enabled_services(sample.catalog)))
+
+
+def list_crash_loops(world: World | Simulation) -> list[tuple[str, str]]:
+    """Return each primitive that crashes after every start on a node, with that node."""
+    return [(name, node) for node, machine in world.machines.items() for name in sorted(machine.crash_loops)]
+
+
+def _list_loop_repairs(world: World) -> list[InputData]:
+    return [{"fault": "crash-loop-end", "node": node, "resource": name} for name, node in list_crash_loops(world)]
 
 
 def _select_link(fault: InputData, number: int) -> InputData:

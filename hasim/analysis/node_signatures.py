@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from typing import Final
 
-from hasim.analysis.reaction import select_decisive_counts
+from hasim.analysis.reaction import CountKey
 from hasim.analysis.state_key import compute_digest, mask_node_names, normalize_configuration, swap_nodes
 from hasim.core.cib import Element
 from hasim.replay.history.state_sampling import StateSample
@@ -34,23 +34,26 @@ class SignatureReader:
         self._groups = _find_first_equivalents(start, nodes)
         self._first_paths = start.machines[nodes[0]].files.entries.keys()
         self._replicated = sorted({name for node in nodes for name in drbd.list_resources(start.machines[node])})
+        self._attribute_names = {name for node in nodes for name in _list_attributes(start, node)}
         self._configurations: dict[tuple[str, int], tuple[Element, str]] = {}
 
-    def read(self, world: World, sample: StateSample, isolated: Collection[str]) -> dict[str, str]:
-        """Return the signature of each node. It is the same in every process."""
-        counts = select_decisive_counts(sample)
+    def read(
+        self, world: World, sample: StateSample, isolated: Collection[str], counts: Mapping[CountKey, int]
+    ) -> dict[str, str]:
+        """Return the signature of each node, given the decisive fail counts. It is the same in every process."""
         signatures = {}
         for node in self._nodes:
             roles = {name: role for (name, host), role in sample.roles.items() if host == node}
             machine = world.machines[node]
             parts = (
                 self._groups[node],
-                (machine.power, machine.broken, machine.storage_fenced, node in isolated),
+                (machine.power, machine.broken, machine.storage_fenced, machine.crash_loops, node in isolated),
                 sample.node_states.get(node),
                 frozenset(item for item in roles.items() if item[0] not in sample.catalog.fence_devices),
                 frozenset((name, count) for (name, host), count in counts.items() if host == node),
                 _read_membership(world, node),
                 self._read_configuration(world, node),
+                self._read_runtime_settings(world, node),
                 self._read_files(world, node),
                 tuple(_read_replica(world, node, name, self._nodes) for name in self._replicated),
             )
@@ -68,10 +71,32 @@ class SignatureReader:
             self._configurations[key] = cib.configuration, compute_digest(masked)
         return self._configurations[key][1]
 
+    def _read_runtime_settings(self, world: World, node: str) -> Hashable:
+        """Return the settings that a restart can change, because they are not, or no longer, those in the files."""
+        machine, corosync = world.machines[node], world.stacks[node].corosync
+        if not machine.on:
+            return None
+        servers = {repr(each.data["server"]) for each in machine.processes.by_pid.values() if "server" in each.data}
+        return (
+            corosync and (repr(corosync.conf), corosync.key),
+            mask_node_names(world, frozenset(servers), node),
+            (repr(machine.chains), repr(machine.zones), machine.selinux),
+            frozenset(filter(machine.is_active, machine.units)),
+            frozenset(self._attribute_names & _list_attributes(world, node)),
+        )
+
     def _read_files(self, world: World, node: str) -> Hashable:
         """Return the lasting files that have appeared or disappeared, such as the lock file of a database."""
         paths = world.machines[node].files.entries.keys() ^ self._first_paths
         return frozenset(path for path in paths if not f"{path}/".startswith(_TRANSIENT_DIRECTORIES))
+
+
+def _list_attributes(world: World, node: str) -> set[str]:
+    """Return the names of a node's transient attributes."""
+    daemon = world.stacks[node].attributes
+    if daemon is None:
+        return set()
+    return {name for name, attribute in daemon.attributes.items() if attribute.values.get(node)}
 
 
 def _read_membership(world: World, node: str) -> Hashable:

@@ -8,15 +8,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 from heapq import merge
 from random import Random
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from hasim.analysis.failure_model import (
+    PROCESS_RATES,
     EventKind,
     FailureEvent,
     FailureModel,
     build_event_inputs,
     build_visit_inputs,
     find_instances,
+    list_crash_loops,
     list_failing_nodes,
     list_failing_primitives,
 )
@@ -26,6 +28,11 @@ from hasim.i18n import translate
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.inputs import MAX_WAIT_SECONDS
 from hasim.replay.replay import Replay
+
+_LOOP_WAIT_SECONDS: Final = 3600
+"""The longest wait during a crash loop, which keeps an input within its execution budget."""
+_MAX_LOOP_EVENTS: Final = 300_000
+"""The limit on the simulated events of all crash loops, which take a few minutes."""
 
 
 class TimedEvent(NamedTuple):
@@ -48,6 +55,7 @@ class RandomHistory:
         self._sampler = StateSampler()
         self._nodes = list_failing_nodes(session.world)
         self._isolated: set[str] = set()
+        self._loop_events = 0
         self._visit_random = Random(f"{seed}/administrator")
 
     def simulate(self) -> Iterator[float]:
@@ -66,23 +74,24 @@ class RandomHistory:
             cut, heal = FailureEvent(EventKind.ISOLATE, node), FailureEvent(EventKind.RECONNECT, node)
             streams.append(self._draw_cycle(cut, heal))
         for primitive in list_failing_primitives(self._sampler.sample(self._session.world).catalog):
-            streams.append(self._draw_cycle(FailureEvent(EventKind.KILL, resource=primitive)))
+            streams += [self._draw_cycle(FailureEvent(kind, resource=primitive)) for kind in PROCESS_RATES.values()]
         return merge(*streams)
 
     def _draw_cycle(self, *events: FailureEvent) -> Iterator[TimedEvent]:
         """Yield the events in turn, again and again, with exponentially distributed times between them."""
-        random = Random(f"{self._seed}/{'/'.join(events[0])}")
+        first = events[0]
+        random = Random(f"{self._seed}/{first.kind}/{first.node}/{first.resource}")
         time = self._start
         while True:
             for event in events:
-                mean = self._model.get_mean_seconds(event.kind)
+                mean = self._model.get_mean_seconds(event)
                 if mean is None or (time := time + random.expovariate(1 / mean)) >= self._end:
                     return
                 yield TimedEvent(time, event, random.random())
 
     def _apply(self, timed: TimedEvent) -> None:
         session, event = self._session, timed.event
-        if event.kind is EventKind.KILL:
+        if event.resource:
             hosts = sorted(find_instances(session.world, event.resource))
             if not hosts:  # A stopped resource cannot fail.
                 return
@@ -113,5 +122,10 @@ class RandomHistory:
     def _wait_until(self, end: float) -> None:
         session = self._session
         while (seconds := round(end - session.time, 3)) > 0:
-            if not session.wait(min(seconds, MAX_WAIT_SECONDS)).settled:
+            before = session.world
+            limit = _LOOP_WAIT_SECONDS if list_crash_loops(before) else MAX_WAIT_SECONDS
+            is_finished = session.wait(min(seconds, limit)).settled
+            if list_crash_loops(before):
+                self._loop_events += session.world.number - before.number
+            if not is_finished or self._loop_events > _MAX_LOOP_EVENTS:
                 raise SessionError(translate("downtime.history.restless", session.lang))

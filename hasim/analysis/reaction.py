@@ -2,28 +2,42 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Sequence
+from collections import Counter, defaultdict
+from collections.abc import Collection, Hashable, Sequence
 from typing import Final, NamedTuple
 
-from hasim.analysis.failure_model import InputData
+from hasim.analysis.failure_model import InputData, list_crash_loops
 from hasim.analysis.fault_injection import LivelockDetector
 from hasim.core.cib import INFINITY
 from hasim.core.failcount import get_fail_count
 from hasim.replay.history.state_sampling import StateSample, StateSampler
+from hasim.replay.log.admin_node import read_resources
 from hasim.replay.sandbox import Sandbox
 from hasim.simulator.linux.events import UnitRestartDue
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.events import RecheckDue
 from hasim.simulator.stack.settle import is_only_monitoring
-from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
+
+CountKey = tuple[str, str]
+"""The primitive and the node of a fail count."""
 
 SHORT_TIMEOUT_SECONDS: Final = 600
 """The longest ``failure-timeout`` that is simulated as a part of the reaction. A longer one is an event of its own."""
 _WAIT_SECONDS: Final = 30
+_CRASH_DELAY_MS: Final = 1000
+"""The time after a start within which a primitive in a crash loop has crashed."""
 _MAX_WAITS: Final = 120
 """The limit for a reaction that neither ends nor repeats itself, which gives it at least an hour."""
+
+
+class CountRule(NamedTuple):
+    """The ``migration-threshold`` of a primitive, its ``failure-timeout`` in seconds or 0, and its group's members."""
+
+    threshold: int
+    timeout: int
+    group: tuple[str, ...]
 
 
 class FailureTimer(NamedTuple):
@@ -52,6 +66,8 @@ class SimulatedReaction(NamedTuple):
         If the cluster keeps retrying, the fraction of each cycle in which those services are down.
     is_finished : bool
         False if the simulation ended before the cluster rested or repeated itself.
+    looping : tuple of str
+        The primitives whose crash loops cause the cycle.
     """
 
     world: World
@@ -60,16 +76,19 @@ class SimulatedReaction(NamedTuple):
     downtime: dict[tuple[str, ...], float]
     cycle: dict[tuple[str, ...], float] | None
     is_finished: bool
+    looping: tuple[str, ...] = ()
 
 
 class _Observer:
     """An observer of a simulation, which records when services are unavailable and notices an endless cycle."""
 
-    def __init__(self, services: Sequence[str], sampler: StateSampler) -> None:
-        self._services, self._sampler = services, sampler
+    def __init__(self, services: Sequence[str], sampler: StateSampler, count_sampler: StateSampler) -> None:
+        self._services, self._sampler, self._count_sampler = services, sampler, count_sampler
         self._livelock = LivelockDetector()
         self._changes: list[tuple[int, tuple[str, ...]]] = []
         self.cycle_ms: tuple[int, int] | None = None
+        self.looping: tuple[str, ...] = ()
+        self._idle_visits: dict[Hashable, list[tuple[int, StateSample]]] = defaultdict(list)
 
     def __call__(self, sim: Simulation) -> bool:
         """Look at the state that lasts until the next event. Return False, so that the simulation continues."""
@@ -77,10 +96,27 @@ class _Observer:
             down = self._sampler.sample(sim).select_unavailable(self._services)
             if not self._changes or down != self._changes[-1][1]:
                 self._changes.append((sim.time, down))
+            if self.cycle_ms is None and list_crash_loops(sim) and is_only_monitoring(sim):
+                self._detect_crash_cycle(sim)
         if self.cycle_ms is None and self._livelock.detect(sim):
             assert self._livelock.start_ms is not None
             self.cycle_ms = self._livelock.start_ms, sim.time
         return False
+
+    def _detect_crash_cycle(self, sim: Simulation) -> None:
+        """Notice that an idle cluster is as it was before, except for fail counts that grow without any effect."""
+        sample = self._count_sampler.sample(sim)
+        key = frozenset(sample.roles.items()), frozenset(select_decisive_counts(sample).items())
+        visits = self._idle_visits[key]
+        if visits and visits[-1][1].fail_counts == sample.fail_counts:
+            return
+        visits.append((sim.time, sample))
+        if len(visits) > 2:  # The first round began at the event, and is incomplete.
+            start_ms, earlier = visits[-2]
+            changed = dict(sample.fail_counts.items() - earlier.fail_counts.items())
+            self.looping = tuple(sorted({name for name, node in list_crash_loops(sim) if (name, node) in changed}))
+            if self.looping:
+                self.cycle_ms = start_ms, sim.time
 
     def measure(self, start_ms: int, end_ms: int) -> dict[tuple[str, ...], float]:
         """Return the seconds of a period in which each set of services was unavailable."""
@@ -101,16 +137,16 @@ class ReactionSimulator:
         self._service_sampler = StateSampler(services_only=True)
 
     def simulate(
-        self, world: World, pause: float, inputs: Sequence[InputData], services: Sequence[str]
+        self, world: World, preparation: Sequence[InputData], inputs: Sequence[InputData], services: Sequence[str]
     ) -> SimulatedReaction:
         """Apply inputs, and wait until the cluster rests or is known to repeat itself forever.
 
-        The `pause` before them, in seconds, is not measured, because it is a part of the time in the previous state.
+        The `preparation` before them is not measured, because it is a part of the time in the previous state.
         """
         before = Sandbox(world, lambda _: False)
-        if pause:
-            before.apply({"wait": round(pause, 3)})
-        observer = _Observer(services, self._service_sampler)
+        for data in preparation:
+            before.apply(data)
+        observer = _Observer(services, self._service_sampler, self.sampler)
         sandbox = Sandbox(before.world, observer)
         for data in inputs:
             sandbox.apply(data)
@@ -138,6 +174,7 @@ class ReactionSimulator:
             downtime=observer.measure(before.world.time, sandbox.world.time),
             cycle=cycle,
             is_finished=all(step.settled for step in sandbox.steps) and (not seconds or cycle is not None),
+            looping=observer.looping,
         )
 
 
@@ -146,6 +183,8 @@ def measure_time_to_rest(world: World, changed_at: int, sampler: StateSampler) -
     sim = Simulation(world)
     if not is_only_monitoring(sim) or sim.list_pending(UnitRestartDue):
         return _WAIT_SECONDS
+    if list_crash_loops(world):  # A crash leaves no record.
+        changed_at += _CRASH_DELAY_MS
     awaited = _list_awaited_monitors(world, changed_at)
     if rechecks := sim.list_pending(RecheckDue):
         timers = list_failure_timers(world, sampler.sample(world))
@@ -165,13 +204,38 @@ def _list_awaited_monitors(world: World, changed_at: int) -> list[int]:
     return [event.time for event in world.agenda if event.number in awaited]
 
 
-def select_decisive_counts(sample: StateSample) -> dict[tuple[str, str], int]:
-    """Return the fail counts that can affect placement, by (primitive, node), and no higher than they can matter."""
+def read_count_rules(world: World, sample: StateSample) -> dict[str, CountRule]:
+    """Return the rules of the primitives that are simply restarted until a lasting fail count reaches its threshold."""
+    cib, catalog, resources = get_current_cib(world), sample.catalog, read_resources(world)
+    assert cib is not None
+    if any(element.get("name") == "on-fail" for element in cib.configuration.walk()):  # It may apply to any monitor.
+        return {}
+    rules = {}
+    for service in catalog.services:
+        for leaf in resources[service].leaves():
+            name = leaf.configured_id
+            threshold = catalog.thresholds.get(name, 0)
+            monitors = [element for element in leaf.element.walk() if element.get("name") == "monitor"]
+            is_restarted = {monitor.get("on-fail") or "restart" for monitor in monitors} == {"restart"}
+            is_plain = name == leaf.name and name not in catalog.promotable
+            expires_soon = 0 < leaf.failure_timeout <= SHORT_TIMEOUT_SECONDS
+            if threshold > 1 and is_restarted and is_plain and not expires_soon:
+                rules[name] = CountRule(threshold, leaf.failure_timeout, catalog.members[service])
+    return rules
+
+
+def select_decisive_counts(sample: StateSample, counted: Collection[str] = ()) -> dict[CountKey, int]:
+    """Return the fail counts that can affect placement, no higher than they can matter.
+
+    Those of the `counted` primitives are left out until they reach the threshold.
+    """
     running = {name for name, _ in sample.roles}
     counts = {}
     for (name, node), count in sample.fail_counts.items():
         if name in sample.catalog.thresholds:
-            counts[name, node] = min(count, sample.catalog.thresholds[name])
+            threshold = sample.catalog.thresholds[name]
+            if count >= threshold or name not in counted:
+                counts[name, node] = min(count, threshold)
         elif count >= INFINITY:
             counts[name, node] = INFINITY
         elif name not in running or sample.node_states.get(node) == "standby":  # The result of on-fail.

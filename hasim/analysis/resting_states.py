@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import Final, NamedTuple
 
 from hasim.analysis.failure_model import (
+    PROCESS_RATES,
     EventKind,
     FailureEvent,
     InputData,
@@ -15,15 +16,27 @@ from hasim.analysis.failure_model import (
     find_instances,
     list_failing_nodes,
     list_failing_primitives,
+    needs_cleanup,
 )
 from hasim.analysis.node_signatures import SignatureReader
-from hasim.analysis.reaction import SHORT_TIMEOUT_SECONDS, ReactionSimulator, SimulatedReaction, list_failure_timers
+from hasim.analysis.reaction import (
+    SHORT_TIMEOUT_SECONDS,
+    CountKey,
+    ReactionSimulator,
+    SimulatedReaction,
+    list_failure_timers,
+    read_count_rules,
+    select_decisive_counts,
+)
 from hasim.analysis.workers import WorldCache
 from hasim.core.cib import Cib
+from hasim.core.failcount import format_name
 from hasim.core.scheduler import schedule
 from hasim.core.settings import read_property
 from hasim.core.simulate.partition import clear_failures
 from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, StateSample
+from hasim.replay.log.admin_node import read_resources
+from hasim.replay.log.board_actions import build_command
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import measure_time_to_mid_interval
 from hasim.simulator.stack.status.cluster_status import unpack_cached
@@ -33,13 +46,16 @@ FailurePath = tuple[FailureEvent, ...]
 
 _TIMER_SPACING_SECONDS: Final = 60
 """The pause before an event while failures are waiting to expire, so that they expire one at a time."""
+_MAX_SHOWN_KILLS: Final = 10
+"""The number of kills that an example shows on the way to a threshold. Beyond that, it sets the fail count."""
 
 
 class OutageCause(StrEnum):
-    """Why a service is unavailable. The first three end by themselves, and the others last until a repair."""
+    """Why a service is unavailable. The first four end by themselves, and the others last until a repair."""
 
     FAILOVER = "failover"
     PROCESS_RECOVERY = "process_recovery"
+    CRASH_LOOP_FAILOVER = "crash_loop_failover"
     FAILBACK = "failback"
     ALL_NODES_DOWN = "all_nodes_down"
     NO_QUORUM = "no_quorum"
@@ -47,6 +63,8 @@ class OutageCause(StrEnum):
     NO_ELIGIBLE_NODE = "no_eligible_node"
     FAIL_COUNT = "fail_count"
     UNFENCED = "unfenced"
+    CRASH_LOOP = "crash_loop"
+    NO_MONITOR = "no_monitor"
     RETRYING = "retrying"
     OTHER = "other"
     SPLIT_BRAIN = "split_brain"
@@ -60,44 +78,60 @@ class RestingState(NamedTuple):
     ----------
     key : tuple of str
         The sorted signatures of the nodes, which are equal for equivalent states.
+    nodes : tuple of str
+        The nodes, in the order of their signatures.
     events : dict of FailureEvent to float
         What can happen next, with a factor for its rate. One event stands for those of all equivalent nodes. For the
-        expiry of a failure, the factor is the sum of the reciprocals of the timeouts.
-    racing_resources : int
-        The number of running resources whose next failure adds to a fail count, unless that expires first.
+        expiry of a failure, the factor is the rate.
+    decisive_counts : frozenset of (str, str)
+        The primitives and the nodes of the fail counts that are a part of the state.
+    cleaned_nodes : tuple of str
+        The nodes whose fail counts the administrator would clear.
     down : tuple of str
         The services that are unavailable.
     down_fraction : float
         The fraction of the time in which they are. It is 0 or 1, unless the cluster keeps retrying.
     cause : OutageCause or None
         Why they are.
+    members : tuple of str
+        The primitives that have failed, if the cause is about them.
     is_restless : bool
-        Whether the cluster keeps retrying.
+        Whether the cluster keeps retrying, other than in a crash loop.
     nodes_up, isolated : int
         The numbers of nodes that are powered on, and that are cut off.
     """
 
     key: tuple[str, ...]
+    nodes: tuple[str, ...]
     events: dict[FailureEvent, float]
-    racing_resources: int
+    decisive_counts: frozenset[CountKey]
+    cleaned_nodes: tuple[str, ...]
     down: tuple[str, ...]
     down_fraction: float
     cause: OutageCause | None
+    members: tuple[str, ...]
     is_restless: bool
     nodes_up: int
     isolated: int
 
+    def list_equivalent_nodes(self, node: str) -> list[str]:
+        """Return the nodes for which an event on `node` stands, including itself."""
+        signatures = dict(zip(self.nodes, self.key, strict=False))
+        return [other for other in self.nodes if signatures[other] == signatures.get(node)] or [node]
+
 
 class EventResult(NamedTuple):
-    """The state after an event, or None if it is unknown, and the `SimulatedReaction` that led there.
+    """The state after an event, or None if it is unknown, and the downtime on the way, as in `SimulatedReaction`.
 
-    `work` is the number of simulated events, which does not depend on the computer.
+    `work` is the number of simulated events, which does not depend on the computer. `increments` are those of the fail
+    counts that are not a part of the state, and `restarted_nodes` have lost all their fail counts.
     """
 
     state: RestingState | None
-    inputs: tuple[InputData, ...]
     downtime: dict[tuple[str, ...], float]
     work: int
+    increments: dict[CountKey, int]
+    restarted_nodes: tuple[str, ...] = ()
 
 
 class RestingStateSpace(WorldCache[FailureEvent]):
@@ -108,6 +142,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         self.nodes = list_failing_nodes(start)
         self._signatures = SignatureReader(start, self.nodes)
         self._simulator = ReactionSimulator()
+        self.rules = read_count_rules(start, self._simulator.sampler.sample(start))
         self._visited: set[tuple[str, ...]] = set()
 
     def describe_start(self, services: Sequence[str]) -> RestingState:
@@ -118,45 +153,96 @@ class RestingStateSpace(WorldCache[FailureEvent]):
     def simulate(self, task: tuple[FailurePath, Sequence[str]]) -> EventResult:
         """Simulate the last event of a path, and measure the given services."""
         path, services = task
-        reaction = self._react(path, services)
         before = self._get_known_world(path[:-1])
+        counts = dict(self._simulator.sampler.sample(before).fail_counts)
+        reaction = self._react(before, path, services)
         work = reaction.world.number - before.number
         if not reaction.is_finished:
-            return EventResult(None, reaction.inputs, reaction.downtime, work)
+            return EventResult(None, reaction.downtime, work, {})
         state = self._describe(reaction, path, services)
         if state.key not in self._visited:  # Only the first of several equivalent worlds is explored.
             self._visited.add(state.key)
             self._store(path, reaction.world)
-        return EventResult(state, reaction.inputs, reaction.downtime, work)
+
+        event = path[-1]
+        counts[event.resource, event.node] = self._choose_count(counts, event)
+        increments = {}
+        for key, count in reaction.sample.fail_counts.items():
+            if key[0] in self.rules and key not in state.decisive_counts and count > counts.get(key, 0):
+                increments[key] = count - counts.get(key, 0)
+        restarted = tuple(node for node in self.nodes if _has_restarted(before, reaction.world, node))
+        return EventResult(state, reaction.downtime, work, increments, restarted)
+
+    def list_example_inputs(self, path: FailurePath) -> Iterator[Sequence[InputData]]:
+        """Yield the inputs of each event of a path, and of the earlier kills that the threshold requires."""
+        world = self.start
+        for position, event in enumerate(path):
+            sample = self._simulator.sampler.sample(world)
+            count = sample.fail_counts.get((event.resource, event.node), 0)
+            missing = self._choose_count(sample.fail_counts, event) - count
+            for _ in range(min(missing, _MAX_SHOWN_KILLS)):
+                reaction = self._react(world, (*path[:position], event._replace(reaches_threshold=False)), ())
+                if reaction.sample.roles != sample.roles:
+                    break
+                world = reaction.world
+                yield reaction.inputs
+            reaction = self._react(world, path[: position + 1], ())
+            world = reaction.world
+            yield reaction.inputs
 
     def _simulate_last_event(self, path: FailurePath) -> World:
-        return self._react(path, ()).world
+        return self._react(self._get_known_world(path[:-1]), path, ()).world
 
     def _get_known_world(self, path: FailurePath) -> World:
         world = self.get_world(path)
         assert world is not None
         return world
 
-    def _react(self, path: FailurePath, services: Sequence[str]) -> SimulatedReaction:
-        world, event = self._get_known_world(path[:-1]), path[-1]
+    def _react(self, world: World, path: FailurePath, services: Sequence[str]) -> SimulatedReaction:
+        """Simulate the last event of a path in the world before it."""
+        event = path[-1]
         sample = self._simulator.sampler.sample(world)
+        pause = _choose_pause(world, sample, event)
         if event.kind is EventKind.EXPIRE:
-            inputs = []
+            pause, inputs = self._plan_expiry(world, sample, event)
         elif event.kind is EventKind.VISIT:
             inputs = build_visit_inputs(world, sample)
         else:
             inputs = build_event_inputs(world, event, self.nodes, _find_isolated(path[:-1]))
-        return self._simulator.simulate(world, _choose_pause(world, sample, event), inputs, services)
+        preparation: list[InputData] = [{"wait": round(pause, 3)}] if pause else []
+        count = self._choose_count(sample.fail_counts, event)
+        if count != sample.fail_counts.get((event.resource, event.node), 0):
+            preparation += _build_count_inputs(world, event, count)
+        return self._simulator.simulate(world, preparation, inputs, services)
+
+    def _choose_count(self, counts: Mapping[CountKey, int], event: FailureEvent) -> int:
+        """Return the fail count that an event needs. It is the present one, unless a kill would have another result."""
+        count = counts.get((event.resource, event.node), 0)
+        rule = self.rules.get(event.resource)
+        if event.kind is not EventKind.KILL or rule is None or count >= rule.threshold:
+            return count
+        return rule.threshold - 1 if event.reaches_threshold else min(count, rule.threshold - 2)
+
+    def _plan_expiry(self, world: World, sample: StateSample, event: FailureEvent) -> tuple[float, list[InputData]]:
+        """Return the pause and the inputs that end a fail count. A cleanup does it if another would expire first."""
+        decisive = select_decisive_counts(sample, self.rules)
+        timers = [timer for timer in list_failure_timers(world, sample) if (timer.resource, timer.node) in decisive]
+        first = min(timers, key=lambda timer: timer.remaining, default=None)
+        if first and (first.resource, first.node) == (event.resource, event.node):
+            return max(first.remaining, 0), []
+        node, line = build_command(world, {"verb": "cleanup", "target": event.resource, "node": event.node}, "en")
+        return 0, [{"at": node, "run": line}]
 
     def _describe(self, reaction: SimulatedReaction, path: FailurePath, services: Sequence[str]) -> RestingState:
         world, sample, cycle = reaction.world, reaction.sample, reaction.cycle
         isolated = _find_isolated(path)
-        signatures = self._signatures.read(world, sample, isolated)
+        counts = select_decisive_counts(sample, self.rules)
+        signatures = self._signatures.read(world, sample, isolated, counts)
 
         # Equivalent nodes have equivalent futures, so the event of the first one stands for them all.
         firsts = {signature: node for node, signature in reversed(signatures.items())}
         events: dict[FailureEvent, float] = {}
-        for event, factor in self._list_events(world, sample, isolated):
+        for event, factor in self._list_events(world, sample, isolated, counts):
             if event.node in signatures:
                 event = event._replace(node=firsts[signatures[event.node]])
             events[event] = events.get(event, 0) + factor
@@ -167,20 +253,28 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         if cycle and cycle.get(down, 0) < 1:
             down = tuple(name for name in services if any(name in names for names in cycle))
             fraction, cause = sum(cycle.values()), OutageCause.RETRYING
+        cause, members = _blame_members(reaction, cause, down, counts)
+        viewpoint = find_viewpoint(world)
+        cleaned: Collection[str] = ()
+        if viewpoint and self.rules and needs_cleanup(sample):
+            cleaned = [node for node in self.nodes if node in viewpoint.members or world.stacks[node].remoted]
         return RestingState(
             key=(*sorted(signatures.values()), f"{cause} {down}"),
+            nodes=tuple(sorted(signatures, key=signatures.__getitem__)),
             events=events,
-            racing_resources=_count_racing_resources(world, sample),
+            decisive_counts=frozenset(counts),
+            cleaned_nodes=tuple(cleaned),
             down=down,
             down_fraction=fraction,
             cause=cause,
-            is_restless=cycle is not None,
+            members=members,
+            is_restless=cycle is not None and not reaction.looping,
             nodes_up=sum(world.machines[node].on for node in self.nodes),
             isolated=len(isolated),
         )
 
     def _list_events(
-        self, world: World, sample: StateSample, isolated: set[str]
+        self, world: World, sample: StateSample, isolated: set[str], decisive: Collection[CountKey]
     ) -> Iterator[tuple[FailureEvent, float]]:
         for node in self.nodes:
             yield FailureEvent(EventKind.REPAIR if world.machines[node].broken else EventKind.FAIL, node), 1
@@ -188,27 +282,41 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         for primitive in list_failing_primitives(sample.catalog):
             hosts = find_instances(world, primitive)
             for node in hosts:
+                if primitive in world.machines[node].crash_loops:
+                    continue
                 yield FailureEvent(EventKind.KILL, node, primitive), 1 / len(hosts)
+                yield FailureEvent(EventKind.CRASH_LOOP, node, primitive), 1 / len(hosts)
+                if primitive in self.rules:
+                    yield FailureEvent(EventKind.KILL, node, primitive, reaches_threshold=True), 1 / len(hosts)
         if build_visit_inputs(world, sample):
             yield FailureEvent(EventKind.VISIT), 1
         for timer in list_failure_timers(world, sample):
-            if timer.timeout > SHORT_TIMEOUT_SECONDS:
-                yield FailureEvent(EventKind.EXPIRE), 1 / timer.timeout
+            if timer.timeout > SHORT_TIMEOUT_SECONDS and (timer.resource, timer.node) in decisive:
+                yield FailureEvent(EventKind.EXPIRE, timer.node, timer.resource), 1 / timer.timeout
 
 
-def _count_racing_resources(world: World, sample: StateSample) -> int:
-    timed = {timer.resource for timer in list_failure_timers(world, sample)}
-    running = {name for name, _ in sample.roles}
-    return sum(sample.catalog.thresholds.get(name, 1) > 1 for name in timed & running)
+def _build_count_inputs(world: World, event: FailureEvent, count: int) -> list[InputData]:
+    """Return the input that sets the fail count of a primitive's monitor, if that is running."""
+    executor = world.stacks[event.node].executor
+    if executor is None:
+        return []
+    for key in executor.recurring:
+        if key.startswith(f"{event.resource}_monitor_"):
+            name = format_name(event.resource, "monitor", int(key.rpartition("_")[2]))
+            return [{"at": event.node, "run": f"attrd_updater --name '{name}' --update {count}"}]
+    return []
+
+
+def _has_restarted(before: World, after: World, node: str) -> bool:
+    machine = after.machines[node]
+    return not machine.on or machine.booted != before.machines[node].booted
 
 
 def _choose_pause(world: World, sample: StateSample, event: FailureEvent) -> float:
     """Return the seconds to wait before an event."""
     remaining = min((timer.remaining for timer in list_failure_timers(world, sample)), default=0)
-    if event.kind is EventKind.EXPIRE:
-        return max(remaining, 0)
     pause: float = _TIMER_SPACING_SECONDS if remaining > 2 * _TIMER_SPACING_SECONDS else 0
-    if event.kind is EventKind.KILL:  # On average, a process fails halfway between two monitors.
+    if event.kind in PROCESS_RATES.values():  # On average, a process fails halfway between two monitors.
         pause += measure_time_to_mid_interval(world, find_instances(world, event.resource)[event.node], after=pause)
     return pause
 
@@ -219,6 +327,26 @@ def _find_isolated(path: FailurePath) -> set[str]:
         if event.kind in (EventKind.ISOLATE, EventKind.RECONNECT):
             isolated ^= {event.node}
     return isolated
+
+
+def _blame_members(
+    reaction: SimulatedReaction, cause: OutageCause | None, down: Sequence[str], counts: Collection[CountKey]
+) -> tuple[OutageCause | None, tuple[str, ...]]:
+    """Return the cause, made more precise if it is the failure of certain primitives, and those primitives."""
+    world, sample = reaction.world, reaction.sample
+    members = [member for service in down for member in sample.catalog.members[service]]
+    if cause is OutageCause.FAIL_COUNT:
+        return cause, tuple(name for name, _ in counts if name in members)
+    if cause in (OutageCause.RETRYING, OutageCause.OTHER) and reaction.looping:
+        return OutageCause.CRASH_LOOP, reaction.looping
+    if cause is OutageCause.OTHER:
+        running = {name for name, _ in sample.roles}
+        for name in members:
+            resource = read_resources(world)[name]
+            has_monitor = any(element.get("name") == "monitor" for element in resource.element.walk())
+            if resource.active_on and name not in running and not has_monitor:
+                return OutageCause.NO_MONITOR, (name,)
+    return cause, ()
 
 
 def _find_cause(world: World, sample: StateSample, nodes: Sequence[str], down: Sequence[str]) -> OutageCause:

@@ -37,9 +37,20 @@ _MIN_SHARE: Final = 0.02
 _TICK_POINTS: Final = 52
 _HATCHES: Final = ("", "///", "...", "xxx", "\\\\\\", "|||")
 _COLORS: Final = {
-    "accent": (OutageCause.FAILOVER, OutageCause.PROCESS_RECOVERY, OutageCause.FAILBACK),
-    "warning": (OutageCause.WAIT_FOR_ALL, OutageCause.FAIL_COUNT, OutageCause.UNFENCED, OutageCause.RETRYING),
-    "error": (OutageCause.SPLIT_BRAIN, OutageCause.NEVER_RECOVERS),
+    "accent": (
+        OutageCause.FAILOVER,
+        OutageCause.PROCESS_RECOVERY,
+        OutageCause.CRASH_LOOP_FAILOVER,
+        OutageCause.FAILBACK,
+    ),
+    "warning": (
+        OutageCause.WAIT_FOR_ALL,
+        OutageCause.FAIL_COUNT,
+        OutageCause.UNFENCED,
+        OutageCause.CRASH_LOOP,
+        OutageCause.RETRYING,
+    ),
+    "error": (OutageCause.SPLIT_BRAIN, OutageCause.NO_MONITOR, OutageCause.NEVER_RECOVERS),
 }
 """Blue outages end by themselves, amber ones although enough nodes are up, and red ones do harm. The rest are gray."""
 _COMPACT_NINES: Final = (1, 7)
@@ -106,7 +117,7 @@ def plot_compact(rows: Sequence[DowntimeRow], duration: float, title: str, lang:
     fewest_nines, most_nines = _COMPACT_NINES
     needed = _choose_nines(rows, duration)
     fewest_nines = min(fewest_nines, needed[0])
-    if all(row.solution.is_complete for row in rows):  # A lower bound can be zero.
+    if all(row.solution.is_reliable for row in rows):  # A lower bound can be zero.
         most_nines = max(most_nines, needed[1])
     _draw_totals(total_ax, rows, duration, (fewest_nines, most_nines), 0.8 * (middle - left), lang)
     alt_text = _describe_rows(rows, duration, title, lang)
@@ -165,7 +176,7 @@ def _draw_totals(
     for position, row in enumerate(rows):
         solution = row.solution
         style: dict[str, Any] = {"textcoords": "offset points", "fontweight": "bold"}
-        if solution.is_complete:
+        if solution.is_reliable:
             x = max(solution.downtime, left)
             ax.plot(x, position, "o", color=palette.text)
             style |= {"xytext": (7, 0), "va": "center"}
@@ -186,7 +197,7 @@ def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, 
     styles: dict[str, dict[str, Any]] = {}
     uses: Counter[str] = Counter()
     for position, row in enumerate(rows):
-        if not row.solution.has_reliable_causes:
+        if not row.solution.is_reliable:
             text = translate("plot.downtime.incomplete", lang)
             ax.text(0.5, position, text, ha="center", va="center", color=palette.muted)
             continue

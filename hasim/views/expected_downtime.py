@@ -6,13 +6,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from math import floor, log10
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from hasim.analysis.failure_model import RATE_NAMES, FailureModel
+from hasim.analysis.failure_model import FAILURE_RATES, RATE_NAMES, FailureModel, MeanSeconds
 from hasim.analysis.markov_chain import CauseTotal, MarkovChain, Solution
 from hasim.analysis.resting_states import OutageCause
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_duration, format_seconds
-from hasim.replay.editing.alternative import COMMAND, NODE_COUNT, SettingChange
-from hasim.views.comparison import format_change
+from hasim.replay.editing.alternative import COMMAND, NODE_COUNT, SettingChange, get_alternative_settings
+from hasim.simulator.stack import World
+from hasim.views.comparison import format_change, format_setting
 
 if TYPE_CHECKING:
     import networkx as nx
@@ -29,6 +30,11 @@ class DowntimeRow(NamedTuple):
     model: FailureModel
     chain: MarkovChain
     solution: Solution
+
+    @property
+    def start(self) -> World:
+        """The healthy cluster with which the period starts."""
+        return self.chain.runner.state_space.start
 
 
 class PlotText(NamedTuple):
@@ -56,13 +62,23 @@ def format_values(values: Mapping[str, Any], lang: str) -> str:
         if name == NODE_COUNT.name:
             labels.append(translate("downtime.nodes", lang, count=value))
         elif name in RATE_NAMES:
-            mean = format_period(value, lang) if value else translate("downtime.never", lang)
-            labels.append(translate(f"downtime.rate.{name}", lang, mean=mean))
+            labels.append(translate(f"downtime.rate.{name}", lang, mean=_format_mean(value, lang)))
         elif name == COMMAND and value is None:
             labels.append(translate("downtime.no_command", lang))
+        elif name != COMMAND and value and get_alternative_settings()[name].unit == "seconds":
+            labels.append(f"{format_setting(SettingChange(name, value), lang)}: {format_period(value, lang)}")
         else:
             labels.append(format_change(SettingChange(name, value), lang))
     return translate("list.separator", lang).join(labels)
+
+
+def _format_mean(mean: MeanSeconds, lang: str) -> str:
+    if not mean:
+        return translate("downtime.never", lang)
+    if isinstance(mean, Mapping):
+        parts = [f"{name} {format_period(seconds, lang)}" for name, seconds in mean.items()]
+        return translate("list.separator", lang).join(parts)
+    return format_period(mean, lang)
 
 
 def format_services(services: Sequence[str], lang: str) -> str:
@@ -86,8 +102,8 @@ def format_availability(fraction: float) -> str:
 
 
 def format_downtime(solution: Solution, lang: str) -> str:
-    """Return the downtime or, if the result is incomplete, its bounds."""
-    if solution.is_complete:
+    """Return the downtime or, if there is no reliable figure, its bounds."""
+    if solution.is_reliable:
         return format_rounded(solution.downtime, lang)
     low, high = format_rounded(solution.low, lang), format_rounded(solution.high, lang)
     return translate("downtime.bounds", lang, low=low, high=high)
@@ -105,6 +121,9 @@ def format_rounded(seconds: float, lang: str) -> str:
 def name_cause(cause: CauseTotal, measured: Sequence[str], lang: str) -> str:
     """Return the name of a cause, and of its services unless they are all of the `measured` ones."""
     name = translate(f"downtime.cause.{cause.cause}", lang)
+    if cause.members and set(cause.members) != set(cause.services):
+        members = translate("list.separator", lang).join(cause.members)
+        name = translate("downtime.cause_in", lang, cause=name, members=members)
     if len(cause.services) == len(measured):
         return name
     return translate("downtime.cause_of", lang, cause=name, services=format_services(cause.services, lang))
@@ -129,7 +148,7 @@ def describe_row(row: DowntimeRow, duration: float, lang: str) -> str:
     """Return the downtime of a combination, with its largest cause."""
     solution = row.solution
     fields = {"label": row.label, "downtime": format_downtime(solution, lang)}
-    if not solution.is_complete:
+    if not solution.is_reliable:
         return translate("downtime.row.incomplete", lang, **fields)
     fields["availability"] = format_availability(1 - solution.downtime / duration)
     if not solution.causes:
@@ -153,25 +172,32 @@ def describe_dead_ends(row: DowntimeRow, lang: str, *, is_labeled: bool) -> list
 
 
 def describe_model(models: Sequence[FailureModel], lang: str) -> list[str]:
-    """Return a sentence for each kind of failure or repair whose mean times are the same in all models."""
+    """Return a sentence for the mean times of each kind of failure or repair that are the same in all models."""
     sentences = []
     kinds = {
         "nodes": ("node_mttf", "node_mttr"),
         "partitions": ("partition_mttf", "partition_mttr"),
         "processes": ("resource_mttf",),
+        "crash_loops": ("crash_loop_mttf",),
         "administrator": ("response_time",),
     }
     for kind, names in kinds.items():
-        (means, *others) = {tuple(getattr(model, name) for name in names) for model in models}
-        if all(means) and not others:
-            fields = {name: format_period(mean, lang) for name, mean in zip(names, means, strict=True)}
+        fixed = {}
+        for name in names:
+            first, *others = (getattr(model, name) for model in models)
+            if first and all(other == first for other in others):
+                fixed[name] = first
+        if all(isinstance(fixed.get(name), float) for name in names):
+            fields = {name: format_period(mean, lang) for name, mean in fixed.items()}
             sentences.append(translate(f"downtime.model.{kind}", lang, **fields))
+        elif fixed:
+            sentences.append(translate("downtime.model.other", lang, rates=format_values(fixed, lang)))
     return sentences
 
 
 def describe_omissions(models: Iterable[FailureModel], lang: str, *, is_unfenced: bool) -> str:
     """Return the sentence that names the kinds of failure that no model includes."""
-    names = ("node_mttf", "partition_mttf", "resource_mttf")
+    names = FAILURE_RATES
     included = {name for model in models for name in names if getattr(model, name)}
     omitted = [translate(f"downtime.omitted.{name}", lang) for name in (*names, "devices") if name not in included]
     if is_unfenced:  # Otherwise, quorum alone would seem to make a cluster safe.
@@ -194,8 +220,7 @@ def build_chain_graph(row: DowntimeRow, lang: str) -> nx.MultiDiGraph[int]:
             cause=translate(f"downtime.cause.{cause}", lang) if cause else "",
             seconds=float(solution.occupancy[number]),
         )
-    for edge in chain.edges:
-        rate = chain.compute_rate(edge, row.model)
+    for edge, rate in zip(chain.edges, solution.rates.tolist(), strict=True):
         if rate and edge.target in graph:
             downtime = sum(chain.get_recovery_seconds(edge).values())
             graph.add_edge(edge.source, edge.target, event=str(edge.event.kind), rate=rate, downtime=downtime)

@@ -32,7 +32,7 @@ def compute(session: Session, **arguments: Any) -> float:
 
 
 def read_causes(result: ExpectedDowntime[Any], column: str = "downtime") -> dict[str, float]:
-    return {cause.cause: getattr(cause, column) for _, cause in result.list_causes()}
+    return {cause.cause: getattr(cause, column) for _, cause in result._list_causes()}
 
 
 def list_faults(session: Session) -> list[tuple[float, str, str]]:
@@ -80,7 +80,7 @@ def test_fencing_prevents_split_brain_only_if_the_network_can_split() -> None:
     assert unfenced == pytest.approx(2 * HOUR, rel=0.01)
     assert fenced < 60
     assert "cannot show the benefit" not in str(result)
-    result.set_rates(partition_mttf=None, partition_mttr=None)
+    result._set_rates(partition_mttf=None, partition_mttr=None)
     result.refine()
     assert "cannot show the benefit" in str(result)
     assert "Left out: network partitions" in str(result)
@@ -89,7 +89,7 @@ def test_fencing_prevents_split_brain_only_if_the_network_can_split() -> None:
 @pytest.mark.slow
 def test_quorum_device_ends_the_wait_for_all_but_slows_each_failover() -> None:
     result = build_cluster(2).expected_downtime(**RARE, command=[None, ADD_QUORUM_DEVICE])
-    plain, device = ({cause.cause: cause.downtime for cause in row.solution.causes} for row in result.rows)
+    plain, device = ({cause.cause: cause.downtime for cause in row.solution.causes} for row in result._rows)
     assert plain["wait_for_all"] > 10
     assert "wait_for_all" not in device
     assert device["failover"] > 2 * plain["failover"]
@@ -238,8 +238,8 @@ def test_bounds_contain_the_result_at_every_step() -> None:
     cluster = build_cluster(3, stickiness=100)
     truth = compute(cluster, **RARE)
     result = ExpectedDowntime(cluster, RARE)
-    for _ in result.explore():
-        solution = result.rows[0].solution
+    for _ in result._explore():
+        solution = result._rows[0].solution
         assert solution.low <= solution.downtime <= solution.high
         assert solution.low <= truth * 1.001
         assert truth <= solution.high * 1.001

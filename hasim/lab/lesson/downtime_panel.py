@@ -179,19 +179,19 @@ class DowntimePanel:
         from hasim.lab.widgets.downtime_text import list_warnings
         from hasim.plotting.expected_downtime import plot_compact
 
-        lang, text = self._lang, result.compose_text()
+        lang, text = self._lang, result._compose_text()
         # During the exploration, a warning can still turn out to be wrong.
-        warnings = [] if self.model.is_pending else list_warnings(result.rows, text.warnings, lang)
+        warnings = [] if self.model.is_pending else list_warnings(result._rows, text.warnings, lang)
         self.warnings.value = render_alert(join_sentences(warnings, lang)) if warnings else ""
         self.notes.value = escape(join_sentences(text.assumptions, lang))
         self._show_causes(result)
-        plot = partial(plot_compact, result.rows, _YEAR_SECONDS, text.title, lang)
+        plot = partial(plot_compact, result._rows, _YEAR_SECONDS, text.title, lang)
         return render_inline(plot, (request["width"], PLOT_HEIGHT_PIXELS), DARK if request["dark"] else LIGHT)
 
     def _show_causes(self, result: ExpectedDowntime[Session]) -> None:
         from hasim.lab.widgets.downtime_text import render_causes
 
-        self.causes.html = render_causes(result.rows, self._opened_key, self._lang)
+        self.causes.html = render_causes(result._rows, self._opened_key, self._lang)
 
     def _open_cause(self, key: str) -> None:
         from hasim.lab.widgets.downtime_text import describe_example, format_key
@@ -199,7 +199,7 @@ class DowntimePanel:
         if (result := self.model.result) is None:
             return
         # The list may have changed while the click was on its way.
-        for index, (row, cause) in enumerate(result.list_causes()):
+        for index, (row, cause) in enumerate(result._list_causes()):
             if format_key(row, cause) == key:
                 self.model.open_example(result.session(index), describe_example(row, cause, self._lang))
                 self._opened_key = key

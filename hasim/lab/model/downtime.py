@@ -90,9 +90,9 @@ class DowntimeModel:
         """Return whether work remains."""
         if self._steps is None:
             result = self._prepare_result()
-            self._steps = result.explore()
-            if result.rows:
-                self.state_count = sum(len(row.chain.states) for row in result.rows)
+            self._steps = result._explore()
+            if result._rows:
+                self.state_count = sum(len(row.chain.states) for row in result._rows)
                 return not result.is_complete
         for count in self._steps:
             self.state_count = count
@@ -105,7 +105,7 @@ class DowntimeModel:
 
         rates = {**self._rates, "response_time": RESPONSE_SECONDS}
         if result := self.result:
-            result.set_rates(**rates)
+            result._set_rates(**rates)
             return result
         session = self._own_session
         result = ExpectedDowntime(session, rates, settings=COMPARISONS[self._comparison], lang=self._lang)

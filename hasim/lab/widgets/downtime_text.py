@@ -30,7 +30,7 @@ def list_warnings(rows: Sequence[DowntimeRow], warnings: Sequence[str], lang: st
 
 def format_key(row: DowntimeRow, cause: CauseTotal) -> str:
     """Return a name for a cause that, unlike its position, does not depend on the rates."""
-    return " ".join([row.label, cause.cause, *cause.services])
+    return " ".join([row.label, cause.cause, *cause.services, *cause.members])
 
 
 def describe_example(row: DowntimeRow, cause: CauseTotal, lang: str) -> str:
@@ -63,7 +63,7 @@ def _render_cause(row: DowntimeRow, cause: CauseTotal, opened_key: str, lang: st
     key = format_key(row, cause)
     name = escape(wording.name_cause(cause, row.chain.services, lang))
     button = f'<button data-value="{escape(key)}" aria-current="{str(key == opened_key).lower()}">{name}</button>'
-    figures = _format_figures(cause, lang) if row.solution.has_reliable_causes else ["?"] * 3
+    figures = _format_figures(cause, lang) if row.solution.is_reliable else ["?"] * 3
     cells = "".join(f"<td>{cell}</td>" for cell in (button, *map(escape, figures)))
     return f"<tr>{cells}</tr>"
 

@@ -1,0 +1,106 @@
+"""The warnings about an expected downtime that is easy to misread."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from itertools import combinations
+from typing import Final, NamedTuple
+
+from hasim.core.settings import read_property
+from hasim.i18n import translate
+from hasim.i18n.display import format_duration
+from hasim.replay.history.state_sampling import StateSampler
+from hasim.replay.log.admin_node import read_resources
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.views.expected_downtime import DowntimeRow, format_services
+
+_SLOW_START_SECONDS: Final = 120
+"""A start time that is long, but not unusual for a database."""
+
+
+class SplitBrainProtection(NamedTuple):
+    """The settings whose purpose is to prevent a split brain."""
+
+    has_fencing: bool
+    no_quorum_policy: str
+    has_quorum_device: bool
+
+
+def read_protection(world: World) -> SplitBrainProtection:
+    """Return how a healthy cluster prevents a split brain."""
+    cib = get_current_cib(world)
+    assert cib is not None
+    has_device = any(stack.corosync and stack.corosync.conf.device for stack in world.stacks.values())
+    return SplitBrainProtection(read_property(cib, "fencing"), read_property(cib, "no_quorum_policy"), has_device)
+
+
+def list_design_caveats(row: DowntimeRow, resource: str | None, lang: str) -> Iterator[str]:
+    """Yield a sentence for each part of a design that makes its result easy to misread."""
+    world, chain = row.start, row.chain
+    sample, cib = StateSampler().sample(world), get_current_cib(world)
+    assert cib is not None
+    if resource is None and (disabled := sorted(sample.catalog.disabled)):
+        yield translate("downtime.caveat.disabled", lang, services=format_services(disabled, lang))
+    if set(sample.node_states.values()) & {"standby", "maintenance"}:
+        yield translate("downtime.caveat.not_online", lang)
+    if not all(each.managed for each in read_resources(world).values()):
+        yield translate("downtime.caveat.unmanaged", lang)
+    if any(element.tag == "date_expression" for element in cib.configuration.walk()):
+        yield translate("downtime.caveat.date_rules", lang)
+    if any(world.stacks[node].remoted for node in world.nodes):
+        yield translate("downtime.caveat.remote", lang)
+    if any(state.is_restless for state in chain.states):
+        yield translate("downtime.caveat.restless", lang)
+    if chain.runner.worker_error:
+        yield translate("downtime.caveat.worker", lang, error=chain.runner.worker_error)
+
+
+def list_comparison_caveats(rows: Sequence[DowntimeRow], lang: str) -> Iterator[str]:
+    """Yield a sentence for each assumption that decides which of several designs looks best."""
+    protections = {read_protection(row.start) for row in rows}
+    if len(protections) > 1 and not any(row.model.partition_mttf for row in rows):
+        yield translate("downtime.needs_partitions", lang)
+    thresholds = {frozenset(StateSampler().sample(row.start).catalog.thresholds.items()) for row in rows}
+    if len(thresholds) > 1 and not any(row.model.crash_loop_mttf for row in rows):
+        yield translate("downtime.needs_crash_loops", lang)
+    if any(_depends_on_start_time(*pair) for pair in combinations(rows, 2)):
+        yield translate("downtime.caveat.start_time", lang, duration=format_duration(_measure_start(rows[0]), lang))
+
+
+def _depends_on_start_time(first: DowntimeRow, second: DowntimeRow) -> bool:
+    """Return whether slow starts would outweigh the difference between two designs, as one has more outages."""
+    if first.model != second.model or not (first.solution.is_reliable and second.solution.is_reliable):
+        return False
+    fewer, more = sorted(sum(cause.frequency for cause in row.solution.causes) for row in (first, second))
+    difference = abs(first.solution.downtime - second.solution.downtime)
+    return more > 1.1 * fewer and (more - fewer) * _SLOW_START_SECONDS > difference
+
+
+def _measure_start(row: DowntimeRow) -> float:
+    """Return the seconds that the slowest service took to start, according to its operation history."""
+    cib = get_current_cib(row.start)
+    assert cib is not None
+    milliseconds: dict[str, int] = defaultdict(int)
+    for resource in cib.status.walk():
+        for operation in resource.all("lrm_rsc_op"):
+            if operation.get("operation") == "start":
+                milliseconds[resource.id] = int(operation.get("exec-time") or 0)
+    members = StateSampler().sample(row.start).catalog.members
+    return max(sum(milliseconds[name] for name in members[service]) for service in row.chain.services) / 1000
+
+
+def describe_lone_change(before: World, after: World, lang: str) -> list[str]:
+    """Return a sentence if a command has changed a configuration file on only one of several nodes."""
+    nodes_by_path = defaultdict(list)
+    for node in sorted({*before.nodes} & {*after.nodes}):
+        earlier = before.machines[node].files.entries
+        for path, entry in after.machines[node].files.entries.items():
+            is_changed = path not in earlier or earlier[path].content != entry.content
+            if path.startswith("/etc/") and entry.content and is_changed:
+                nodes_by_path[path].append(node)
+    for path, nodes in sorted(nodes_by_path.items()):
+        if len(nodes) == 1 and len(after.nodes) > 1:
+            return [translate("downtime.caveat.one_node", lang, path=path, node=nodes[0])]
+    return []
