@@ -15,10 +15,12 @@ from typing import Any
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 
 from hasim import Cluster, Session
+from scripts.check_expected_downtime import build_group
 
 HOUR, YEAR = 3600, 365 * 86400
 NODE_FAILURES = {"node_mttf": YEAR, "node_mttr": 4 * HOUR}
 PARTITIONS = {**NODE_FAILURES, "partition_mttf": YEAR, "partition_mttr": HOUR}
+CRASHES = {"resource_mttf": 30 * 86400}
 
 
 def build_cluster(node_count: int, **settings: Any) -> Cluster:
@@ -60,7 +62,10 @@ def main() -> None:
     measure("2 nodes", build_cluster(2), NODE_FAILURES)
     measure("3 nodes, fencing, partitions", build_cluster(3, fencing=True), PARTITIONS)
     measure("5 nodes, fencing, partitions", build_cluster(5, fencing=True), PARTITIONS)
-    measure("Lesson 1, process failures", Session("tutorial"), {"resource_mttf": YEAR / 12})
+    measure("Lesson 1, crashes", Session("tutorial"), CRASHES)
+    measure("Lesson 1, node failures, crashes, partitions", Session("tutorial"), PARTITIONS | CRASHES)
+    measure("Group of 3, threshold 3, crashes", build_group(fencing=True, migration_threshold=3), CRASHES)
+    measure("The same with node failures", build_group(fencing=True, migration_threshold=3), NODE_FAILURES | CRASHES)
 
 
 if __name__ == "__main__":

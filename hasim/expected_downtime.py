@@ -399,8 +399,7 @@ class ExpectedDowntime(Generic[ReplayT]):
         for row in self._rows:
             cautions += wording.describe_dead_ends(row, lang, is_labeled=len(self._rows) > 1)
             cautions += caveats.list_design_caveats(row, self._resource, lang)
-            if row.values.get(COMMAND):
-                cautions += caveats.describe_lone_change(self._original.world, row.start, lang)
+            cautions += caveats.describe_lone_change(self._original.replay.initial_world, row.start, lang)
 
         assumptions = wording.describe_model(self._models, lang)
         is_unfenced = not all(caveats.read_protection(row.start).has_fencing for row in self._rows)

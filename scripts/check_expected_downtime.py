@@ -61,6 +61,23 @@ def build_with_quorum_device() -> Session:
     return cluster
 
 
+def build_group(**settings: Any) -> Cluster:
+    """Return two nodes with a group of three resources."""
+    cluster = Cluster(["node1", "node2"], **settings)
+    members = ["ip", "db", "web"]
+    for name in members:
+        cluster.add_resource(name)
+    cluster.add_group("site", members)
+    return cluster
+
+
+def build_slow_start() -> Cluster:
+    """Return two nodes with a resource that takes two minutes to start, and that fails back."""
+    cluster = Cluster(["node1", "node2"], fencing=True)
+    cluster.add_resource("db", start_time=120, preferred_node="node1")
+    return cluster
+
+
 def solve_task(name: str) -> Session:
     """Return the cluster of a task of the course, after its solution."""
     task = load_task(name)
@@ -85,6 +102,24 @@ DESIGNS = {
         "2 nodes, threshold 2, failure timeout of 2 d",
         partial(build_cluster, 2, migration_threshold=2, failure_timeout=2 * DAY),
         PROCESSES,
+    ),
+    "loop": Design(
+        "2 nodes, no threshold, monitor every 60 s",
+        partial(build_cluster, 2, monitor_interval=60),
+        {"crash_loop_mttf": 30 * DAY, "response_time": HOUR // 2},
+    ),
+    "loop-threshold": Design(
+        "2 nodes, threshold 3, failure timeout of 1 d",
+        partial(build_cluster, 2, migration_threshold=3, failure_timeout=DAY),
+        {"resource_mttf": 4 * DAY, "crash_loop_mttf": 4 * DAY, "response_time": 6 * HOUR},
+    ),
+    "group": Design(
+        "Group of 3, threshold 3", partial(build_group, migration_threshold=3), PROCESSES | {"resource_mttf": 4 * DAY}
+    ),
+    "slow-start": Design(
+        "2 nodes, fencing, failback, start of 120 s",
+        build_slow_start,
+        {"node_mttf": 15 * DAY, "node_mttr": HOUR, "resource_mttf": 10 * DAY},
     ),
     "qdevice": Design("2 nodes, fencing, quorum device", build_with_quorum_device, PARTITIONS),
     "sbd": Design("2 nodes, SBD with a disk (lesson 17)", partial(solve_task, "watchdog/disk"), PARTITIONS),
@@ -122,10 +157,16 @@ def main() -> int:
     for name in arguments.designs or DESIGNS:
         design = (DESIGNS | KNOWN_DIFFERENCES)[name]
         agreement = compare(design, arguments.histories)
-        kinds = {"node_mttf": "nodes", "partition_mttf": "partitions", "resource_mttf": "processes"}
+        kinds = {
+            "node_mttf": "nodes",
+            "partition_mttf": "partitions",
+            "resource_mttf": "processes",
+            "crash_loop_mttf": "crash loops",
+        }
         failures = ", ".join(kind for rate, kind in kinds.items() if rate in design.rates)
-        computed, mean, error = (seconds / HOUR for seconds in agreement)
-        figures = f"{computed:.1f} h | {mean:.1f} ± {error:.1f} h | {agreement.deviation:+.1f}"
+        unit, unit_seconds = ("h", HOUR) if agreement.computed > 2 * HOUR else ("min", 60)
+        computed, mean, error = (seconds / unit_seconds for seconds in agreement)
+        figures = f"{computed:.1f} {unit} | {mean:.1f} ± {error:.1f} {unit} | {agreement.deviation:+.1f}"
         print(f"| {design.description} | {failures} | {figures} |", flush=True)
         deviations.append(abs(agreement.deviation))
     return int(max(deviations) > 3)

@@ -237,6 +237,9 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         world, sample, cycle = reaction.world, reaction.sample, reaction.cycle
         isolated = _find_isolated(path)
         counts = select_decisive_counts(sample, self.rules)
+        for name, node in list(counts):
+            if name in reaction.looping and name not in sample.catalog.thresholds and counts[name, node] == 1:
+                del counts[name, node]  # The primitive is only between two restarts.
         signatures = self._signatures.read(world, sample, isolated, counts)
 
         # Equivalent nodes have equivalent futures, so the event of the first one stands for them all.

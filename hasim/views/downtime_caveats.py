@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import combinations
 from typing import Final, NamedTuple
 
+from hasim.analysis.failure_model import list_failing_primitives
 from hasim.core.settings import read_property
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
@@ -62,11 +63,16 @@ def list_comparison_caveats(rows: Sequence[DowntimeRow], lang: str) -> Iterator[
     protections = {read_protection(row.start) for row in rows}
     if len(protections) > 1 and not any(row.model.partition_mttf for row in rows):
         yield translate("downtime.needs_partitions", lang)
-    thresholds = {frozenset(StateSampler().sample(row.start).catalog.thresholds.items()) for row in rows}
+    thresholds = {_read_thresholds(row.start) for row in rows}
     if len(thresholds) > 1 and not any(row.model.crash_loop_mttf for row in rows):
         yield translate("downtime.needs_crash_loops", lang)
     if any(_depends_on_start_time(*pair) for pair in combinations(rows, 2)):
         yield translate("downtime.caveat.start_time", lang, duration=format_duration(_measure_start(rows[0]), lang))
+
+
+def _read_thresholds(world: World) -> frozenset[int | None]:
+    catalog = StateSampler().sample(world).catalog
+    return frozenset(catalog.thresholds.get(name) for name in list_failing_primitives(catalog))
 
 
 def _depends_on_start_time(first: DowntimeRow, second: DowntimeRow) -> bool:
@@ -92,15 +98,19 @@ def _measure_start(row: DowntimeRow) -> float:
 
 
 def describe_lone_change(before: World, after: World, lang: str) -> list[str]:
-    """Return a sentence if a command has changed a configuration file on only one of several nodes."""
-    nodes_by_path = defaultdict(list)
-    for node in sorted({*before.nodes} & {*after.nodes}):
-        earlier = before.machines[node].files.entries
-        for path, entry in after.machines[node].files.entries.items():
-            is_changed = path not in earlier or earlier[path].content != entry.content
-            if path.startswith("/etc/") and entry.content and is_changed:
-                nodes_by_path[path].append(node)
-    for path, nodes in sorted(nodes_by_path.items()):
-        if len(nodes) == 1 and len(after.nodes) > 1:
-            return [translate("downtime.caveat.one_node", lang, path=path, node=nodes[0])]
+    """Return a sentence if a configuration file has been changed on only one of several nodes."""
+    nodes = [node for node in before.nodes if node in after.nodes]
+    if len(nodes) < 2:
+        return []
+    for path in sorted(before.machines[nodes[0]].files.entries):
+        if not path.startswith("/etc/"):
+            continue
+        changed = [node for node in nodes if _read_file(before, node, path) != _read_file(after, node, path)]
+        if len(changed) == 1 and len({_read_file(after, node, path) for node in nodes}) > 1:
+            return [translate("downtime.caveat.one_node", lang, path=path, node=changed[0])]
     return []
+
+
+def _read_file(world: World, node: str, path: str) -> str | None:
+    entry = world.machines[node].files.entries.get(path)
+    return str(entry.content) if entry else None

@@ -12,13 +12,21 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from hasim import Cluster, Session, expected_downtime
-from hasim.analysis import reaction
+from hasim import INFINITY, Cluster, Session, expected_downtime
+from hasim.analysis import counter_chain, occupancy, reaction, resting_states
 from hasim.analysis.resting_states import RestingStateSpace
 from hasim.expected_downtime import ExpectedDowntime
 from hasim.plotting._axes import get_alt_text
 from hasim.replay.log.inputs import FaultAction
-from scripts.check_expected_downtime import ADD_QUORUM_DEVICE, DESIGNS, build_cluster, compare, solve_task
+from scripts.check_expected_downtime import (
+    ADD_QUORUM_DEVICE,
+    DESIGNS,
+    build_cluster,
+    build_group,
+    build_slow_start,
+    compare,
+    solve_task,
+)
 
 HOUR, DAY, YEAR = 3600, 86_400, 365 * 86_400
 RARE: dict[str, Any] = {"node_mttf": YEAR, "node_mttr": 4 * HOUR}
@@ -147,6 +155,124 @@ def test_node_with_another_file_is_not_taken_for_its_twin() -> None:
     assert compute(session, **RARE) == pytest.approx(4 * HOUR, rel=0.02)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("nodes", [["node1"], ["node1", "node2"]])
+def test_corosync_setting_takes_effect_at_the_next_boot(nodes: list[str]) -> None:
+    """Once a node has rebooted without two_node, after a month on average, each failure of its peer stops web."""
+    cluster = build_cluster(2, fencing=True)
+    for node in nodes:
+        cluster.run(node, "crm corosync set quorum.two_node 0")
+    result = cluster.expected_downtime(node_mttf=30 * DAY, node_mttr=4 * HOUR)
+    assert result.summary()["downtime"][0] == pytest.approx(len(nodes) * (365 / 30 - 1) * 4 * HOUR, rel=0.03)
+    assert ("corosync.conf was changed only on node1" in str(result)) is (len(nodes) == 1)
+
+
+@pytest.mark.slow
+def test_attribute_that_a_reboot_loses_is_a_part_of_the_state() -> None:
+    """Without the attribute, node2 cannot take over."""
+    cluster = build_cluster(2, preferred_node="node1")
+    cluster.run("node2", "attrd_updater --name ready --update 1")
+    cluster.run("node1", "crm configure location needs-ready web rule -inf: not_defined ready and '#uname' eq node2")
+    downtime = compute(cluster, node_mttf=30 * DAY, node_mttr=4 * HOUR)
+    assert downtime == pytest.approx((365 / 30 - 1) * 4 * HOUR, rel=0.03)
+
+
+# Process failures
+
+
+@pytest.mark.slow
+def test_moderate_threshold_wins_only_with_crash_loops() -> None:
+    cluster = build_cluster(2, failure_timeout=DAY)
+    result = cluster.expected_downtime(resource_mttf=7 * DAY, migration_threshold=[1, 3, INFINITY])
+    assert result.summary()["downtime"].idxmin() == 2
+    assert "Pass crash_loop_mttf" in str(result)
+    result._set_rates(crash_loop_mttf=30 * DAY)
+    result.refine()
+    eager, moderate, never = result.summary()["downtime"]
+    assert 10 * moderate < eager < never
+    assert never == pytest.approx(365 / 30 * HOUR * 9.5 / 10, rel=0.02)  # It runs for 0.5 s of each interval.
+    assert "Pass crash_loop_mttf" not in str(result)
+
+
+@pytest.mark.slow
+def test_group_with_a_threshold_has_a_figure_and_an_example_with_every_kill() -> None:
+    result = build_group(migration_threshold=3).expected_downtime(resource_mttf=30 * DAY)
+    assert result.summary()["downtime"][0] == pytest.approx(3.23 * HOUR, rel=0.01)  # From a chain made by hand.
+    example = result.session(0)
+    assert example.running()["web"] == []
+    assert len(example.downtime("site")) == 6
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("settings", "rates"),
+    [
+        ({"preferred_node": "node2"}, FREQUENT),
+        ({}, {"partition_mttf": 10 * DAY, "partition_mttr": DAY}),
+        ({"fencing": True}, {"partition_mttf": 20 * DAY, "partition_mttr": HOUR}),
+        ({"node_count": 3, "migration_threshold": 2}, {"partition_mttf": 20 * DAY, "partition_mttr": HOUR}),
+        ({}, {"crash_loop_mttf": 20 * DAY}),
+    ],
+)
+def test_counters_give_the_same_as_simulating_every_fail_count(
+    settings: dict[str, Any], rates: dict[str, Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    cluster = build_cluster(2, migration_threshold=3)
+    fast = cluster.expected_downtime(resource_mttf=7 * DAY, **rates, **settings)
+    monkeypatch.setattr(resting_states, "read_count_rules", lambda *_: {})
+    full = cluster.expected_downtime(resource_mttf=7 * DAY, **rates, **settings)
+    assert len(fast.graph()) < len(full.graph())
+    assert read_causes(fast)["fail_count"] == pytest.approx(read_causes(full)["fail_count"], rel=0.02)
+
+
+@pytest.mark.slow
+def test_too_many_counters_give_no_figure(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(counter_chain, "MAX_COUNTER_STATES", 4)
+    with pytest.warns(UserWarning, match="lower migration thresholds"):
+        assert np.isnan(compute(build_cluster(2, migration_threshold=5), resource_mttf=7 * DAY))
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_solver_for_large_chains_agrees_with_the_dense_one(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    random = np.random.default_rng(seed)
+    sources = list(range(20)) * 3
+    targets = random.integers(20, size=60).tolist()
+    rates = np.tile(1 / random.choice([HOUR, DAY, 30 * DAY], size=20), 3)
+    dense = occupancy.compute_occupancy(20, sources, targets, rates, YEAR)
+    monkeypatch.setattr(occupancy, "MAX_DENSE_STATES", 0)
+    assert occupancy.compute_occupancy(20, sources, targets, rates, YEAR) == pytest.approx(dense, rel=0.02, abs=HOUR)
+
+
+@pytest.mark.slow
+def test_each_member_has_its_own_rate_and_cause() -> None:
+    result = build_group().expected_downtime(resource_mttf={"db": 30 * DAY, "web": 7 * DAY})
+    frequencies = result.causes().set_index("cause")["frequency"].to_dict()
+    assert frequencies == pytest.approx(
+        {"recovery of a process (db)": 365 / 30, "recovery of a process (web)": 365 / 7}
+    )
+    assert "db 30 d, web 7 d" in str(result)
+
+
+@pytest.mark.slow
+def test_each_failback_costs_a_start() -> None:
+    result = build_slow_start().expected_downtime(**RARE, stickiness=[0, INFINITY])
+    assert read_causes(result)["failback"] == pytest.approx(120, rel=0.02)
+    assert "start time, which is 120" in str(result)
+
+
+def test_missing_monitor_is_the_cause() -> None:
+    cluster = Cluster.from_config("primitive web Dummy\nproperty stonith-enabled=false")
+    assert list(read_causes(cluster.expected_downtime(resource_mttf=90 * DAY))) == ["no_monitor"]
+
+
+@pytest.mark.slow
+def test_fixed_rates_and_compared_durations_are_readable() -> None:
+    result = build_cluster(1).expected_downtime(node_mttf=9 * DAY, node_mttr=[HOUR, DAY], failure_timeout=[0, 30 * DAY])
+    assert "Node MTTF: 9 d." in result.notes
+    assert "Failure timeout: 30 d" in str(result)
+
+
 # Lessons
 
 
@@ -243,7 +369,7 @@ def test_bounds_contain_the_result_at_every_step() -> None:
         assert solution.low <= solution.downtime <= solution.high
         assert solution.low <= truth * 1.001
         assert truth <= solution.high * 1.001
-        assert ("between" in str(result)) is not solution.is_complete
+        assert ("between" in str(result)) is not solution.is_reliable
 
 
 @pytest.mark.slow
@@ -260,7 +386,7 @@ def test_interrupt_gives_bounds_that_refine_narrows(monkeypatch: pytest.MonkeyPa
         result = build_cluster(2).expected_downtime(**RARE)
     monkeypatch.undo()
     assert "between" in get_alt_text(result.plot())
-    assert result.summary()["availability"].isna().all()
+    assert result.summary()[["downtime", "availability"]].isna().all(axis=None)
     result.refine()
     assert result.is_complete
 
@@ -318,6 +444,8 @@ def test_results_do_not_depend_on_executor(executor: Any) -> None:
         ({**RARE, "node_count": [2, 99]}, "99"),
         ({**RARE, "stikiness": 1}, "stickiness"),
         ({**RARE, "resource": "wbe"}, "wbe"),
+        ({"resource_mttf": {"web": DAY}}, r"primitives .*vip, httpd"),
+        ({"crash_loop_mttf": {"httpd": 30}}, "Plain numbers are seconds"),
         ({**RARE, "executor": 4}, "executor must be"),
     ],
 )
@@ -370,6 +498,8 @@ def test_history_with_too_many_failures_is_refused() -> None:
 
 @pytest.mark.slow
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("name", ["fencing", "threshold", "qdevice", "drbd"])
+@pytest.mark.parametrize(
+    "name", ["fencing", "threshold", "qdevice", "drbd", "loop", "loop-threshold", "group", "slow-start"]
+)
 def test_random_histories_agree(name: str) -> None:
     assert abs(compare(DESIGNS[name], history_count=25).deviation) < 3
