@@ -237,9 +237,15 @@ def _list_power_inputs(world: World, nodes: Collection[str]) -> list[InputData]:
 
 
 def _list_cleanup_inputs(world: World) -> list[InputData]:
-    if find_viewpoint(world) is None:
+    """Return the commands that clear all fail counts, in every partition."""
+    viewpoint = find_viewpoint(world)
+    if viewpoint is None:
         return []
-    failed = dict.fromkeys(name for name, _ in read_fail_counts(world))
     known = read_resources(world)
-    commands = [build_command(world, {"verb": "cleanup", "target": name}, "en") for name in failed if name in known]
-    return [{"at": node, "run": line} for node, line in commands]
+    commands = []
+    for name, host in read_fail_counts(world):
+        if name in known:
+            node, line = build_command(world, {"verb": "cleanup", "target": name}, "en")
+            is_apart = host not in viewpoint.members and host in world.stacks and world.stacks[host].cib is not None
+            commands.append((host if is_apart else node, line))
+    return [{"at": node, "run": line} for node, line in dict.fromkeys(commands)]

@@ -147,8 +147,8 @@ class MarkovChain:
                 self._add_state(result.state, (*self._routes[edge.source], edge))
             edge.target = self._numbers[result.state.key]
             lost = result.restarted_nodes
-            if edge.event.kind is EventKind.VISIT:
-                lost += self.states[edge.source].cleaned_nodes
+            if edge.event.kind is EventKind.VISIT and self.states[edge.source].needs_cleanup:
+                lost = result.state.nodes
             pairs = zip(result.state.nodes, self.states[edge.target].nodes, strict=True)
             edge.successors = {node: successor for node, successor in pairs if node not in lost}
         self._flows.clear()
@@ -162,7 +162,7 @@ class MarkovChain:
         self._numbers[state.key] = number
         self.edges += [ChainEdge(number, event, factor) for event, factor in state.events.items()]
         visit = FailureEvent(EventKind.VISIT)
-        if state.cleaned_nodes and visit not in state.events:  # The cleanup changes nothing but counters.
+        if self._has_counters and state.needs_cleanup and visit not in state.events:  # It changes only counters.
             self.edges.append(ChainEdge(number, visit, 1))
             self._add_result(self.edges[-1], EventResult(state, {}, 0, {}))
 

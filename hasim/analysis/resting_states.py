@@ -85,8 +85,8 @@ class RestingState(NamedTuple):
         expiry of a failure, the factor is the rate.
     decisive_counts : frozenset of (str, str)
         The primitives and the nodes of the fail counts that are a part of the state.
-    cleaned_nodes : tuple of str
-        The nodes whose fail counts the administrator would clear.
+    needs_cleanup : bool
+        Whether the administrator would clear the fail counts.
     down : tuple of str
         The services that are unavailable.
     down_fraction : float
@@ -105,7 +105,7 @@ class RestingState(NamedTuple):
     nodes: tuple[str, ...]
     events: dict[FailureEvent, float]
     decisive_counts: frozenset[CountKey]
-    cleaned_nodes: tuple[str, ...]
+    needs_cleanup: bool
     down: tuple[str, ...]
     down_fraction: float
     cause: OutageCause | None
@@ -257,16 +257,12 @@ class RestingStateSpace(WorldCache[FailureEvent]):
             down = tuple(name for name in services if any(name in names for names in cycle))
             fraction, cause = sum(cycle.values()), OutageCause.RETRYING
         cause, members = _blame_members(reaction, cause, down, counts)
-        viewpoint = find_viewpoint(world)
-        cleaned: Collection[str] = ()
-        if viewpoint and self.rules and needs_cleanup(sample):
-            cleaned = [node for node in self.nodes if node in viewpoint.members or world.stacks[node].remoted]
         return RestingState(
             key=(*sorted(signatures.values()), f"{cause} {down}"),
             nodes=tuple(sorted(signatures, key=signatures.__getitem__)),
             events=events,
             decisive_counts=frozenset(counts),
-            cleaned_nodes=tuple(cleaned),
+            needs_cleanup=needs_cleanup(sample),
             down=down,
             down_fraction=fraction,
             cause=cause,

@@ -18,7 +18,7 @@ from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.views.expected_downtime import DowntimeRow, format_services
 
 _SLOW_START_SECONDS: Final = 120
-"""A start time that is long, but not unusual for a database."""
+"""The time that a real service, such as a database, can easily add to a start."""
 
 
 class SplitBrainProtection(NamedTuple):
@@ -76,12 +76,13 @@ def _read_thresholds(world: World) -> frozenset[int | None]:
 
 
 def _depends_on_start_time(first: DowntimeRow, second: DowntimeRow) -> bool:
-    """Return whether slow starts would outweigh the difference between two designs, as one has more outages."""
+    """Return whether slower starts would outweigh the difference between two designs, as one has more outages."""
     if first.model != second.model or not (first.solution.is_reliable and second.solution.is_reliable):
         return False
     fewer, more = sorted(sum(cause.frequency for cause in row.solution.causes) for row in (first, second))
     difference = abs(first.solution.downtime - second.solution.downtime)
-    return more > 1.1 * fewer and (more - fewer) * _SLOW_START_SECONDS > difference
+    slower_start = _SLOW_START_SECONDS + _measure_start(first)
+    return more > 1.1 * fewer and (more - fewer) * slower_start > difference
 
 
 def _measure_start(row: DowntimeRow) -> float:
