@@ -26,8 +26,6 @@ CountKey = tuple[str, str]
 SHORT_TIMEOUT_SECONDS: Final = 600
 """The longest ``failure-timeout`` that is simulated as a part of the reaction. A longer one is an event of its own."""
 _WAIT_SECONDS: Final = 30
-_CRASH_DELAY_MS: Final = 1000
-"""The time after a start within which a primitive in a crash loop has crashed."""
 _MAX_WAITS: Final = 120
 """The limit for a reaction that neither ends nor repeats itself, which gives it at least an hour."""
 
@@ -183,8 +181,6 @@ def measure_time_to_rest(world: World, changed_at: int, sampler: StateSampler) -
     sim = Simulation(world)
     if not is_only_monitoring(sim) or sim.list_pending(UnitRestartDue):
         return _WAIT_SECONDS
-    if list_crash_loops(world):  # A crash leaves no record.
-        changed_at += _CRASH_DELAY_MS
     awaited = _list_awaited_monitors(world, changed_at)
     if rechecks := sim.list_pending(RecheckDue):
         timers = list_failure_timers(world, sampler.sample(world))
