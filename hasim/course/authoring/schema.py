@@ -142,9 +142,10 @@ def _describe_fault() -> Schema:
         inputs.REACH_FAULTS: ["node", "host"],
         inputs.HOST_FAULTS: ["host"],
         inputs.DISK_FAULTS: ["node", "disk"],
+        inputs.RESOURCE_FAULTS: ["node", "resource"],
     }
     targets = {"node": _NODE, "between": _describe_list(_NODE), "host": STRING, "disk": STRING, "link": _INTEGER}
-    targets["keep_bmc"] = BOOLEAN
+    targets |= {"resource": _PRIMITIVE, "keep_bmc": BOOLEAN}
     required_targets = [
         {"if": {"properties": {"fault": {"enum": list(kinds)}}}, "then": {"required": keys}}
         for kinds, keys in faults.items()

@@ -73,7 +73,6 @@ class DowntimePanel:
             "node_mttr": self._create_slider("node_mttr", repairs, 4 * _HOUR_SECONDS),
             "partition_mttf": self._create_slider("partition_mttf", [*failures, never], _YEAR_SECONDS),
             "partition_mttr": self._create_slider("partition_mttr", repairs, _HOUR_SECONDS),
-            "resource_mttf": self._create_slider("resource_mttf", [*failures, never], NEVER),
         }
         options = [(translate(f"playground.downtime.compare.{key}", lang), key) for key in COMPARISONS]
         self.compare = widgets.Dropdown(options=options, description=translate("playground.downtime.compare", lang))

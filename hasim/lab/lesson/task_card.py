@@ -136,7 +136,9 @@ def format_inputs(inputs: Iterable[Mapping[str, Any]], lang: str) -> str:
             case {"at": node, "write": path, "text": text}:
                 lines.append(f"{node}:{path}\n{indent(str(text).rstrip(), '    ')}")
             case {"fault": kind}:
-                targets = data.get("between") or [data[key] for key in ("node", "host", "disk") if key in data]
+                targets = data.get("between") or [
+                    data[key] for key in ("node", "host", "disk", "resource") if key in data
+                ]
                 lines.append(translate(f"step.fault.{kind}", lang, targets=", ".join(targets)))
     return "\n".join(lines)
 

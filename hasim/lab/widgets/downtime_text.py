@@ -13,6 +13,7 @@ from hasim.views.expected_downtime import YEAR_SECONDS, DowntimeRow
 _COLUMNS: Final = ("cause", "frequency", "duration", "downtime")
 _PANEL_WARNINGS: Final = {
     "downtime.incomplete": "playground.downtime.incomplete",
+    "downtime.incomplete.final": "playground.downtime.incomplete",
     "downtime.needs_partitions": "playground.downtime.needs_partitions",
 }
 """The warnings that give advice for Python, and their replacements."""

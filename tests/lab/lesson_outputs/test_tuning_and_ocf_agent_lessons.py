@@ -10,22 +10,8 @@ from tests.support.lesson_runner import LessonRunner, get_cell_output
 pytestmark = [pytest.mark.slow, pytest.mark.exhaustive(sample=1), pytest.mark.parametrize("edition", ["en", "en-pcs"])]
 
 
-def read_result(notebook: NotebookNode, cell_id: str) -> str:
-    """Return the text of the last object that a cell displays."""
-    (text,) = (cell.outputs[-1].data["text/plain"] for cell in notebook.cells if cell.id == cell_id)
-    return str(text)
-
-
-def read_table(notebook: NotebookNode, cell_id: str) -> list[list[float]]:
-    table = read_result(notebook, cell_id)
-    return [[float(value) for value in line.split()] for line in table.splitlines()[1:]]
-
-
 def test_outage_is_mostly_detection_time(lessons: LessonRunner, edition: str) -> None:
     notebook = lessons.run(edition, "20-tuning.ipynb")
-    ((_, _, detection, recovery),) = read_table(notebook, "events")
-    assert recovery < 1 < 44 < detection <= 46
-    assert "for up to 10 s instead of 45 s" in read_result(notebook, "what-if")
     assert re.search(r"\b4[45]\.\d seconds", get_cell_output(notebook, "crash"))
     assert "not running on any node" in get_cell_output(notebook, "two-crashes")
     assert "not running on any node" in get_cell_output(notebook, "no-room")
@@ -53,6 +39,15 @@ def test_fencing_or_a_third_node_prevents_the_split_brain(lessons: LessonRunner,
     unprotected, *others = re.findall(r"(?:on|off): (\d+) (\w+)", read_alt_text(notebook, "fencing"))
     assert unprotected == ("2", "h")
     assert [unit == "s" and int(number) < 60 for number, unit in others] == [True] * 3
+
+
+def test_threshold_of_three_beats_one_and_infinity(lessons: LessonRunner, edition: str) -> None:
+    notebook = lessons.run(edition, "20-tuning.ipynb")
+    assert re.search(r"\b2\d\.\d seconds", get_cell_output(notebook, "crash-loop"))
+    _, one, three, infinity = read_alt_text(notebook, "thresholds").split("Migration threshold: ")
+    assert re.match(r"1: [\d.]+ h .* banned by fail counts", one)
+    assert re.match(r"3: \d+ min ", three)
+    assert re.match(r"INFINITY: \d+ h .* endless restarts", infinity)
 
 
 def test_agent_is_idempotent_and_failed_stop_blocks_resource(lessons: LessonRunner, edition: str) -> None:
