@@ -208,6 +208,9 @@ class Evidence:
             "killed.daemon": lambda: find("killed", node=node, process=values["process"], died=False),
             "died": lambda: find("killed", node=node, process=values["process"], died=True),
             "fault.crash": lambda: find("fault", node=node, fault="crash"),
+            "crashed": lambda: find("crashed", node=node, resource=name),
+            "crash_loop": lambda: find("fault", node=node, fault="crash-loop"),
+            "crash_loop.end": lambda: find("fault", node=node, fault="crash-loop-end"),
             "reset": lambda: find("panic", "watchdog", node=node),
             "reset.message": lambda: any(record.message for record in find("panic", node=node)),
             **{
