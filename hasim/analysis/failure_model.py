@@ -243,7 +243,7 @@ def _list_cleanup_inputs(world: World) -> list[InputData]:
         return []
     known = read_resources(world)
     commands = []
-    for name, host in read_fail_counts(world):
+    for name, host in (*read_fail_counts(world), *list_crash_loops(world)):  # The latter may have no fail count.
         if name in known:
             node, line = build_command(world, {"verb": "cleanup", "target": name}, "en")
             is_apart = host not in viewpoint.members and host in world.stacks and world.stacks[host].cib is not None

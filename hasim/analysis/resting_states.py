@@ -14,6 +14,7 @@ from hasim.analysis.failure_model import (
     build_event_inputs,
     build_visit_inputs,
     find_instances,
+    list_crash_loops,
     list_failing_nodes,
     list_failing_primitives,
     needs_cleanup,
@@ -64,6 +65,7 @@ class OutageCause(StrEnum):
     FAIL_COUNT = "fail_count"
     UNFENCED = "unfenced"
     CRASH_LOOP = "crash_loop"
+    UNCOUNTED_LOOP = "uncounted_loop"
     NO_MONITOR = "no_monitor"
     RETRYING = "retrying"
     OTHER = "other"
@@ -345,6 +347,10 @@ def _blame_members(
             has_monitor = any(element.get("name") == "monitor" for element in resource.element.walk())
             if resource.active_on and name not in running and not has_monitor:
                 return OutageCause.NO_MONITOR, (name,)
+            # The DC ignores a failed monitor until the transition that has started it ends.
+            has_loop = any((name, node.name) in list_crash_loops(world) for node in resource.active_on)
+            if has_loop and name not in running and resource.managed:
+                return OutageCause.UNCOUNTED_LOOP, (name,)
     return cause, ()
 
 

@@ -8,6 +8,7 @@ from itertools import combinations
 from typing import Final, NamedTuple
 
 from hasim.analysis.failure_model import list_failing_primitives
+from hasim.analysis.resting_states import OutageCause
 from hasim.core.settings import read_property
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
@@ -54,8 +55,22 @@ def list_design_caveats(row: DowntimeRow, resource: str | None, lang: str) -> It
         yield translate("downtime.caveat.remote", lang)
     if any(state.is_restless for state in chain.states):
         yield translate("downtime.caveat.restless", lang)
+    yield from _explain_largest_cause(row, lang)
     if chain.runner.worker_error:
         yield translate("downtime.caveat.worker", lang, error=chain.runner.worker_error)
+
+
+def _explain_largest_cause(row: DowntimeRow, lang: str) -> Iterator[str]:
+    """Yield a sentence if the largest cause is one that its name does not make clear."""
+    if not row.solution.causes:
+        return
+    largest = row.solution.causes[0]
+    if largest.cause in (OutageCause.NO_MONITOR, OutageCause.UNCOUNTED_LOOP):
+        yield translate(f"downtime.caveat.{largest.cause}", lang, resource=largest.members[0])
+    elif largest.cause is OutageCause.FAIL_COUNT and row.model.resource_mttf:
+        resources = read_resources(row.start)
+        if largest.members and not any(resources[name].failure_timeout for name in largest.members):
+            yield translate("downtime.caveat.no_failure_timeout", lang)
 
 
 def list_comparison_caveats(rows: Sequence[DowntimeRow], lang: str) -> Iterator[str]:

@@ -198,6 +198,7 @@ def test_moderate_threshold_wins_only_with_crash_loops() -> None:
 def test_group_with_a_threshold_has_a_figure_and_an_example_with_every_kill() -> None:
     result = build_group(migration_threshold=3).expected_downtime(resource_mttf=30 * DAY)
     assert result.summary()["downtime"][0] == pytest.approx(3.23 * HOUR, rel=0.01)  # From a chain made by hand.
+    assert "Without a failure_timeout" in str(result)
     example = result.session(0)
     assert example.running()["web"] == []
     assert len(example.downtime("site")) == 6
@@ -259,6 +260,17 @@ def test_each_failback_costs_a_start() -> None:
     result = build_slow_start().expected_downtime(**RARE, stickiness=[0, INFINITY])
     assert read_causes(result)["failback"] == pytest.approx(120, rel=0.02)
     assert "start time, which is 120" in str(result)
+
+
+@pytest.mark.slow
+def test_crash_loop_during_a_slow_start_never_reaches_the_threshold() -> None:
+    cluster = build_cluster(2, failure_timeout=DAY)
+    cluster.add_resource("app", start_time=30)
+    cluster.add_group("site", ["web", "app"])
+    result = cluster.expected_downtime(crash_loop_mttf={"web": YEAR}, migration_threshold=[1, 3])
+    assert result.causes()["cause"][0] == "uncounted crash loop (web)"
+    assert "does not count" in str(result)
+    assert "never recovers" not in str(result)
 
 
 def test_missing_monitor_is_the_cause() -> None:
