@@ -162,6 +162,7 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
 @pytest.mark.exhaustive
 def test_update_keeps_work(site: jupyterlite.ServedSite, page: Any, tmp_path: Path) -> None:
     page.goto(f"{site.address}/lab/index.html")
+    page.set_default_timeout(4 * MINUTE_MS)  # Pyodide starts twice.
     page.wait_for_selector(".jp-Launcher")
     check_update_keeps_work(page, tmp_path)
 
