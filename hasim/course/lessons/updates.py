@@ -26,6 +26,7 @@ BASE_KEY: Final = "hasim_base"
 """The key of the merge base in a notebook's metadata."""
 NOTE_KEY: Final = "hasim_update"
 """The key of a cell's metadata that makes the page show a note: "changed" for a task, or "edited" for a conflict."""
+_TRUST_KEY: Final = "trusted"
 _ACTIVITY_CALL: Final = re.compile(r'(?:your_turn|exercise|incident)\("([\w/-]+)"')
 _GENERATED_ID: Final = re.compile(r"[0-9a-f]{8}(-[0-9a-f-]{27})?")
 
@@ -102,7 +103,7 @@ def _merge_cells(
     own_cells = _group_own_cells(saved, base, versions)
     saved_by_id = {cell["id"]: cell for cell in saved}
     merged = own_cells[""]
-    for cell in installed:
+    for cell in map(_remove_trust, installed):
         cell_id = cell["id"]
         previous = saved_by_id.get(cell_id)
         if base.get(cell_id) != versions[cell_id]:
@@ -128,7 +129,7 @@ def _group_own_cells(
             groups[anchor].append(cell)
         elif is_edited and old != new:
             # The page recognizes a learner's cell by its UUID.
-            groups[anchor].append(cell | {"id": str(uuid4()), "metadata": {NOTE_KEY: "edited"}})
+            groups[anchor].append(cell | {"id": str(uuid4()), "metadata": _get_trust(cell) | {NOTE_KEY: "edited"}})
         elif new is None and _list_record_outputs(cell):
             groups[anchor].append(cell)
     return groups
@@ -145,9 +146,21 @@ def _update_cell(previous: Cell | None, installed: Cell) -> Cell:
     if kind == "setup":  # Its output tells the page that there is a session to resume.
         return previous | {"source": cell["source"]}
     cell["outputs"] = _list_record_outputs(previous)
+    cell["metadata"] = cell["metadata"] | _get_trust(previous)
     if kind in (*CARD_KINDS, "exercise"):
         cell["metadata"] = cell["metadata"] | {NOTE_KEY: "changed"}
     return cell
+
+
+def _remove_trust(cell: Cell) -> Cell:
+    """Return a cell without the mark that lets its outputs run scripts, because anyone can write a compiled lesson."""
+    metadata = {key: value for key, value in cell["metadata"].items() if key != _TRUST_KEY}
+    return cell | {"metadata": metadata}
+
+
+def _get_trust(cell: Cell) -> dict[str, bool]:
+    """Return the metadata that must stay with a cell's outputs. Without it, Jupyter would not sign the notebook."""
+    return {key: value for key, value in cell["metadata"].items() if key == _TRUST_KEY}
 
 
 def _list_record_outputs(cell: Cell) -> list[Any]:

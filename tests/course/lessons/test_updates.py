@@ -90,3 +90,20 @@ def test_edit_before_the_first_merge_is_kept(lesson: Notebook) -> None:
     saved = deepcopy(lesson)
     find_cell(saved, "kill-1")["source"] = "mine"
     assert merge_lesson(saved, lesson, {}).notebook["cells"] == saved["cells"]
+
+
+@pytest.mark.parametrize("is_trusted", [False, True])
+def test_outputs_keep_their_trust(lesson: Notebook, saved: Notebook, is_trusted: bool) -> None:
+    for cell in saved["cells"]:
+        cell["metadata"]["trusted"] = is_trusted
+    for cell in lesson["cells"]:
+        cell["metadata"]["trusted"] = not is_trusted
+    find_cell(saved, "kill-1").update(source="mine", outputs=[{"data": {MIME_TYPE: {}}}])
+    find_cell(lesson, "kill-1")["source"] = "corrected"
+    cells = merge_lesson(saved, lesson, {}).notebook["cells"]
+    assert {cell["metadata"].get("trusted") for cell in cells if cell.get("outputs")} == {is_trusted}
+
+
+def test_new_cell_cannot_declare_itself_trusted(lesson: Notebook, saved: Notebook) -> None:
+    find_cell(lesson, "kill-1").update(id="new", metadata={"trusted": True})
+    assert find_cell(merge_lesson(saved, lesson, {}).notebook, "new")["metadata"] == {}
