@@ -16,7 +16,7 @@ from hasim.lab import kernel
 from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
-from hasim.lab.magics.predict import run_pending_cell
+from hasim.lab.magics.predict import restore_outputs, run_pending_cell
 from hasim.lab.magics.shell import register_magics
 from hasim.lab.notebook import PAGE, send_to_page
 from hasim.lab.record import RECORD
@@ -45,6 +45,7 @@ def connect(saved_json: str, notebook_path: str = "", service: str = "", server_
     PAGE.service, PAGE.server_url = service, server_url
     register_magics()
     register_cell_hook()
+    restore_outputs()
     RECORD.connect(saved_json)
     DOCK.send_state()
 

@@ -37,6 +37,7 @@ SCROLL_UNTIL_SHOWN = """(selector) => {
 }"""
 OPEN_CARD = ".hasim-stop .hasim-live:not(.jupyter-widgets-disconnected) [data-hasim-card=open]"
 LIVE_BOARD = ".hasim-dock:not(.hasim-disconnected) .hasim-diagram"
+PRINTED = ".jp-OutputArea pre:visible:has-text('root@')"
 ANSWER_KEYS = "Object.keys(window.jupyterapp.shell.currentWidget.model.getMetadata('hasim_record').answers)"
 
 
@@ -86,3 +87,4 @@ def check_interruptions(page: Any, seed: int, *, reload_ends_kernel: bool = Fals
         wait_for_stop(page, position + 1)
         if button == ANSWER:
             assert any(key.endswith(f":{cell}") for key in page.evaluate(ANSWER_KEYS))
+            page.locator("[data-hasim-cell=question][data-hasim-state=finished]").last.locator(PRINTED).first.wait_for()

@@ -4,15 +4,19 @@ from __future__ import annotations
 
 import os
 import re
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
 from functools import partial
 from html import escape
+from io import StringIO
 from typing import Any
 from uuid import uuid4
+from weakref import WeakSet
 
 import ipywidgets as widgets
 from IPython.core.error import UsageError
 from IPython.core.getipython import get_ipython
+from IPython.utils.io import Tee
 
 from hasim.core.errors import UnknownNameError, check_name
 from hasim.course.errors import TableError
@@ -113,6 +117,7 @@ def predict(line: str, cell: str) -> None:
         PredictionPrompt(question, cell).display()
 
 
+_answered: WeakSet[PredictionPrompt] = WeakSet()
 _pending: list[PredictionPrompt] = []
 """The unanswered prompts. There are several if the learner has gone back to an earlier question of a lesson."""
 
@@ -128,6 +133,26 @@ def run_pending_cell(next_cell: object = None) -> None:
     for prompt in reversed(due):
         if not prompt.cell_id or prompt.cell_id != get_cell_id():
             prompt.submit("")
+
+
+def restore_outputs() -> None:
+    """Show what the cells of prompts have printed during a reload. An Output widget needs a page to capture it."""
+    for prompt in _answered:
+        prompt.restore_output()
+    _answered.clear()
+
+
+class _OpenBuffer(StringIO):
+    def close(self) -> None:
+        """Stay readable, although each `Tee` closes its file."""
+
+
+@contextmanager
+def _copy_streams() -> Iterator[StringIO]:
+    """Yield a buffer that receives a copy of the standard output and the standard error."""
+    buffer = _OpenBuffer()
+    with closing(Tee(buffer, channel="stdout")), closing(Tee(buffer, channel="stderr")):  # type: ignore[no-untyped-call]
+        yield buffer
 
 
 def _run(cell: str) -> None:
@@ -186,7 +211,7 @@ class PredictionPrompt:
         self._first_answer = RECORD.get_answer(self._key)
         self._is_practice = self._first_answer == SKIPPED
         self.card, self._out = Card("predict", self._lang), widgets.Output()
-        self._out.observe(lambda _: self._render(), "outputs")
+        self._printed = ""
         self._render()
 
     def display(self) -> None:
@@ -203,6 +228,12 @@ class PredictionPrompt:
         answer = str(get_request_metadata().get("hasim_answer"))  # A reload has interrupted this answer.
         if self in _pending and answer in self._choices:
             self.submit(answer)
+
+    def restore_output(self) -> None:
+        """Show the cell's printed text, if the page has missed some of it."""
+        captured = "".join(output.get("text", "") for output in self._out.outputs)
+        if len(captured) < len(self._printed):
+            self._out.outputs = ({"output_type": "stream", "name": "stdout", "text": self._printed},)
 
     def stop_watching(self) -> None:
         """Stop waiting for an answer, or for the learner to do what the cell does."""
@@ -241,7 +272,7 @@ class PredictionPrompt:
         if chosen is None:
             saved = render_note(translate("predict.open", lang)) + self._render_first_answer()
         else:
-            printed = escape("".join(output.get("text", "") for output in self._out.outputs))
+            printed = escape(self._printed)
             saved = render_note(chosen and translate("predict.answer", lang, answer=self._choices.get(chosen, chosen)))
             saved += f"<pre>{printed}</pre>" if printed else ""
         progress = self._progress.render(lang)
@@ -286,8 +317,10 @@ class PredictionPrompt:
             return
         self.stop_watching()
         prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
-        with self._out, mirror_results(self._result_id):
+        with self._out, mirror_results(self._result_id), _copy_streams() as printed:
             _run(self._cell)
+        self._printed = printed.getvalue()
+        _answered.add(self)
         self._lesson.finish()
         html, edge = self._render_verdict(result := prediction.grade(controller.session))
         if answer and not self._is_practice:
