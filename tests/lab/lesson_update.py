@@ -16,6 +16,7 @@ solution = "crm node standby node2"
 
 ## Exercises"""
 OWN_CELL = "print('my', 'note')"
+CLUSTER_VIEW = "[data-hasim-stage][data-hasim-playing=false]:visible"
 UPLOAD = """async ([path, text]) => {
   const isNotebook = path.endsWith(".ipynb");
   const [type, format] = isNotebook ? ["notebook", "json"] : ["file", "text"];
@@ -61,7 +62,7 @@ def check_update_keeps_work(page: Any, folder: Path) -> None:
     open_card.wait_for()
     open_card.get_by_text("Put node2").click()
     browser.run_cell(page, "", OWN_CELL)
-    inputs = browser.evaluate_in_kernel(page, "len(session.history)")
+    time = page.get_attribute(CLUSTER_VIEW, "data-hasim-time")
     browser.run_lab_command(page, "docmanager:save")
     before = page.evaluate(READ_NOTEBOOK)
 
@@ -80,7 +81,7 @@ def check_update_keeps_work(page: Any, folder: Path) -> None:
     sources = [cell["source"] for cell in after["cells"] if cell != own]
     assert sources == ["".join(cell["source"]) for cell in built["cells"]]
     assert after["metadata"]["hasim_record"]["answers"] == before["metadata"]["hasim_record"]["answers"] != {}
-    assert browser.evaluate_in_kernel(page, "len(session.history)") == inputs
+    assert page.get_attribute(CLUSTER_VIEW, "data-hasim-time") == time
     assert page.locator("[data-hasim-cell=question][data-hasim-state=finished]").count() == 1
 
     page.get_by_role("button", name="Show the changed task").click()
