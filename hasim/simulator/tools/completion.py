@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from hasim.core.cib import Cib
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.linux.filesystem import normalize_path
+from hasim.simulator.linux.programs import registry
+from hasim.simulator.linux.shell.builtins import UNSUPPORTED_BUILTINS
 from hasim.simulator.linux.shell.interpreter import BUILTINS
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import get_node_cib
@@ -25,6 +27,7 @@ from hasim.simulator.tools.pcs.command_registry import (
     find_command,
     format_main_usage,
     format_usage,
+    is_simulated,
     list_next_words,
     list_nouns,
 )
@@ -70,12 +73,18 @@ class NodeCompletionSource:
         """The uncommitted CIB if available, otherwise the node's CIB. None if neither exists."""
         return self.draft or get_node_cib(self.world, self.node)
 
-    def iter_programs(self) -> Iterator[str]:
-        """Yield the names of the shell's builtins and of the files in its search path."""
-        yield from BUILTINS
+    def iter_programs(self, prefix: str) -> Iterator[str]:
+        """Yield the simulated builtins, and the scripts and simulated programs in the search path, with a prefix."""
+        yield from (name for name in BUILTINS if name.startswith(prefix) and name not in UNSUPPORTED_BUILTINS)
         files = self.world.machines[self.node].files
-        for folder in PATH.split(":"):
-            yield from files.listdir(folder) if files.is_dir(folder) else []
+        for folder in filter(files.is_dir, PATH.split(":")):
+            for name in files.listdir(folder):
+                # Filter first, because looking up a program imports it.
+                if not name.startswith(prefix) or not files.is_file(f"{folder}/{name}"):
+                    continue
+                path = files.resolve(f"{folder}/{name}")
+                if files.read(path) or registry.lookup(path.rpartition("/")[2]):
+                    yield name
 
     def iter_paths(self, word: str) -> Iterator[str]:
         """Yield the paths that begin with `word`; directories end with a slash."""
@@ -137,9 +146,7 @@ def _split_command(line: str, cursor: int) -> tuple[list[str], str]:
 
 def _find_completions(words: list[str], word: str, source: NodeCompletionSource) -> Iterator[Completion]:
     if not words and "/" not in word:
-        # Filter first, because getting a program's summary imports it.
-        names = (name for name in source.iter_programs() if name.startswith(word))
-        yield from (Completion(name, "command", _get_summary(name)) for name in names)
+        yield from (Completion(name, "command", _get_summary(name)) for name in source.iter_programs(word))
         return
     if words[:1] == ["crm"]:
         yield from _complete_crm(words[1:], word, source)
@@ -186,7 +193,8 @@ def _complete_crm(words: list[str], word: str, source: NodeCompletionSource) -> 
             yield from _complete_any(word, source)
             return
     for name, item in level.get_entries(old=source.world.dialect.has_crmsh_2).items():
-        yield Completion(name, "command", item.help)
+        if isinstance(item, CommandLevel) or item.simulated:
+            yield Completion(name, "command", item.help)
 
 
 def _complete_crm_argument(
@@ -209,7 +217,8 @@ def _complete_pcs(words: list[str], word: str, source: NodeCompletionSource) -> 
     release = PcsRelease.from_dialect(source.world.dialect)
     plain = strip_options(words, release)
     for text, help in list_next_words(plain, release).items():
-        yield Completion(text, "command", help)
+        if is_simulated([*plain, text], release):
+            yield Completion(text, "command", help)
     command, rest = find_command(plain, release)
     if command is None:
         return

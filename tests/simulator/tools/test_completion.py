@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from hasim.session import Session
@@ -75,3 +77,18 @@ def test_help_describes_word_at_cursor(scene: NodeCompletionSource) -> None:
     assert get_help_at("crm_mon -1", 9, scene) == "-1  show the status once and exit"
     assert get_help_at("crm_resource --node=node1 -M", 16, scene) == "--node  node name"
     assert get_help_at("nosuch -1", 3, scene) == ""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "prefix", ["", "crm ", "crm cluster ", "crm configure ", "pcs ", "pcs resource ", "pcs status "]
+)
+def test_completed_commands_are_simulated(prefix: str, scene: NodeCompletionSource) -> None:
+    session = Session("tutorial")
+    refused = []
+    subject = prefix or r"the program \S*|the shell's "  # Some programs refuse only a call without arguments.
+    for word in texts(f"{prefix}¦", scene):
+        error = session.fork().run("node1", prefix + word).stderr
+        if re.search(rf"not simulated by hasim: ({subject}){re.escape(word)}$", error):
+            refused.append(word)
+    assert refused == []

@@ -14,6 +14,10 @@ from hasim.simulator.linux.shell.tokens import RESERVED
 from hasim.simulator.linux.shell.word_parser import UnsupportedSyntaxError
 
 _OPTIONS = {"e": "errexit", "u": "nounset", "x": "xtrace", "f": "noglob", "a": "allexport"}
+UNSUPPORTED_BUILTINS = (
+    *("mapfile", "readarray", "coproc", "times", "pushd", "popd", "dirs"),
+    *("bg", "fg", "suspend", "fc", "bind", "caller", "compgen", "complete", "compopt", "enable", "builtin", "help"),
+)
 _UNSUPPORTED_OPTIONS = frozenset({"C", "noclobber", "n", "noexec", "k", "keyword", "t", "onecmd", "posix"})
 _ALSO_BUILT_IN = frozenset({"echo", "printf", "test", "[", "pwd", "true", "false", "kill"})
 """Programs that are also bash builtins. Both forms behave identically."""
@@ -400,8 +404,7 @@ def _getopts(shell: ShellInterpreter, arguments: list[str], streams: CommandStre
     return 0
 
 
-@builtin("mapfile", "readarray", "coproc", "times", "pushd", "popd", "dirs")
-@builtin("bg", "fg", "suspend", "fc", "bind", "caller", "compgen", "complete", "compopt", "enable", "builtin", "help")
+@builtin(*UNSUPPORTED_BUILTINS)
 def _refused(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     raise UnsupportedSyntaxError(f"the shell's {arguments[0]}")
 

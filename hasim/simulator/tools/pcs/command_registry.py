@@ -177,6 +177,12 @@ def list_next_words(words: Sequence[str], release: PcsRelease) -> dict[str, str]
     return next_words
 
 
+def is_simulated(words: Sequence[str], release: PcsRelease) -> bool:
+    """Return whether any command that starts with `words` is simulated."""
+    commands = list_commands(words[0], release)
+    return any(command.simulated and command.path[: len(words)] == tuple(words) for command in commands)
+
+
 def format_main_usage(release: PcsRelease) -> str:
     """Return the top-level usage text of pcs."""
     lines = ["", "Usage: pcs [-f file] [-h] [commands]...", "Controls and configures a Pacemaker cluster.", ""]
