@@ -31,7 +31,6 @@ def start_lesson(lab_page: LabPage) -> None:
     lab_page.wait_for_board()
 
 
-@pytest.mark.exhaustive
 def test_closed_lesson_frees_its_kernel_and_resumes(lab_page: LabPage) -> None:
     page = lab_page.page
     start_lesson(lab_page)

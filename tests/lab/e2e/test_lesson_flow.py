@@ -92,7 +92,7 @@ def test_lesson_unfolds_without_showing_calls_or_answers(lab_page: LabPage) -> N
     page.locator(".jp-OutputArea", has_text="Connection refused").first.wait_for()
 
 
-@pytest.mark.exhaustive
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(("clicks_before_run", "waits"), [(3, False), (0, False), (1, True)])
 def test_learner_who_clicks_kill_keeps_their_failover(lab_page: LabPage, clicks_before_run: int, waits: bool) -> None:
     page = lab_page.page

@@ -11,7 +11,6 @@ IS_IMPORTED = "'hasim.lab.page' in __import__('sys').modules"
 NOTEBOOK_SCROLL = "document.querySelector('.jp-WindowedPanel-outer').scrollTop"
 
 
-@pytest.mark.exhaustive
 def test_notebook_is_left_alone_until_it_uses_hasim(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size({"width": 1366, "height": 680})

@@ -35,7 +35,7 @@ SCROLL_TO_TEXT = """async (text) => {
 }"""
 
 
-@pytest.mark.exhaustive
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize(
     ("lesson", "figure_count", "tabs"),
     [

@@ -11,7 +11,6 @@ NOTICE, REOPEN = ".hasim-checkpoint:visible", ".hasim-reopen-experiment"
 FAIL_COUNTS = "session.view().failcounts.get('httpd')"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.browser
 def test_lesson_continues_after_experiments_exercise_and_restart(lab_page: LabPage) -> None:
     page, lang = lab_page.page, "en"
