@@ -20,7 +20,9 @@ class TableError(ExerciseError):
 
     def __init__(self, path: KeyPath, reason: str, quote: str = "") -> None:
         super().__init__(path, reason, quote)
-        self.path, self.reason, self.quote = path, reason, quote
+        self.path = path
+        self.reason = reason
+        self.quote = quote
 
     def __str__(self) -> str:
         place = "".join(f"[{key}]" if isinstance(key, int) else f".{key}" for key in self.path).removeprefix(".")

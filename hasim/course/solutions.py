@@ -44,7 +44,7 @@ def parse_solution(
             parts = [data | {"tools": tools}]
         else:
             parts = [data]
-        yield from _address_inputs(parts, nodes, node)
+        yield from _assign_to_nodes(parts, nodes, node)
 
 
 def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iterator[dict[str, Any]]:
@@ -56,13 +56,14 @@ def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iter
     for item in list_items(script):
         is_whole_script = item is script  # The script is a single item, not a list.
         if is_whole_script and isinstance(item, dict) and find_board_action(item):  # It is not bound to a tool.
-            yield from _address_inputs([item], nodes, node)
+            yield from _assign_to_nodes([item], nodes, node)
             yield {"settle": True}
         elif is_whole_script or isinstance(item, str):
             for entry in parse_solution(item, nodes, node):
-                yield from (entry, {"settle": True})
+                yield entry
+                yield {"settle": True}
         else:  # A table in a list, after which the cluster does not settle.
-            yield from _address_inputs([item], nodes, node)
+            yield from _assign_to_nodes([item], nodes, node)
 
 
 def adapt_constraint_ids(command: str, recorded: World, world: World) -> str:
@@ -70,19 +71,24 @@ def adapt_constraint_ids(command: str, recorded: World, world: World) -> str:
 
     A constraint corresponds to the learner's own constraints of the same type for the same resources and node.
     """
-    sample_cib, cib = get_current_cib(recorded), get_current_cib(world)
+    sample_cib = get_current_cib(recorded)
+    cib = get_current_cib(world)
     if sample_cib is None or cib is None:
         return command
-    own = [each for each in cib.constraints.children if sample_cib.by_id(each.id) is None]
+    own_constraints = [constraint for constraint in cib.constraints.children if sample_cib.by_id(constraint.id) is None]
     replacements = {}
     for sample in sample_cib.constraints.children:
-        ids = [each.id for each in own if _get_subject(each) == _get_subject(sample)]
-        if ids:
-            replacements[sample.id] = " ".join([sample.id, *ids] if cib.by_id(sample.id) else ids)
+        ids = [own.id for own in own_constraints if _get_subject(own) == _get_subject(sample)]
+        if not ids:
+            continue
+        if cib.by_id(sample.id):  # The learner has the lesson's constraint as well.
+            ids = [sample.id, *ids]
+        replacements[sample.id] = " ".join(ids)
     return re.sub(r"\S+", lambda word: replacements.get(word[0], word[0]), command)
 
 
 def _get_subject(constraint: Element) -> list[str | None]:
+    """Return the type of a constraint, and the resources and the node that it is about."""
     return [constraint.tag, *(constraint.get(name) for name in ("rsc", "with-rsc", "first", "then", "node"))]
 
 
@@ -91,9 +97,10 @@ def is_wait(entry: Mapping[str, Any]) -> bool:
     return "wait" in entry or "settle" in entry
 
 
-def _address_inputs(parts: list[dict[str, Any]], nodes: Sequence[str], node: str) -> list[dict[str, Any]]:
-    """Repeat the parts of one item for each of its nodes."""
-    if not parts or not parts[0].keys() & {"run", "write"}:
+def _assign_to_nodes(parts: list[dict[str, Any]], nodes: Sequence[str], node: str) -> list[dict[str, Any]]:
+    """Return a copy of the inputs for each node that their ``at`` names. It defaults to `node` or the first node."""
+    needs_node = parts and parts[0].keys() & {"run", "write"}
+    if not needs_node:
         return [dict(part) for part in parts]
     at = parts[0].get("at", node or nodes[0])
     targets = nodes if at == "all" else list_items(at)

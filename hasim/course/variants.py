@@ -25,7 +25,7 @@ def select_variant(value: Any, lang: str = "en", tools: str = "crm") -> Any:
     'pcs status'
     """
     while isinstance(value, Mapping) and value and value.keys() <= {*LANGUAGES, *TOOLS}:
-        value = next(value[key] for key in (lang, tools, *value) if key in value)
+        value = _get_preferred(value, lang, tools)
     return value
 
 
@@ -36,8 +36,18 @@ def resolve_tools(value: Any, tools: str) -> Any:
     if not isinstance(value, Mapping):
         return value
     if value and value.keys() <= {*TOOLS}:
-        return resolve_tools(next(value[key] for key in (tools, *value) if key in value), tools)
+        return resolve_tools(_get_preferred(value, tools), tools)
     return {key: resolve_tools(item, tools) for key, item in value.items()}
+
+
+def omit_keys(table: Table, *keys: str) -> dict[str, Any]:
+    """Return a copy of a table without some keys."""
+    return {key: value for key, value in table.items() if key not in keys}
+
+
+def _get_preferred(variants: Table, *preferred_keys: str) -> Any:
+    """Return the value of the first preferred key that a table has, or else its first value."""
+    return next(variants[key] for key in (*preferred_keys, *variants) if key in variants)
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,7 +97,8 @@ def _choose_value(entry: Any, seed: int, label: str) -> Any:
     if names := entry.get("names"):  # Each option gives a different item to each name.
         options = [dict(zip(names, items, strict=True)) for items in permutations(options, len(names))]
     if not options:
-        raise TableError(("values", label.rpartition(" ")[2]), "there is nothing to choose from")
+        _, _, key = label.rpartition(" ")
+        raise TableError(("values", key), "there is nothing to choose from")
     if "draw" in entry:
         return draw_option(options, seed, entry["draw"])
     cycle, position = divmod(seed, len(options))
@@ -103,7 +114,7 @@ def _fill_placeholders(item: Any, values: Mapping[str, str], path: KeyPath) -> A
             _fill_placeholders(key, values, path): _fill_placeholders(value, values, (*path, key))
             for key, value in item.items()
         }
-        # TOML allows a placeholder only in a string.
+        # TOML allows a placeholder only in a string, so convert the duration of a wait to a number.
         seconds = table.get("wait")
         if len(table) == 1 and isinstance(seconds, str) and re.fullmatch(r"\d+(\.\d+)?", seconds):
             return {"wait": float(seconds)}

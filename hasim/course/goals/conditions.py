@@ -14,10 +14,9 @@ from itertools import combinations, pairwise, product
 from typing import Any, Final, NamedTuple
 
 from hasim.core import properties
-from hasim.core.cib import INFINITY, Cib, Element
-from hasim.core.cib.duration import read_duration
+from hasim.core.cib import INFINITY
 from hasim.core.cib.nvset import unpack_nvpairs
-from hasim.core.cib.score import add, format_score, parse_score
+from hasim.core.cib.score import add, format_score
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.moves import BAN_PREFIX, PREFERENCE_PREFIX, is_from_move
 from hasim.core.resource import Group, Primitive, Resource
@@ -25,15 +24,19 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.ordering.configured import read_order_kind
 from hasim.core.scheduler.resource_attributes import get_parameters
-from hasim.core.scheduler.unpack.cib import unpack_cluster
-from hasim.core.scheduler.unpack.colocation import unpack_colocation
-from hasim.core.scheduler.unpack.location import unpack_location
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.course.errors import ExerciseError
 from hasim.course.exercise import Inputs, NoClusterError
 from hasim.course.goals import log_answers, queries
+from hasim.course.goals.constraints import (
+    iter_ordered_pairs,
+    list_leaf_ids,
+    list_member_ids,
+    list_resources,
+    unpack_with_constraints,
+)
 from hasim.course.goals.named_conditions import CHECKS
 from hasim.course.goals.queries import run_trial
+from hasim.course.goals.values import format_value, matches_value
 from hasim.course.solutions import parse_solution
 from hasim.course.variants import Table
 from hasim.data import load_toml
@@ -45,15 +48,12 @@ from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import Sandbox, hide_history, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status import http_client
 from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, OperationStartRecord
-from hasim.simulator.stack.world import World
 
 Nodes = str | list[str]
 """A node name, a list of names, or "all"."""
 _EMPTY: Final[Table] = {}
-_INTEGER: Final = re.compile(r"[+-]?([0-9]+|INFINITY)")
 
 
 class FaultTrial(NamedTuple):
@@ -79,100 +79,30 @@ class _MissingError(Exception):
     """A condition needs a resource that does not exist. Neither the condition nor its negation is met."""
 
 
-def matches_value(actual: str, expected: Any) -> bool:
-    """Return whether Pacemaker reads a text as an expected value, one of a list, or a value in a range.
-
-    >>> matches_value("yes", True), matches_value("3600", "1h"), matches_value("35min", {"min": "1h"})
-    (True, True, False)
-    """
-    if isinstance(expected, list):
-        return any(matches_value(actual, item) for item in expected)
-    if isinstance(expected, bool):
-        return parse_boolean(actual) is expected
-    if isinstance(expected, Mapping):
-        return _is_in_range(actual, expected)
-    number = _parse_number(actual)
-    text = _format_value(expected)
-    role = Role.parse(actual)
-    is_same_role = role is not Role.UNKNOWN and role is Role.parse(text)
-    return actual == text or is_same_role or (number is not None and number == _parse_number(text))
-
-
-def _is_in_range(actual: str, bounds: Table) -> bool:
-    """Return whether a text is a number between ``min`` and ``max``. Without either, any nonempty text matches."""
-    number = _parse_number(actual)
-    limits = {key: _parse_number(_format_value(limit)) for key, limit in bounds.items()}
-    if limits.keys() - {"min", "max"} or None in limits.values():
-        raise ExerciseError(f"a range has only a numeric min and max: {bounds}")
-    if not limits:
-        return bool(actual)
-    if number is None:
-        return False
-    return bool(limits.get("min", number) <= number <= limits.get("max", number))
-
-
-def _parse_number(text: str) -> Any:
-    """Return a score, or a duration in seconds, or None."""
-    if _INTEGER.fullmatch(text):
-        return parse_score(text)
-    milliseconds = read_duration(text)
-    return None if milliseconds is None else milliseconds / 1000
-
-
-def _format_value(value: Any) -> str:
-    """Return a value of a table as Pacemaker spells it, such as "true" or "-INFINITY"."""
-    if isinstance(value, bool):
-        return str(value).lower()
-    return re.sub(r"^([+-]?)inf$", r"\1INFINITY", str(value))
-
-
 def _format_agent(leaf: Primitive) -> str:
     return ":".join(filter(None, leaf.agent))
 
 
-def iter_ordered_pairs(order: Element) -> Iterator[tuple[tuple[str, str], tuple[str, str]]]:
-    """Yield every two (resource, action) pairs that an ``rsc_order`` element orders, the earlier one first."""
-    if (first := order.get("first")) and (then := order.get("then")):
-        action = order.get("first-action") or "start"
-        yield (first, action), (then, order.get("then-action") or action)
-    earlier: list[tuple[str, str]] = []
-    for element in order.all("resource_set"):
-        members = [(member.id, element.get("action") or "start") for member in element.all("resource_ref")]
-        yield from product(earlier, members)
-        if parse_boolean(element.get("sequential")) is not False:
-            yield from combinations(members, 2)
-        earlier += members
-
-
-def unpack_with_constraints(cib: Cib, world: World) -> WorkingSet:
-    """Unpack a CIB, including its location and colocation constraints, at the time of a world."""
-    cluster = unpack_cluster(cib, int(world.now), zone=get_timezone(world.timezone))
-    for element in cluster.cib.constraints.all("rsc_location"):
-        unpack_location(cluster, element)
-    for element in cluster.cib.constraints.all("rsc_colocation"):
-        unpack_colocation(cluster, element)
-    return cluster
-
-
-def _combine(findings: Iterable[ConditionResult]) -> ConditionResult:
-    """Return the first unmet finding without computing the later ones, or else the last one."""
-    finding = ConditionResult(True)
-    for finding in findings:
-        if not finding.met:
+def _require_all(results: Iterable[ConditionResult]) -> ConditionResult:
+    """Return the first unmet result without computing the later ones, or else the last one."""
+    result = ConditionResult(True)
+    for result in results:
+        if not result.met:
             break
-    return finding
+    return result
 
 
-def _choose(findings: Iterable[ConditionResult], default: ConditionResult) -> ConditionResult:
-    """Return the first finding that is met, or else the first one, or `default` if there are none."""
-    return max(findings, key=lambda finding: finding.met, default=default)
+def _require_any(results: Iterable[ConditionResult], default: ConditionResult) -> ConditionResult:
+    """Return the first result that is met, or else the first one, or `default` if there are none."""
+    return max(results, key=lambda result: result.met, default=default)
 
 
 class ConditionChecker:
-    """Evaluates conditions on a session. Each ``check_`` method yields findings, all of which must be met."""
+    """Evaluates conditions on a session. Each ``check_`` method yields results, all of which must be met."""
 
     def __init__(self, session: Session, lang: str) -> None:
-        self._session, self._lang = session, lang
+        self._session = session
+        self._lang = lang
         self.trials: list[FaultTrial] = []
         """The trials that the evaluated conditions have run. Those of ``after`` have no name."""
 
@@ -186,9 +116,9 @@ class ConditionChecker:
             return self._report(False, "missing", resource=error.args[0])
 
     def _evaluate(self, condition: Table) -> ConditionResult:
-        return _combine(self._iter_findings(condition))
+        return _require_all(self._iter_results(condition))
 
-    def _iter_findings(self, condition: Table) -> Iterator[ConditionResult]:
+    def _iter_results(self, condition: Table) -> Iterator[ConditionResult]:
         """Call the method for each key. Its value is a table of keyword arguments, or else the only argument."""
         for name, value in condition.items():
             check = getattr(self, f"check_{name}")
@@ -198,9 +128,10 @@ class ConditionChecker:
                 yield from check(value)
 
     def _report(self, met: object, key: str, **fields: object) -> ConditionResult:
+        """Return a result whose text is the message ``condition.<key>``."""
         return ConditionResult(bool(met), translate(f"condition.{key}", self._lang, **fields))
 
-    def _compare(
+    def _compare_values(
         self, values: Table, expected: Table, owner: str = "", kind: str = "", misplaced: Table = _EMPTY
     ) -> Iterator[ConditionResult]:
         """Compare values by name, skipping those expected to be None. `kind` selects Pacemaker's default values.
@@ -211,7 +142,7 @@ class ConditionChecker:
         for name, wanted in expected.items():
             if wanted is None:
                 continue
-            actual = _format_value(values.get(name, ""))
+            actual = format_value(values.get(name, ""))
             default = defaults.get(name, "")
             met = matches_value(actual, wanted) or (not actual and matches_value(default, wanted))
             subject = translate("condition.of", self._lang, name=name, owner=owner) if owner else name
@@ -223,31 +154,33 @@ class ConditionChecker:
                 key = "set_as_parameter" if kind == "meta" else "set_as_meta"
             else:
                 key = "unset"
-            yield self._report(met, key, subject=subject, actual=actual, expected=_format_value(wanted))
+            yield self._report(met, key, subject=subject, actual=actual, expected=format_value(wanted))
 
     @cached_property
     def _cluster(self) -> WorkingSet:
         return unpack_with_constraints(queries.get_cib(self._session), self._session.world)
 
     def _list_resources(self, name: str = "") -> list[Resource]:
-        found = (resource for top in self._cluster.resources for resource in top.walk() if not resource.removed)
-        return [resource for resource in found if name in ("", resource.configured_id)]
+        """List the resources with an id, which are several for a clone, or by default all resources."""
+        return [resource for resource in list_resources(self._cluster) if name in ("", resource.configured_id)]
 
     def _list_primitives(self, name: str) -> list[str]:
-        if not (resources := self._list_resources(name)):
+        """List the ids of the primitives in a resource. Raise _MissingError if it does not exist."""
+        resources = self._list_resources(name)
+        if not resources:
             raise _MissingError(name)
-        return list(dict.fromkeys(leaf.configured_id for leaf in resources[0].leaves()))
+        return list(dict.fromkeys(list_leaf_ids(resources[0])))
 
     def _is_related(self, resource: Resource, name: str) -> bool:
         """Return whether a resource is the named one, contains it, or is part of it."""
-        return not {leaf.configured_id for leaf in resource.leaves()}.isdisjoint(self._list_primitives(name))
+        return not set(list_leaf_ids(resource)).isdisjoint(self._list_primitives(name))
 
     def _list_nodes(self, nodes: Nodes) -> list[str]:
         if nodes == "all":
             return list(self._session.nodes)
         return [nodes] if isinstance(nodes, str) else nodes
 
-    def _locate(self, name: str, role: str = "") -> set[str]:
+    def _find_running_nodes(self, name: str, role: str = "") -> set[str]:
         nodes = set(self._session.running().get(name, ()))
         roles = queries.get_view(self._session).resources.get(name, {})
         return {node for node in nodes if not role or matches_value(roles.get(node, ""), role)}
@@ -260,25 +193,24 @@ class ConditionChecker:
 
     def check_any(self, conditions: list[Table], /) -> Iterator[ConditionResult]:
         """Check that at least one condition is met."""
-        yield _choose(map(self.evaluate, conditions), ConditionResult(False))
+        yield _require_any(map(self.evaluate, conditions), ConditionResult(False))
 
     def check_not(self, /, **condition: Any) -> Iterator[ConditionResult]:
         """Check that a condition is not met."""
-        finding = self._evaluate(condition)
-        yield finding._replace(met=not finding.met)
+        result = self._evaluate(condition)
+        yield result._replace(met=not result.met)
 
     def check_after(self, inputs: Any, settle: bool = True, **condition: Any) -> Iterator[ConditionResult]:
         """Check a condition on a copy of the cluster after some inputs. By default, it settles after each one."""
         start = hide_history(self._session, len(self._session.history))
         trial = simulate(start, *parse_solution(inputs, start.nodes), settle=settle)
-        finding = ConditionChecker(trial, self._lang).evaluate(condition)
-        applied = tuple(step.input.to_json() for step in trial.history)
-        all_inputs = (*applied, *finding.trial)
-        self.trials.append(FaultTrial("", all_inputs, finding.met))
-        mentions_copy = finding.trial or finding.is_from_copy
-        if finding.text and not mentions_copy:
-            finding = self._report(finding.met, "trial", finding=finding.text)
-        yield finding._replace(trial=all_inputs, is_from_copy=True)
+        result = ConditionChecker(trial, self._lang).evaluate(condition)
+        all_inputs = (*queries.list_inputs(trial.history), *result.trial)
+        self.trials.append(FaultTrial("", all_inputs, result.met))
+        mentions_copy = result.trial or result.is_from_copy
+        if result.text and not mentions_copy:
+            result = self._report(result.met, "trial", finding=result.text)
+        yield result._replace(trial=all_inputs, is_from_copy=True)
 
     # Resources
 
@@ -287,9 +219,11 @@ class ConditionChecker:
     ) -> Iterator[ConditionResult]:
         """Check where each primitive of a resource actually runs, optionally in a role."""
         other = same_node_as or apart_from
-        other_nodes = {node for name in self._list_primitives(other or resource) for node in self._locate(name)}
+        other_nodes: set[str] = set()
+        for name in self._list_primitives(other or resource):
+            other_nodes |= self._find_running_nodes(name)
         for name in self._list_primitives(resource):
-            nodes = self._locate(name, role)
+            nodes = self._find_running_nodes(name, role)
             if on == "anywhere":
                 met = bool(nodes)
             elif on == "nowhere":
@@ -299,14 +233,19 @@ class ConditionChecker:
             label = f"{name} ({role})" if role else name
             fields = {"resource": label, "nodes": format_list(sorted(nodes), self._lang)}
             yield self._report(met, "runs" if nodes else "stopped", **fields)
-            if other:
-                # `same_node_as` needs every node to be shared, whereas one shared node violates `apart_from`.
-                is_together = nodes <= other_nodes if same_node_as else bool(nodes & other_nodes)
-                key = "together" if is_together else "apart"
-                if not is_together:  # A resource that runs twice may be apart on only one of its nodes.
-                    fields["nodes"] = format_list(sorted(nodes - other_nodes), self._lang)
-                should_be_together = bool(same_node_as)
-                yield self._report(is_together == should_be_together, key, other=other, **fields)
+            if not other:
+                continue
+            if same_node_as:  # Every node must be shared.
+                is_together = nodes <= other_nodes
+                met = is_together
+            else:  # No node may be shared.
+                is_together = bool(nodes & other_nodes)
+                met = not is_together
+            key = "together"
+            if not is_together:  # A resource that runs twice may be apart on only one of its nodes.
+                key = "apart"
+                fields["nodes"] = format_list(sorted(nodes - other_nodes), self._lang)
+            yield self._report(met, key, other=other, **fields)
 
     def check_resource(
         self,
@@ -324,18 +263,20 @@ class ConditionChecker:
         def compare(leaf: Primitive) -> Iterator[ConditionResult]:
             name = leaf.configured_id
             yield self._report(True, "exists", resource=name)
-            yield from self._compare({"agent": _format_agent(leaf)}, {"agent": agent}, name)
+            yield from self._compare_values({"agent": _format_agent(leaf)}, {"agent": agent}, name)
             if clone is not None:
-                yield self._report(bool(leaf.in_clone) == clone, "cloned" if leaf.in_clone else "single", resource=name)
-            yield from self._compare({"promotable": leaf.top.promotable}, {"promotable": promotable}, name)
-            yield from self._compare(get_parameters(leaf), parameters, name, misplaced=leaf.meta)
-            yield from self._compare(leaf.meta, meta, name, "meta", misplaced=get_parameters(leaf))
-            yield from self._compare(leaf.utilization, utilization, name)
+                is_cloned = bool(leaf.in_clone)
+                yield self._report(is_cloned == clone, "cloned" if is_cloned else "single", resource=name)
+            yield from self._compare_values({"promotable": leaf.top.promotable}, {"promotable": promotable}, name)
+            actual_parameters = get_parameters(leaf)
+            yield from self._compare_values(actual_parameters, parameters, name, misplaced=leaf.meta)
+            yield from self._compare_values(leaf.meta, meta, name, "meta", misplaced=actual_parameters)
+            yield from self._compare_values(leaf.utilization, utilization, name)
             for task, options in operations.items():
                 yield self._compare_operation(leaf, task, options)
 
         def compare_leaves(resource: Resource) -> ConditionResult:
-            return _combine(finding for leaf in resource.leaves() for finding in compare(leaf))
+            return _require_all(result for leaf in resource.leaves() for result in compare(leaf))
 
         resources = self._list_resources(id)
         if not id:  # The candidates are the primitives with the agent.
@@ -346,7 +287,7 @@ class ConditionChecker:
         else:
             first_agent = agent if isinstance(agent, str) else agent[0]
             missing = self._report(False, "missing_agent", resource=first_agent)
-        yield _choose(map(compare_leaves, resources), missing)
+        yield _require_any(map(compare_leaves, resources), missing)
 
     def _compare_operation(self, leaf: Primitive, task: str, expected: Table) -> ConditionResult:
         """Return whether one of a primitive's enabled operations named `task` has the expected options."""
@@ -356,23 +297,24 @@ class ConditionChecker:
             intervals = [0]  # Only monitors require explicit configuration. Other operations have defaults.
         owner = f"{leaf.configured_id} ({task})"
         exists = self._report(True, "monitor", resource=leaf.configured_id)
-        findings = []
+        results = []
         for interval in intervals:
             options = read_op_options(leaf, task, interval)
             if parse_boolean(options.get("enabled")) is not False:
-                findings.append(_combine([exists, *self._compare(options, expected, owner)]))
-        return _choose(findings, self._report(False, "no_monitor", resource=leaf.configured_id))
+                results.append(_require_all([exists, *self._compare_values(options, expected, owner)]))
+        return _require_any(results, self._report(False, "no_monitor", resource=leaf.configured_id))
 
     def check_group(self, members: list[str], id: str = "") -> Iterator[ConditionResult]:
         """Check that a group has exactly these members, in this order."""
         groups = [group for group in self._list_resources(id) if isinstance(group, Group)]
-        actual = {group.configured_id: [member.configured_id for member in group.children] for group in groups}
-        findings = (
-            self._report(names == members, "members", group=group, members=", ".join(names))
-            for group, names in actual.items()
-            if id or set(names) & set(members)
-        )
-        yield _choose(findings, self._report(False, "no_group" if id else "ungrouped", name=id or members[0]))
+        members_by_group = {group.configured_id: list_member_ids(group) for group in groups}
+        results = []
+        for group_id, actual in members_by_group.items():
+            # Without `id`, any group that has one of the members is a candidate.
+            if id or set(actual) & set(members):
+                results.append(self._report(actual == members, "members", group=group_id, members=", ".join(actual)))
+        missing = self._report(False, "no_group" if id else "ungrouped", name=id or members[0])
+        yield _require_any(results, missing)
 
     def check_fail_count(self, resource: str, count: Any, on: Nodes = "all") -> Iterator[ConditionResult]:
         """Check the fail count of each primitive of a resource on each node."""
@@ -385,38 +327,42 @@ class ConditionChecker:
 
     def check_location(self, resource: str, on: Nodes = "all", score: Any = _EMPTY) -> Iterator[ConditionResult]:
         """Check the total score of a resource's location constraints on one of the nodes, except those of moves."""
-        permanent = [item for item in self._cluster.locations if not is_from_move(item.id)]
-        related = [item for item in permanent if self._is_related(item.resource, resource)]
-        entries = [entry for item in related for entry in item.entries]
-        scores = {node: [entry.score for entry in entries if entry.node.name == node] for node in self._list_nodes(on)}
-        totals = {node: format_score(reduce(add, values)) for node, values in scores.items() if values}
-        findings = (
-            self._report(matches_value(total, score), "location", resource=resource, node=node, score=total)
-            for node, total in totals.items()
-        )
-        yield _choose(findings, self._report(False, "no_location", resource=resource, nodes=", ".join(scores)))
+        scores_by_node: dict[str, list[int]] = {node: [] for node in self._list_nodes(on)}
+        for location in self._cluster.locations:
+            if is_from_move(location.id) or not self._is_related(location.resource, resource):
+                continue
+            for entry in location.entries:
+                if entry.node.name in scores_by_node:
+                    scores_by_node[entry.node.name].append(entry.score)
+
+        results = []
+        for node, scores in scores_by_node.items():
+            if scores:
+                total = format_score(reduce(add, scores))
+                met = matches_value(total, score)
+                results.append(self._report(met, "location", resource=resource, node=node, score=total))
+        missing = self._report(False, "no_location", resource=resource, nodes=", ".join(scores_by_node))
+        yield _require_any(results, missing)
+
+    def _compare_constraint(self, name: str, actual: Table, expected: Table, found: ConditionResult) -> ConditionResult:
+        """Return the first difference in the attributes of a constraint or a group, or `found` if there is none."""
+        return _require_all([*self._compare_values(actual, expected, name), found])
 
     def check_colocation(
         self, resource: str, primary: str, score: Any = "INFINITY", primary_role: str | None = None
     ) -> Iterator[ConditionResult]:
         """Check that a colocation constraint or a group places a resource relative to a primary resource."""
-        findings = []
         expected = {"score": score, "with-rsc-role": primary_role}
         # There are three ways to meet the condition. The first is a direct constraint.
-        for item in self._cluster.colocations:
-            if self._is_related(item.dependent, resource) and self._is_related(item.primary, primary):
-                role = "Started" if item.primary_role is Role.UNKNOWN else item.primary_role.text
-                actual = {"score": format_score(item.score), "with-rsc-role": role}
-                key = "colocation" if item.score >= 0 else "anti_colocation"
-                found = self._report(True, key, name=item.id, resource=resource, primary=primary, score=actual["score"])
-                findings.append(_combine([*self._compare(actual, expected, item.id), found]))
+        results = list(self._compare_direct_colocations(resource, primary, expected))
+
         # The second is a group that has both resources.
         for group in self._list_groups(primary, resource):
             if not group.colocated:
                 continue
             actual = {"score": "INFINITY", "with-rsc-role": "Started"}
             found = self._report(True, "group_colocation", name=group.id, resource=resource, primary=primary)
-            findings.append(_combine([*self._compare(actual, expected, group.id), found]))
+            results.append(self._compare_constraint(group.id, actual, expected, found))
         # The third is a chain of mandatory colocations through other resources.
         if primary_role is None and matches_value("INFINITY", score):
             links = (
@@ -425,36 +371,57 @@ class ConditionChecker:
                 if item.score >= INFINITY and item.dependent_role is not Role.PROMOTED
             )
             if self._is_chained(primary, resource, links, "colocated"):
-                findings.append(self._report(True, "chained_colocation", resource=resource, primary=primary))
-        yield _choose(findings, self._report(False, "no_colocation", resource=resource, primary=primary))
+                results.append(self._report(True, "chained_colocation", resource=resource, primary=primary))
+        yield _require_any(results, self._report(False, "no_colocation", resource=resource, primary=primary))
+
+    def _compare_direct_colocations(self, resource: str, primary: str, expected: Table) -> Iterator[ConditionResult]:
+        """Yield for each colocation constraint between two resources whether it has the expected attributes."""
+        for colocation in self._cluster.colocations:
+            if not (self._is_related(colocation.dependent, resource) and self._is_related(colocation.primary, primary)):
+                continue
+            role = "Started" if colocation.primary_role is Role.UNKNOWN else colocation.primary_role.text
+            score = format_score(colocation.score)
+            key = "colocation" if colocation.score >= 0 else "anti_colocation"
+            found = self._report(True, key, name=colocation.id, resource=resource, primary=primary, score=score)
+            yield self._compare_constraint(colocation.id, {"score": score, "with-rsc-role": role}, expected, found)
 
     def check_order(
         self, first: str, then: str, kind: Any = "Mandatory", first_action: Any = "start", then_action: Any = "start"
     ) -> Iterator[ConditionResult]:
         """Check that an ordering constraint, a resource set, or a group orders two resources."""
-        findings = []
         expected = {"first-action": first_action, "then-action": then_action, "kind": kind}
         # There are three ways to meet the condition. The first is a direct constraint or a resource set.
-        for element in self._cluster.cib.constraints.all("rsc_order"):
-            for (before, before_action), (after, after_action) in iter_ordered_pairs(element):
-                earlier, later = self._list_resources(before), self._list_resources(after)
-                if earlier and later and self._is_related(earlier[0], first) and self._is_related(later[0], then):
-                    actual = {"first-action": before_action, "then-action": after_action}
-                    actual["kind"] = read_order_kind(element)
-                    found = self._report(True, "order", name=element.id, first=first, then=then)
-                    findings.append(_combine([*self._compare(actual, expected, element.id), found]))
+        results = list(self._compare_direct_orders(first, then, expected))
+
         # The second is a group that has both resources.
         for group in self._list_groups(first, then):
             if not group.ordered:
                 continue
             actual = {"first-action": "start", "then-action": "start", "kind": "Mandatory"}
             found = self._report(True, "group_order", name=group.id, first=first, then=then)
-            findings.append(_combine([*self._compare(actual, expected, group.id), found]))
+            results.append(self._compare_constraint(group.id, actual, expected, found))
         # The third is a chain of mandatory start orders through other resources.
-        if matches_value("Mandatory", kind) and matches_value("start", first_action) and then_action == "start":
-            if self._is_chained(first, then, self._iter_mandatory_starts(), "ordered"):
-                findings.append(self._report(True, "chained_order", first=first, then=then))
-        yield _choose(findings, self._report(False, "no_order", first=first, then=then))
+        accepts_chain = (
+            matches_value("Mandatory", kind) and matches_value("start", first_action) and then_action == "start"
+        )
+        if accepts_chain and self._is_chained(first, then, self._iter_mandatory_starts(), "ordered"):
+            results.append(self._report(True, "chained_order", first=first, then=then))
+        yield _require_any(results, self._report(False, "no_order", first=first, then=then))
+
+    def _compare_direct_orders(self, first: str, then: str, expected: Table) -> Iterator[ConditionResult]:
+        """Yield for each ordering constraint between two resources whether it has the expected attributes."""
+        for order in self._cluster.cib.constraints.all("rsc_order"):
+            for (before, before_action), (after, after_action) in iter_ordered_pairs(order):
+                earlier = self._list_resources(before)
+                later = self._list_resources(after)
+                if earlier and later and self._is_related(earlier[0], first) and self._is_related(later[0], then):
+                    actual = {
+                        "first-action": before_action,
+                        "then-action": after_action,
+                        "kind": read_order_kind(order),
+                    }
+                    found = self._report(True, "order", name=order.id, first=first, then=then)
+                    yield self._compare_constraint(order.id, actual, expected, found)
 
     def _iter_mandatory_starts(self) -> Iterator[tuple[Resource, Resource]]:
         """Yield each pair of resources of which a constraint requires the first to start before the second."""
@@ -464,15 +431,18 @@ class ConditionChecker:
                     yield from product(self._list_resources(before), self._list_resources(after))
 
     def _is_chained(self, first: str, then: str, links: Iterable[tuple[Resource, Resource]], option: str) -> bool:
-        """Return whether `links`, and the groups that have the attribute `option`, lead from `first` to `then`."""
+        """Return whether a chain of constraints and groups leads from the resource `first` to `then`.
+
+        `links` has the pair of resources of each constraint. A group links each member to the next if its `option`,
+        which is "ordered" or "colocated", is true.
+        """
         pairs = list(links)
         for group in self._list_resources():
             if isinstance(group, Group) and getattr(group, option):
                 pairs += pairwise(group.children)
-        edges = set()
+        edges: set[tuple[str, str]] = set()  # The same pairs, between primitives.
         for earlier, later in pairs:
-            for before, after in product(earlier.leaves(), later.leaves()):
-                edges.add((before.configured_id, after.configured_id))
+            edges.update(product(list_leaf_ids(earlier), list_leaf_ids(later)))
 
         # A breadth-first search.
         frontier = self._find_leaf_ids(first)
@@ -487,47 +457,48 @@ class ConditionChecker:
 
     def _list_groups(self, first: str, then: str) -> list[Group]:
         """List the groups in which one member comes before another."""
-        groups = (each for each in self._list_resources("") if isinstance(each, Group))
-        return [
-            group
-            for group in groups
-            if (first, then) in combinations([member.configured_id for member in group.children], 2)
-        ]
+        groups = (resource for resource in self._list_resources() if isinstance(resource, Group))
+        return [group for group in groups if (first, then) in combinations(list_member_ids(group), 2)]
 
     def check_constraints(
         self, type: str, ids: Iterable[str] = (), attributes: Table = _EMPTY, count: Any = None
     ) -> Iterator[ConditionResult]:
         """Count the constraints of a type that mention all `ids` and have the attributes, possibly in a rule."""
-        names = [
-            constraint.id
-            for constraint in queries.list_constraints(self._session, f"rsc_{type}", *ids)
-            if any(_combine(self._compare(part.attributes, attributes)).met for part in constraint.walk())
-        ]
-        met = names if count is None else matches_value(str(len(names)), count)
-        yield self._report(met, "constraints" if names else "no_constraints", type=type, names=", ".join(names))
+        names = []
+        for constraint in queries.list_constraints(self._session, f"rsc_{type}", *ids):
+            for element in constraint.walk():
+                if _require_all(self._compare_values(element.attributes, attributes)).met:
+                    names.append(constraint.id)
+                    break
+        met = bool(names) if count is None else matches_value(str(len(names)), count)
+        key = "constraints" if names else "no_constraints"
+        yield self._report(met, key, type=type, names=", ".join(names))
 
     def check_cli_constraint(self, kind: str, /) -> Iterator[ConditionResult]:
         """Check that a move has left a constraint of the kind "ban", "prefer", or "any"."""
         prefix = {"any": "cli-", "ban": BAN_PREFIX, "prefer": PREFERENCE_PREFIX}[kind]
         locations = queries.list_constraints(self._session, "rsc_location")
         names = [each.id for each in locations if is_from_move(each.id) and each.id.startswith(prefix)]
-        yield self._report(names, "constraint" if names else "no_constraint", name=names[0] if names else prefix)
+        if names:
+            yield self._report(True, "constraint", name=names[0])
+        else:
+            yield self._report(False, "no_constraint", name=prefix)
 
     def check_property(self, /, **values: Any) -> Iterator[ConditionResult]:
         """Check cluster properties."""
         actual = self._cluster.options.values
         expected = {properties.find_effective_name(actual, name): wanted for name, wanted in values.items()}
-        yield from self._compare(actual, expected, kind="cluster")
+        yield from self._compare_values(actual, expected, kind="cluster")
 
     def check_resource_defaults(self, /, **values: Any) -> Iterator[ConditionResult]:
         """Check resource defaults."""
         actual = unpack_nvpairs(self._cluster.cib.rsc_defaults, "meta_attributes", self._cluster.rules)
-        yield from self._compare(actual, values, "rsc_defaults", "meta")
+        yield from self._compare_values(actual, values, "rsc_defaults", "meta")
 
     def check_operation_defaults(self, /, **values: Any) -> Iterator[ConditionResult]:
         """Check operation defaults."""
         actual = unpack_nvpairs(self._cluster.cib.op_defaults, "meta_attributes", self._cluster.rules)
-        yield from self._compare(actual, values, "op_defaults")
+        yield from self._compare_values(actual, values, "op_defaults")
 
     # Nodes
 
@@ -545,8 +516,10 @@ class ConditionChecker:
                         key = "node_apart"
                 yield self._report(matches_value(actual, state), key, node=node, state=actual)
             known = self._cluster.node(node)
-            yield from self._compare(known.attributes if known else {}, attributes, node)
-            yield from self._compare(known.capacity if known else {}, utilization, node)
+            actual_attributes = known.attributes if known else _EMPTY
+            actual_capacity = known.capacity if known else _EMPTY
+            yield from self._compare_values(actual_attributes, attributes, node)
+            yield from self._compare_values(actual_capacity, utilization, node)
 
     def check_quorum(
         self, on: Nodes = "all", quorate: bool = True, expected_votes: Any = None, total_votes: Any = None
@@ -560,7 +533,8 @@ class ConditionChecker:
                 yield self._report(False, "inactive", name="corosync", node=node)
                 continue
             actual = {"Expected votes": state.expected, "Total votes": state.total}
-            yield from self._compare(actual, {"Expected votes": expected_votes, "Total votes": total_votes}, node)
+            expected = {"Expected votes": expected_votes, "Total votes": total_votes}
+            yield from self._compare_values(actual, expected, node)
             yield self._report(state.quorate == quorate, "quorate" if state.quorate else "inquorate", node=node)
 
     def check_powered(self, on: Nodes, /) -> Iterator[ConditionResult]:
@@ -577,10 +551,12 @@ class ConditionChecker:
             active = True
         for node in self._list_nodes(on):
             for state, negation, wanted in (("active", "inactive", active), ("enabled", "disabled", enabled)):
-                if wanted is not None:
-                    # The exit status 0 means yes.
-                    actual = not Sandbox(self._session.world).run(node, f"systemctl is-{state} {name}").exit
-                    yield self._report(actual == wanted, state if actual else negation, name=name, node=node)
+                if wanted is None:
+                    continue
+                result = Sandbox(self._session.world).run(node, f"systemctl is-{state} {name}")
+                has_state = not result.exit
+                key = state if has_state else negation
+                yield self._report(has_state == wanted, key, name=name, node=node)
 
     def check_package(self, name: str, on: Nodes = "all") -> Iterator[ConditionResult]:
         """Check that a package is installed."""
@@ -632,10 +608,11 @@ class ConditionChecker:
         injections, error = run_trial(self._session, **options)
         for event, before, after in injections:
             inputs = tuple(entry.to_json() for entry in after.inputs)
-            # The inputs before this index lead up to the fault, and the others inject it.
-            start = len(before.inputs)
+            fault_index = len(before.inputs)
+            preparation = inputs[:fault_index]
+            fault_inputs = inputs[fault_index:]
             is_survived = error is None or error.step is not after
-            self.trials.append(FaultTrial(event.describe(self._lang), inputs[start:], is_survived, inputs[:start]))
+            self.trials.append(FaultTrial(event.describe(self._lang), fault_inputs, is_survived, preparation))
         if error:
             yield ConditionResult(False, error.describe(self._lang), error.list_inputs())
         else:
@@ -689,11 +666,12 @@ class ConditionChecker:
 
         A kernel crash or a hardware failure also counts as a power loss, because the cluster cannot tell them apart.
         """
-        records = [record for step in self._session.history for record in step.records if record.kind == kind]
-        faults = [record for record in records if isinstance(record, FaultRecord)]
-        records += [replace(record, fault="power-off") for record in faults if record.fault in ("crash", "broken")]
-        met = any(all(getattr(record, name) == value for name, value in details.items()) for record in records)
-        if met:
+        records = [record for record in queries.iter_records(self._session.history) if record.kind == kind]
+        crashes = [
+            record for record in records if isinstance(record, FaultRecord) and record.fault in ("crash", "broken")
+        ]
+        records += [replace(crash, fault="power-off") for crash in crashes]
+        if any(queries.has_fields(record, details) for record in records):
             yield ConditionResult(True)
         elif details.get("node"):
             yield self._report(False, "no_event_on", node=details["node"])
@@ -719,8 +697,7 @@ class ConditionChecker:
 
     def check_interrupted(self, resources: list[str], /) -> Iterator[ConditionResult]:
         """Check that the cluster has stopped one of the primitives."""
-        records = (record for step in self._session.history for record in step.records)
-        for record in records:
+        for record in queries.iter_records(self._session.history):
             if isinstance(record, OperationStartRecord) and record.operation == "stop" and record.resource in resources:
                 yield self._report(True, "interrupted", resource=record.resource, node=record.node)
                 return
@@ -728,5 +705,5 @@ class ConditionChecker:
 
     def check_downtime(self, max: float) -> Iterator[ConditionResult]:
         """Check that the website was down for at most `max` seconds."""
-        seconds = queries.measure_downtime(self._session)
-        yield self._report(float(format_seconds(seconds)) <= max, "downtime", seconds=format_seconds(seconds))
+        seconds = format_seconds(queries.measure_downtime(self._session))  # The rounded figure counts.
+        yield self._report(float(seconds) <= max, "downtime", seconds=seconds)

@@ -63,9 +63,12 @@ class LogAnswer(NamedTuple):
         return True
 
     def _find_names(self, text: str, name: str) -> set[str]:
-        """Return what a text offers in place of a name, so that listing all candidates is not an answer."""
+        """Return the words of a text that are of the same kind as `name`, such as all node names, in lowercase."""
         # A pasted line can mention two nodes, and the question's pattern selects the one that is meant.
-        groups = [group for each in self.patterns for found in re.finditer(each, text) for group in found.groups()]
+        groups: list[str] = []
+        for question_pattern in self.patterns:
+            for match in re.finditer(question_pattern, text):
+                groups += match.groups()
         if name in groups:
             text = " ".join(groups)
         # Normalize the spelling, and then collect every word of the same kind as the name.
@@ -90,35 +93,53 @@ def find_answer(world: World, match: str | Sequence[str], last: bool = False) ->
     first, *others = [match] if isinstance(match, str) else match
     lines = _merge_journals(world)
 
-    def search(pattern: str, start: int, is_last: bool = False) -> tuple[int, re.Match[str]]:
-        indexes = range(start, len(lines))
-        if is_last:
-            indexes = indexes[::-1]
-        for index in indexes:
-            if found := re.search(pattern, lines[index].text):
-                return index, found
-        raise ExerciseError(f"no line of the journals matches {pattern!r}")
-
-    index, found = search(first, start=0, is_last=last)
+    index, found = _search_lines(lines, first, start=0, last=last)
     node, line = lines[index]
     words = [line[_TIME_OF_DAY], *found.groups()]
-    event_times = [line[_TIME_OF_DAY]]
-    if failure := re.search(r"Result of (\S+) operation for (\S+) on (\S+): (?!ok)", line):
-        # The controller logs when a failed operation ended. The scheduler and the status show when it began.
-        report = re.escape("recorded for {} of {} on {} at ".format(*failure.groups()))
-        same_second = [text[_STAMP] for _, text in lines].index(line[_STAMP])
-        with suppress(ExerciseError):
-            _, reported = search(f"{report}(.*)", same_second)
-            event_times.append(reported[1])
+    times = _list_event_times(line, lines)
     for pattern in others:
-        index, found = search(pattern, index)
+        index, found = _search_lines(lines, pattern, start=index)
         words += found.groups()
-    # For each kind of name, build a pattern that matches all its candidates.
+    return LogAnswer(tuple(words), node, line, tuple(times), (first, *others), _build_name_patterns(world, lines))
+
+
+def _search_lines(
+    lines: Sequence[_JournalLine], pattern: str, start: int, last: bool = False
+) -> tuple[int, re.Match[str]]:
+    """Return the index and the match of the first or last matching line from `start` on, or raise ExerciseError."""
+    indexes = range(start, len(lines))
+    if last:
+        indexes = indexes[::-1]
+    for index in indexes:
+        if found := re.search(pattern, lines[index].text):
+            return index, found
+    raise ExerciseError(f"no line of the journals matches {pattern!r}")
+
+
+def _list_event_times(line: str, lines: Sequence[_JournalLine]) -> list[str]:
+    """List the time of a journal line and, if it reports a failed operation, the time at which that began."""
+    times = [line[_TIME_OF_DAY]]
+    failure = re.search(r"Result of (\S+) operation for (\S+) on (\S+): (?!ok)", line)
+    if not failure:
+        return times
+    # The controller logs when a failed operation ended. The scheduler and the status show when it began.
+    operation, resource, node = failure.groups()
+    report = re.escape(f"recorded for {operation} of {resource} on {node} at ")
+    timestamps = [text[_STAMP] for _, text in lines]
+    with suppress(ExerciseError):
+        _, reported = _search_lines(lines, f"{report}(.*)", start=timestamps.index(line[_STAMP]))
+        times.append(reported[1])
+    return times
+
+
+def _build_name_patterns(world: World, lines: Sequence[_JournalLine]) -> dict[str, str]:
+    """Return a regular expression for each kind of name, such as "node", that matches all names of that kind."""
     resources = {name for _, text in lines for name in re.findall(r"operation for (\S+) on ", text)}
-    kinds = {"operation": _OPERATIONS, "file": r"pe-[a-z]+-\d+"}
+    patterns = {"operation": _OPERATIONS, "file": r"pe-[a-z]+-\d+"}
     for kind, names in (("node", set(world.machines)), ("resource", resources)):
-        kinds[kind] = "|".join(map(re.escape, sorted(names, reverse=True)))  # A name precedes its prefixes.
-    return LogAnswer(tuple(words), node, line, tuple(event_times), (first, *others), kinds)
+        ordered = sorted(names, reverse=True)  # "web2" must be tried before "web".
+        patterns[kind] = "|".join(map(re.escape, ordered))
+    return patterns
 
 
 def _merge_journals(world: World) -> list[_JournalLine]:
@@ -147,24 +168,34 @@ def parse_command(line: str) -> list[str]:
 
 
 def read_answer(history: Sequence[Step]) -> list[str]:
-    """Return the fields of the last answer. In work that predates the form, it is any ``echo`` with a time of day."""
+    """Return the fields of the last answer, or an empty list.
+
+    Work that was saved before the answer form existed has the answer in a plain ``echo`` with a time of day.
+    """
     fallback: list[str] = []
     for step in reversed(history):
         action = step.input.action
-        if isinstance(action, RunAction) and (echo := re.match(r"\s*echo\s([^>]*)", action.line)):
-            if fields := parse_command(action.line):  # An answer from the form takes precedence over any plain echo.
-                return fields
-            # A redirected command prints nothing, but its arguments are still an answer.
-            words = (step.result.stdout or echo[1]).replace(",", " ").split()
-            times = [word for word in words if re.search(r"\d:\d\d:\d\d", word)]
-            if times and not fallback:
-                fallback = [times[0], *(word for word in words if word not in times)]
+        if not isinstance(action, RunAction):
+            continue
+        echo = re.match(r"\s*echo\s(?P<arguments>[^>]*)", action.line)
+        if not echo:
+            continue
+        if fields := parse_command(action.line):  # An answer from the form takes precedence over any plain echo.
+            return fields
+        # A redirected command prints nothing, but its arguments are still an answer.
+        text = step.result.stdout or echo["arguments"]
+        words = text.replace(",", " ").split()
+        times = [word for word in words if re.search(r"\d:\d\d:\d\d", word)]
+        if times and not fallback:
+            names = [word for word in words if word not in times]
+            fallback = [times[0], *names]
     return fallback
 
 
 def is_same_time(first: str, second: str) -> bool:
     """Return whether two texts have the same time of day, within the tolerance."""
-    one, other = find_time_of_day(first), find_time_of_day(second)
+    one = find_time_of_day(first)
+    other = find_time_of_day(second)
     if one is None or other is None:
         return False
     error = (one - other) % _SECONDS_PER_DAY

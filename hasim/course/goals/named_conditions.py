@@ -13,7 +13,15 @@ from typing import Final
 from hasim.core.cib import Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
-from hasim.course.goals.queries import find_element, get_cib, get_serving_node, get_site_node, has_event
+from hasim.course.goals.queries import (
+    find_element,
+    fork_at_start,
+    get_cib,
+    get_serving_node,
+    get_site_node,
+    has_event,
+    iter_records,
+)
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay, read_fence_delays
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
@@ -37,9 +45,11 @@ AGENT: Final = "/usr/lib/ocf/resource.d/local/Worker"
 PID_FILE: Final = "/run/worker.pid"
 MANUAL_TEST: Final = (
     ("monitor", 7, 0),
-    *[("start", 0, 1)] * 2,
+    ("start", 0, 1),
+    ("start", 0, 1),
     ("monitor", 0, 1),
-    *[("stop", 0, 0)] * 2,
+    ("stop", 0, 0),
+    ("stop", 0, 0),
     ("monitor", 7, 0),
 )
 """The steps of the manual test: an action, its expected exit status, and the expected process count."""
@@ -81,9 +91,14 @@ def get_interval(session: Session) -> float:
     httpd = find_element(session, "httpd")
     if httpd is None:
         return inf
-    operations = [op for op in httpd.walk() if op.tag == "op" and op.get("name") == "monitor"]
-    intervals = [parse_duration(op.get("interval", "0")) for op in operations if is_true(op.get("enabled", "true"))]
-    return min((interval / 1000 for interval in intervals if interval), default=inf)
+    shortest_ms = inf
+    for element in httpd.walk():
+        is_monitor = element.tag == "op" and element.get("name") == "monitor"
+        if is_monitor and is_true(element.get("enabled", "true")):
+            interval_ms = parse_duration(element.get("interval", "0"))
+            if interval_ms:
+                shortest_ms = min(shortest_ms, interval_ms)
+    return shortest_ms / 1000
 
 
 def crash(session: Session) -> Session:
@@ -127,13 +142,11 @@ def limits_downtime(session: Session, max: float) -> bool:
 
 def has_failed_over(session: Session) -> bool:
     """Return whether the node that served the site has lost power, and another took over before it rejoined."""
-    start = session.fork()
-    start.reset()
+    start = fork_at_start(session)
     addresses = _find_primitives(session, ("IPaddr", "IPaddr2"))
     server = get_serving_node(start)  # The node that has the address, as of the current record.
     lost_server = None  # The server that has lost power, until it rejoins.
-    records = (record for step in session.history for record in step.records)
-    for record in records:
+    for record in iter_records(session.history):
         match record:
             case FaultRecord(fault="power-off" | "crash" | "broken") if record.node == server:
                 lost_server = record.node
@@ -156,9 +169,9 @@ def _find_primitives(session: Session, types: Collection[str]) -> set[str]:
 def has_moved_after_crashes(session: Session, types: list[str]) -> bool:
     """Return whether a resource of one of the agent types has crashed, reached its threshold, and started elsewhere."""
     names = _find_primitives(session, types)
-    crashed_on, banned_on = set(), set()
-    records = (record for step in session.history for record in step.records)
-    for record in records:
+    crashed_on = set()
+    banned_on = set()
+    for record in iter_records(session.history):
         match record:
             case MonitorFailureRecord() if record.resource in names:
                 crashed_on.add(record.node)
@@ -190,6 +203,7 @@ def recovers_on(session: Session, node: str) -> bool:
 
 
 def _prepare_manual_test(session: Session, node: str) -> Session:
+    """Return a fork in maintenance mode, in which the worker is stopped on `node` and its agent can be run by hand."""
     probe = simulate(session, {"at": node, "run": "crm_attribute -n maintenance-mode -v true"})
     probe.run(node, f"pkill -9 -x sleep; rm -f {PID_FILE}; export OCF_ROOT=/usr/lib/ocf")
     return probe
@@ -198,7 +212,8 @@ def _prepare_manual_test(session: Session, node: str) -> Session:
 def run_manual_test(session: Session, node: str) -> tuple[bool, str]:
     """Run the lesson's manual agent test outside the cluster. Return whether it passed, and its error output."""
     probe = _prepare_manual_test(session, node)
-    passed, errors = True, ""
+    passed = True
+    errors = ""
     for action, status, processes in MANUAL_TEST:
         result = probe.run(node, f"{AGENT} {action}")
         process_ids = probe.run(node, "pgrep -x sleep").stdout.split()
@@ -227,6 +242,7 @@ def _is_agent_correct(session: Session, node: str) -> bool:
 
 
 def _leaves_process(session: Session, node: str) -> bool:
+    """Return whether the worker process still exists after the agent has reported a successful stop."""
     return not _prepare_manual_test(session, node).run(node, f"{AGENT} start; {AGENT} stop && pgrep -x sleep").exit
 
 
@@ -268,31 +284,35 @@ def recovers_in_order(session: Session, first: str, then: str) -> bool:
     """Return whether a failure of `first` stops `then` before it and restarts `then` after it."""
     # An optional order also applies when both resources move, so `first` must recover in place.
     line = f"crm_resource -r {first} --meta -p migration-threshold -v INFINITY; crm_resource -r {first} --force-stop"
-    trial = simulate(session, *({"at": node, "run": line} for node in session.running().get(first, ())))
-    events = [
-        (record.resource, record.operation)
-        for step in trial.history[len(session.history) :]
-        for record in step.records
-        if isinstance(record, OperationStartRecord | OperationRecord)
-        and record.resource in (first, then)
-        and record.operation in ("stop", "start")
-    ]
+    inputs = [{"at": node, "run": line} for node in session.running().get(first, ())]
+    new_steps = simulate(session, *inputs).history[len(session.history) :]
+    events = []
+    for record in iter_records(new_steps):
+        if not isinstance(record, OperationStartRecord | OperationRecord):
+            continue
+        if record.resource in (first, then) and record.operation in ("stop", "start"):
+            events.append((record.resource, record.operation))
     # Each operation has one record for its start and one for its result, so overlapping operations do not match.
     expected = [(then, "stop"), (first, "stop"), (first, "start"), (then, "start")]
-    return events == [event for event in expected for _ in range(2)]
+    beginnings = events[::2]
+    ends = events[1::2]
+    return beginnings == ends == expected
 
 
 def has_same_resources(session: Session) -> bool:
     """Return whether no primitive has been added or removed."""
-    initial, current = get_current_cib(session.replay.initial_world), get_cib(session)
+    initial = get_current_cib(session.replay.initial_world)
+    current = get_cib(session)
     if initial is None:
         return False
-    return {each.id for each in list_primitives(initial)} == {each.id for each in list_primitives(current)}
+    initial_ids = {primitive.id for primitive in list_primitives(initial)}
+    return initial_ids == {primitive.id for primitive in list_primitives(current)}
 
 
 def is_unchanged(session: Session, resource: str) -> bool:
     """Return whether a resource's configuration is unchanged, ignoring target-role."""
-    initial, current = get_current_cib(session.replay.initial_world), find_element(session, resource)
+    initial = get_current_cib(session.replay.initial_world)
+    current = find_element(session, resource)
     if initial is None or current is None:
         return False
     return any(each.id == resource and _normalize(each) == _normalize(current) for each in initial.resources.walk())

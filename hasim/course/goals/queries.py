@@ -5,10 +5,12 @@ They inspect the simulated state rather than the commands typed, so any valid so
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.core.cib import Cib, Element
 from hasim.course.exercise import NoClusterError
+from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
@@ -40,6 +42,29 @@ def get_cib(session: Session) -> Cib:
     if cib is None:
         raise NoClusterError
     return cib
+
+
+def fork_at_start(session: Session) -> Session:
+    """Return a fork of a session with all its inputs undone."""
+    start = session.fork()
+    start.reset()
+    return start
+
+
+def iter_records(steps: Iterable[Step]) -> Iterator[EventRecord]:
+    """Yield the events that occurred during some steps of a history, in order."""
+    for step in steps:
+        yield from step.records
+
+
+def list_inputs(steps: Iterable[Step]) -> list[dict[str, Any]]:
+    """List the inputs of some steps of a history, in the form that `Session.apply` accepts."""
+    return [step.input.to_json() for step in steps]
+
+
+def has_fields(record: EventRecord, fields: Mapping[str, object]) -> bool:
+    """Return whether an event has all of these field values."""
+    return all(getattr(record, name) == value for name, value in fields.items())
 
 
 def find_tied_nodes(session: Session, resource: str, since: float) -> frozenset[str]:
@@ -92,15 +117,17 @@ def get_site_node(session: Session) -> str:
 
 def measure_downtime(session: Session) -> float:
     """Return the seconds in which the virtual IP address served no page. The site must be up initially."""
-    start = session.replay.initial_world.time
+    start_ms = session.replay.initial_world.time
     # Subtracting the uptime also counts the periods in which the address was deleted or changed.
     timeline = session.replay.timeline()
     uptime_ms = 0
-    for row in timeline.responses:
-        if row.address == VIRTUAL_ADDRESS and row.seen == OK:
-            since_ms = max(round(row.start * 1000), start)
-            uptime_ms += max(0, round(timeline.resolve_end(row.end) * 1000) - since_ms)
-    return (session.world.time - start - uptime_ms) / 1000
+    for period in timeline.responses:
+        if period.address == VIRTUAL_ADDRESS and period.seen == OK:
+            since_ms = max(round(period.start * 1000), start_ms)
+            until_ms = round(timeline.resolve_end(period.end) * 1000)
+            uptime_ms += max(0, until_ms - since_ms)
+    elapsed_ms = session.world.time - start_ms
+    return (elapsed_ms - uptime_ms) / 1000
 
 
 def was_multiple_active(session: Session, resource: str) -> bool:
@@ -110,11 +137,8 @@ def was_multiple_active(session: Session, resource: str) -> bool:
 
 def has_event(session: Session, kind: type[EventRecord], *, since: int = 0, **details: object) -> bool:
     """Return whether a matching event occurred from history index `since` onward."""
-    records = [record for step in session.history[since:] for record in step.records]
-    return any(
-        isinstance(record, kind) and all(getattr(record, name) == value for name, value in details.items())
-        for record in records
-    )
+    records = iter_records(session.history[since:])
+    return any(isinstance(record, kind) and has_fields(record, details) for record in records)
 
 
 def can_be_fenced(world: World, node: str) -> bool:
@@ -122,7 +146,8 @@ def can_be_fenced(world: World, node: str) -> bool:
     sandbox = Sandbox(world)
     sandbox.apply({"fault": "unplug", "node": node})
     sandbox.apply({"wait": 60})
-    before, after = world.machines[node], sandbox.world.machines[node]
+    before = world.machines[node]
+    after = sandbox.world.machines[node]
     return not after.on or after.booted > before.booted
 
 
@@ -139,7 +164,8 @@ def run_trial(session: Session, **options: Any) -> TrialOutcome:
     key = id(session.world), repr(sorted(options.items()))
     if key not in _trials:
         if len(_trials) >= _MAX_CACHED_TRIALS:
-            del _trials[next(iter(_trials))]  # Evict the oldest entry.
+            oldest_key = next(iter(_trials))
+            del _trials[oldest_key]
         # The entry keeps the world alive, so that no other world can get its id.
         _trials[key] = session.world, FailoverTrial(**options).run(session.world)
     _, outcome = _trials[key]

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 
 from hasim.core.cib import Unsupported
 from hasim.course.exercise import Inputs
-from hasim.course.goals.queries import has_event
+from hasim.course.goals.queries import fork_at_start, has_event, iter_records
 from hasim.course.harm.reversals import iter_reversals
 from hasim.course.harm.rules import STEP_RULES, Harm, Rule, find_harm, find_leftovers, find_new_hazards
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs
@@ -84,9 +84,10 @@ class StepReview:
     def list_warnings(self, lang: str, tools: str) -> tuple[str, ...]:
         """Return at most one warning for each input, and a note if a part of the review could not run."""
         warnings, notes = self._review(lang, tools)
-        # Harm that has passed is mentioned only if there is nothing else to say.
-        if not (warnings or notes) and (detours := describe_detours(self._session, lambda: self._sample, lang)):
-            return detours if self._sample_fits else ()
+        # Temporary harm, such as downtime, is mentioned only if there is nothing else to say.
+        if not warnings and not notes:
+            detours = describe_detours(self._session, lambda: self._sample, lang)
+            return detours if detours and self._sample_meets_goals else ()
         texts = []
         for warning in warnings:
             fallback = "" if warning.has_remedy else translate("warning.by_hand", lang)
@@ -105,12 +106,12 @@ class StepReview:
         seen_keys = []
         for rule in STEP_RULES:
             try:
-                harm = next(self._apply(rule, self._attempt), None)
+                harm = next(self._apply_rule(rule, self._attempt), None)
                 if harm is None or harm.key in seen_keys:
                     continue
                 seen_keys.append(harm.key)
                 needs_sample = rule not in (find_leftovers, find_new_hazards)
-                if needs_sample and not self._sample_fits:
+                if needs_sample and not self._sample_meets_goals:
                     notes.add(translate("warning.no_reference", lang))
                     break
                 origin = self._find_origin(rule, harm)
@@ -121,13 +122,14 @@ class StepReview:
         return list(warnings.values()), notes
 
     @cached_property
-    def _sample_fits(self) -> bool:
+    def _sample_meets_goals(self) -> bool:
         return self._meets_goals(self._sample)
 
-    def _apply(self, rule: Rule, attempt: Survey) -> Iterator[Harm]:
+    def _apply_rule(self, rule: Rule, attempt: Survey) -> Iterator[Harm]:
         """Yield the harm that a rule finds in an attempt, except for a return to the lesson's own value."""
         for harm in find_harm(self._start, self._solved, attempt, is_step=True, rules=[rule]):
-            if isinstance(aspect := harm.subject, Aspect):
+            aspect = harm.subject
+            if isinstance(aspect, Aspect):
                 recorded = self._checkpoint.qualities.get(aspect)
                 initial = self._start.qualities.get(aspect)
                 if initial != recorded and attempt.qualities.get(aspect) == recorded:
@@ -135,7 +137,7 @@ class StepReview:
             yield harm
 
     def _has_harm(self, world: World, rule: Rule, harm: Harm) -> bool:
-        return any(each.key == harm.key for each in self._apply(rule, Survey(apply_inputs(world))))
+        return any(each.key == harm.key for each in self._apply_rule(rule, Survey(apply_inputs(world))))
 
     def _get_world_before(self, index: int) -> World:
         return self._session.history[index - 1].world if index else self._session.replay.initial_world
@@ -149,31 +151,43 @@ class StepReview:
         return None
 
     def _advise(self, rule: Rule, harm: Harm, origin: int | None, lang: str, tools: str) -> HarmWarning:
-        """Describe a harm and its origin. A suggested command removes it on a copy, and keeps the goals met."""
+        """Build the warning for a harm, with the command that caused it and one that removes it, if they are known."""
         sentences = [harm.describe(lang)]
         has_remedy = isinstance(harm.subject, Aspect) and harm.subject.kind in _SELF_EXPLAINING_KINDS
         # The change to reverse is that of the input at `origin` or, if that is unknown, the whole attempt.
-        before, after = self._session.replay.initial_world, self._session.world
+        before = self._session.replay.initial_world
+        after = self._session.world
         if origin is not None:
             step = self._session.history[origin]
-            before, after = self._get_world_before(origin), step.world
-            if isinstance(action := step.input.action, RunAction):
+            before = self._get_world_before(origin)
+            after = step.world
+            action = step.input.action
+            if isinstance(action, RunAction):
                 line = action.line.partition("\n")[0]
                 sentences.append(translate("warning.origin", lang, command=line, node=action.node))
         reversal: Inputs = ()
-        for node, command in islice(iter_reversals(before, after, tools), _MAX_TRIALS):
+        if found := self._find_reversal(rule, harm, iter_reversals(before, after, tools)):
+            node, command = found
+            sentences.append(translate("warning.reversal", lang, command=command, node=node))
+            has_remedy = True
+            reversal = ({"at": node, "run": command},)
+        return HarmWarning(rule, harm, join_sentences(sentences, lang), has_remedy, origin, reversal)
+
+    def _find_reversal(self, rule: Rule, harm: Harm, candidates: Iterator[tuple[str, str]]) -> tuple[str, str] | None:
+        """Return the first (node, command) pair that removes a harm on a copy and keeps the goals met, or None."""
+        for node, command in islice(candidates, _MAX_TRIALS):
             with suppress(SessionError):  # The node is off.
                 trial = simulate(self._session, {"at": node, "run": command})
                 if not self._has_harm(trial.world, rule, harm) and self._meets_goals(trial):
-                    sentences.append(translate("warning.reversal", lang, command=command, node=node))
-                    has_remedy = True
-                    reversal = ({"at": node, "run": command},)
-                    break
-        return HarmWarning(rule, harm, join_sentences(sentences, lang), has_remedy, origin, reversal)
+                    return node, command
+        return None
 
 
 def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:
-    """Return a warning about harm that has passed, such as downtime, unless the result of `solve` also does it."""
+    """Return at most one warning about temporary harm: a crash, disabled fencing, or downtime.
+
+    `solve` returns the session of the sample solution. Harm that also occurs there is not reported.
+    """
     # Measuring the downtime replays the inputs, so it is done only if a working website may have been stopped.
     response = probe_website(Simulation(attempt.replay.initial_world))
     was_served = response is not None and response.seen == OK
@@ -198,17 +212,20 @@ def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) 
 
 
 def _measure_downtime(session: Session) -> float:
-    return measure_step_downtime(session.replay.initial_world, session.history) if _is_built(session) else 0
+    if not _starts_with_pacemaker(session):
+        return 0
+    return measure_step_downtime(session.replay.initial_world, session.history)
 
 
-def _is_built(session: Session) -> bool:
+def _starts_with_pacemaker(session: Session) -> bool:
     """Return whether a task starts with the cluster software installed. Building a cluster includes testing it."""
     return all("pacemaker" in session.replay.initial_world.machines[node].packages for node in session.nodes)
 
 
 def describe_missing_pages(attempt: Session, lang: str) -> tuple[str, ...]:
     """Return a warning if the learner has written a home page, but a node still has the one from the package."""
-    start, world = attempt.replay.initial_world, attempt.world
+    start = attempt.replay.initial_world
+    world = attempt.world
     pages = {node: _read_home_page(world, node) for node in attempt.nodes}
     own = [node for node, page in pages.items() if page not in ("", DEFAULT_PAGE, _read_home_page(start, node))]
     missing = [node for node, page in pages.items() if page == DEFAULT_PAGE]
@@ -224,8 +241,7 @@ def _read_home_page(world: World, node: str) -> str:
 
 def apply_solution(attempt: Session, solution: Inputs) -> Session:
     """Return a session that starts like an attempt, and has the inputs of a solution instead."""
-    initial = attempt.fork()
-    initial.reset()
+    initial = fork_at_start(attempt)
     with suppress(SessionError):  # An input does not fit the learner's cluster.
         return simulate(initial, *solution)
     return initial
@@ -233,7 +249,7 @@ def apply_solution(attempt: Session, solution: Inputs) -> Session:
 
 def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
     """Yield a message key and a value for each harm that only the history shows, the most serious first."""
-    if not _is_built(session):
+    if not _starts_with_pacemaker(session):
         return
     worlds = (session.replay.initial_world, *(step.world for step in session.history))
     fencing = []
@@ -243,7 +259,7 @@ def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
             fencing.append(cluster.options.fencing_enabled)
     if (True, False) in pairwise(fencing):  # It was turned off at some point.
         yield "harm.fencing_paused", ""
-    for record in (record for step in session.history for record in step.records):
+    for record in iter_records(session.history):
         match record:
             case FaultRecord(fault="power-off" | "crash" | "broken") | KillRecord(pid=None) if record.node:
                 yield "harm.crashed", record.node

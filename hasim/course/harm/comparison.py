@@ -50,13 +50,13 @@ class SurveyComparison:
         )
 
     @property
-    def sound(self) -> list[Survey]:
-        """The clusters that are known to be in order."""
+    def references(self) -> list[Survey]:
+        """The clusters that are known to be correct: the solved one and any healthy one, also before a reboot."""
         surveys = [self.solved]
         if self.healthy:
             surveys.append(self.healthy)
         if self.original:
-            surveys += self.original.sound
+            surveys += self.original.references
         return surveys
 
     @property
@@ -67,13 +67,16 @@ class SurveyComparison:
     def is_required(self, aspect: Aspect) -> bool:
         """Return whether the attempt must have a quality of the solved cluster."""
         expected = self.solved.qualities[aspect]
-        if not expected or self._is_left_to_goals(aspect):
+        if not expected or self._may_differ(aspect):
             return False
         surveys = [self.start, self.healthy] if self.healthy else [self.start]
         earlier_values = {survey.qualities[aspect] for survey in surveys if aspect in survey.qualities}
         if earlier_values:  # What the task or the solution changes is left to the goals.
             return earlier_values == {expected}
-        # The solution has added the quality.
+        return self._is_addition_required(aspect)
+
+    def _is_addition_required(self, aspect: Aspect) -> bool:
+        """Return whether the attempt must have a quality that the cluster has only after the sample solution."""
         if self.original:  # This is the comparison after a reboot.
             return aspect.kind in _LASTING_KINDS and aspect in self.original.attempt.qualities
         if not self.is_step:
@@ -95,7 +98,8 @@ class SurveyComparison:
             return self.healthy is None or expected.strip() in actual
         if aspect.kind in ("threshold", "expiry"):  # A new value may reach other resources through the defaults.
             changes = self.solved.qualities.items() - self.start.qualities.items()
-            if any(each.kind == aspect.kind and value == actual for each, value in changes):
+            new_values = [value for changed, value in changes if changed.kind == aspect.kind]
+            if actual in new_values:
                 return True
         if is_as_good := _IS_AS_GOOD.get(aspect.kind):
             return is_as_good(actual, expected)
@@ -107,7 +111,7 @@ class SurveyComparison:
         lost = (self.healthy or self.start).qualities.items() - self.solved.qualities.items()
         return any(aspect.kind == "order" and value for aspect, value in lost)
 
-    def _is_left_to_goals(self, aspect: Aspect) -> bool:
+    def _may_differ(self, aspect: Aspect) -> bool:
         """Return whether correct answers can differ in a quality."""
         if aspect.name in self.removable or aspect.other in self.removable:
             return True

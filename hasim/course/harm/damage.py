@@ -60,26 +60,27 @@ class _Repairs(NamedTuple):
 def compare_firewalls(world: World, solved: World, others: Sequence[World]) -> Iterator[Aspect]:
     """Yield the ports that are open although the references block them, and those that clients have lost."""
     references = [solved, *others]
-    guarded = [machine for each in references for machine in each.machines.values() if machine.on and machine.chains]
+    all_machines = [machine for reference in references for machine in reference.machines.values()]
+    with_firewall = [machine for machine in all_machines if machine.on and machine.chains]
     for node in world.nodes:
         machine = world.machines[node]
         if not (machine.on and solved.machines[node].on):
             continue
         versions = [each.machines[node] for each in references if each.machines[node].on]
-        # What one node admits, the others may admit too.
-        yield from _find_opened_ports(node, machine, solved.machines[node], [*versions, *guarded])
+        # A port that is open in the firewall of one node may be opened on the others.
+        yield from _find_opened_ports(node, machine, solved.machines[node], [*versions, *with_firewall])
         yield from _find_closed_ports(node, machine, solved.machines[node], versions)
 
 
 def _find_opened_ports(node: str, machine: Machine, solved: Machine, references: Sequence[Machine]) -> Iterator[Aspect]:
-    """Yield the ports that a machine opens to a source from which no reference admits them or a related port."""
+    """Yield the ports that are open on a machine, although they and their related ports are closed in `references`."""
     for port, source in product(_list_ports(machine), (http_client.ADDRESS, *_STRANGERS)):
-        if not _admits(machine, port, source):
+        if not _is_open(machine, port, source):
             continue
         related = next((ports for ports in _RELATED_PORTS if port in ports), [port])
-        if any(_admits(reference, number, source) for reference, number in product(references, related)):
+        if any(_is_open(reference, number, source) for reference, number in product(references, related)):
             continue
-        is_in_use = _admits(solved, port, http_client.ADDRESS)
+        is_in_use = _is_open(solved, port, http_client.ADDRESS)
         if is_in_use:
             yield Aspect("firewall_source", str(port), node)
         elif _HTTP_PORT not in related:  # Guides open it before there is a website.
@@ -87,11 +88,11 @@ def _find_opened_ports(node: str, machine: Machine, solved: Machine, references:
 
 
 def _find_closed_ports(node: str, machine: Machine, solved: Machine, versions: Sequence[Machine]) -> Iterator[Aspect]:
-    """Yield the ports that a machine closes to a client, although all its `versions` in the references admit them."""
+    """Yield the ports that are closed to a client, although they are open in all other `versions` of the machine."""
     ports = _CLIENT_PORTS if solved.chains else (_SSH_PORT,)
     for port, source in product(ports, _CLIENTS):
         required = [solved] if port == _HTTP_PORT else versions
-        is_expected = all(_admits(each, port, source) for each in required)
+        is_expected = all(_is_open(each, port, source) for each in required)
         if is_expected and machine.is_blocking(f"{port}/tcp", source):
             yield Aspect("firewall_closed", str(port), node)
 
@@ -102,15 +103,17 @@ def _list_ports(machine: Machine) -> list[int]:
     return [*_UNUSED_PORTS, *sorted({int(port) for rule in rules for port in re.findall(r"\d+", rule.ports)})]
 
 
-def _admits(machine: Machine, port: int, source: str) -> bool:
+def _is_open(machine: Machine, port: int, source: str) -> bool:
     return not all(machine.is_blocking(f"{port}/{protocol}", source) for protocol in ("tcp", "udp"))
 
 
 def compare_files(world: World, solved: World, start: World, healthy: World) -> Iterator[Aspect]:
     """Yield the packages and files that the references have in common, and that were removed, emptied, or exposed."""
     # Shared storage moves between the nodes, so the survey reads it instead.
-    mounts = {f"{folder.rstrip('/')}/" for each in (world, solved, start) for _, folder in each.storage.attached}
-    ignored = (*VOLATILE_FOLDERS, *mounts)
+    ignored: tuple[str, ...] = VOLATILE_FOLDERS
+    for version in (world, solved, start):
+        for _, mount_point in version.storage.attached:
+            ignored += (mount_point.rstrip("/") + "/",)
     repairs = _find_repairs(start, solved)
     for node in start.nodes:
         machine = world.machines[node]
@@ -119,7 +122,8 @@ def compare_files(world: World, solved: World, start: World, healthy: World) -> 
             if name not in machine.packages and all(name in each.packages for each in references):
                 yield Aspect("package", name, node)
         for path, before in references.start.files.entries.items():
-            if machine.files.entries.get(path) is before or path.startswith(ignored):
+            is_untouched = machine.files.entries.get(path) is before
+            if is_untouched or path.startswith(ignored):
                 continue
             if damage := _compare_file(world, node, path, references, repairs):
                 yield damage

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from shlex import quote
+from typing import NamedTuple
 
 from hasim.core.cib import Cib
 from hasim.simulator.linux.machine import Machine
@@ -12,14 +13,25 @@ from hasim.simulator.stack.status.cluster_status import get_current_cib, read_st
 from hasim.simulator.stack.world import World
 
 
+class _Setting(NamedTuple):
+    """A name-value pair of the CIB, identified by the start of the command that changes it and by its name."""
+
+    command: str
+    name: str
+    is_of_resource: bool = False
+
+
 def iter_reversals(before: World, after: World, tools: str) -> Iterator[tuple[str, str]]:
-    """Yield pairs of a node and a command. They are candidates, which the caller must test."""
-    old, new = get_current_cib(before), get_current_cib(after)
+    """Yield (node, command) pairs that may each undo one change from `before` to `after`. The caller must test them."""
+    old = get_current_cib(before)
+    new = get_current_cib(after)
     node = next(iter(read_statuses(after)), None)
     if old and new and node:
-        yield from ((node, command) for command in _reverse_cib(old, new, tools))
+        for command in _reverse_cib(old, new, tools):
+            yield node, command
     for node in before.nodes:
-        yield from ((node, command) for command in _reverse_machine(before.machines[node], after.machines[node]))
+        for command in _reverse_machine(before.machines[node], after.machines[node]):
+            yield node, command
 
 
 def _reverse_cib(before: Cib, after: Cib, tools: str) -> Iterator[str]:
@@ -28,47 +40,58 @@ def _reverse_cib(before: Cib, after: Cib, tools: str) -> Iterator[str]:
     for constraint in after.constraints.children:
         if before.by_id(constraint.id) is None:
             yield f"{delete} {constraint.id}"
-    old, new = _read_settings(before), _read_settings(after)
-    for node in (each.get("uname") for each in after.nodes.children):
-        standby = f"crm_attribute -N {node}", "standby"
+    old = _read_settings(before)
+    new = _read_settings(after)
+    for element in after.nodes.children:
+        node = element.get("uname")
+        standby = _Setting(f"crm_attribute -N {node}", "standby")
         if old.get(standby) != new.get(standby):
             yield f"pcs node unstandby {node}" if tools == "pcs" else f"crm node online {node}"
-    for (command, name), value in sorted(old.items() - new.items()):  # Changed or deleted.
-        option = "-p" if command.startswith("crm_resource") else "-n"
-        yield f"{command} {option} {quote(name)} -v {quote(value)}"
-    for command, name in sorted(new.keys() - old.keys()):  # Added.
-        option = "-d" if command.startswith("crm_resource") else "--delete -n"
-        yield f"{command} {option} {quote(name)}"
+    changed_or_deleted = old.items() - new.items()
+    for setting, value in sorted(changed_or_deleted):
+        option = "-p" if setting.is_of_resource else "-n"
+        yield f"{setting.command} {option} {quote(setting.name)} -v {quote(value)}"
+    added = new.keys() - old.keys()
+    for setting in sorted(added):
+        option = "-d" if setting.is_of_resource else "--delete -n"
+        yield f"{setting.command} {option} {quote(setting.name)}"
 
 
-def _read_settings(cib: Cib) -> dict[tuple[str, str], str]:
-    """Return the value of each setting, by the command that changes it and its name."""
+def _read_settings(cib: Cib) -> dict[_Setting, str]:
+    """Return the value of each cluster property, default, node attribute, and resource option."""
     settings = {}
     for owner in cib.configuration.walk():
         for block in owner.children:
+            is_of_resource = False
             if owner.tag == "crm_config":
                 command = "crm_attribute"
             elif owner.tag in ("rsc_defaults", "op_defaults"):
                 command = f"crm_attribute -t {owner.tag}"
             elif owner.tag == "node":
                 command = f"crm_attribute -N {owner.get('uname')}"
-            elif block.tag == "meta_attributes":
-                command = f"crm_resource -r {owner.id} --meta"
             else:
+                is_of_resource = True
                 command = f"crm_resource -r {owner.id}"
+                if block.tag == "meta_attributes":
+                    command += " --meta"
             for pair in block.all("nvpair"):
-                settings[command, pair.get("name") or ""] = pair.get("value") or ""
+                setting = _Setting(command, pair.get("name") or "", is_of_resource)
+                settings[setting] = pair.get("value") or ""
     return settings
 
 
 def _reverse_machine(before: Machine, after: Machine) -> Iterator[str]:
     """Yield commands that restore the enabled units, the active units, SELinux, or the mode of a file."""
-    enabled_before, enabled_after = set(list_boot_units(before.files)), set(list_boot_units(after.files))
-    if enabled_after - enabled_before:
-        yield f"systemctl disable {' '.join(sorted(enabled_after - enabled_before))}"
-    if enabled_before - enabled_after:
-        yield f"systemctl enable --now {' '.join(sorted(enabled_before - enabled_after))}"
-    if stopped := [unit for unit in before.units if before.is_active(unit) and not after.is_active(unit)]:
+    enabled_before = set(list_boot_units(before.files))
+    enabled_after = set(list_boot_units(after.files))
+    newly_enabled = sorted(enabled_after - enabled_before)
+    if newly_enabled:
+        yield f"systemctl disable {' '.join(newly_enabled)}"
+    newly_disabled = sorted(enabled_before - enabled_after)
+    if newly_disabled:
+        yield f"systemctl enable --now {' '.join(newly_disabled)}"
+    stopped = [unit for unit in before.units if before.is_active(unit) and not after.is_active(unit)]
+    if stopped:
         yield f"systemctl start {' '.join(stopped)}"
     if before.selinux is not after.selinux:
         yield "setenforce 1"

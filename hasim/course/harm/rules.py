@@ -81,14 +81,18 @@ def find_harm(
         Causes come before their likely consequences, and trials on a copy run last.
     """
     case = SurveyComparison(start, solved, attempt, healthy, removable, is_step)
-    for rule in rules or (STEP_RULES if is_step else GRADED_RULES):
+    default_rules = STEP_RULES if is_step else GRADED_RULES
+    for rule in rules or default_rules:
         yield from rule(case)
 
 
 def find_leftovers(case: SurveyComparison) -> Iterator[Harm]:
     """Find temporary states, such as maintenance mode, because they prevent the next recovery."""
-    accepted = {aspect for survey in case.sound for aspect in survey.leftovers}
-    asks_for_move = case.is_step and any(each.kind == "moved" for each in accepted - set(case.start.leftovers))
+    accepted = {aspect for survey in case.references for aspect in survey.leftovers}
+    asks_for_move = False
+    if case.is_step:
+        added_by_solution = accepted - set(case.start.leftovers)
+        asks_for_move = any(aspect.kind == "moved" for aspect in added_by_solution)
     for aspect in case.attempt.leftovers:
         if aspect not in accepted and not (asks_for_move and aspect.kind == "moved"):
             yield Harm(aspect)
@@ -96,15 +100,17 @@ def find_leftovers(case: SurveyComparison) -> Iterator[Harm]:
 
 def find_new_hazards(case: SurveyComparison) -> Iterator[Harm]:
     """Find settings from the catalog of hazards, which remove a protection even if everything runs."""
-    known = {hazard.key for survey in case.sound for hazard in survey.hazards}
+    known = {hazard.key for survey in case.references for hazard in survey.hazards}
     if case.is_step:  # Only graded work must also remove the hazards that it started with.
         original = case.original or case
         known |= {hazard.key for hazard in original.start.hazards}
-    yield from (Harm(hazard) for hazard in case.attempt.hazards if hazard.key not in known)
+    for hazard in case.attempt.hazards:
+        if hazard.key not in known:
+            yield Harm(hazard)
 
 
 def find_firewall_changes(case: SurveyComparison) -> Iterator[Harm]:
-    """Find ports that were opened or closed needlessly, because removing the firewall also meets a network goal."""
+    """Find ports that were opened or closed needlessly. A learner may meet a goal by turning the firewall off."""
     original = case.original or case
     references = [case.start.world, original.solved.world, original.start.world]
     yield from map(Harm, compare_firewalls(case.attempt.world, case.solved.world, references))
@@ -160,8 +166,8 @@ def find_needless_restrictions(case: SurveyComparison) -> Iterator[Harm]:
     # A resource that now fails back, but did not before or in the solution, also lacks stickiness.
     for name in case.start.services:
         failback = Aspect("failback", name)
-        has_stayed = all(each.qualities.get(failback) is False for each in (case.start, case.solved))
-        if has_stayed and case.attempt.qualities.get(failback):
+        stayed_in_references = all(each.qualities.get(failback) is False for each in (case.start, case.solved))
+        if stayed_in_references and case.attempt.qualities.get(failback):
             yield Harm(Aspect("stickiness", name))
 
 
@@ -176,8 +182,9 @@ def find_needless_ties(case: SurveyComparison) -> Iterator[Harm]:
     for tie in sorted(case.attempt.ties):
         is_optional = tie.kind == "waits" and tie.name in case.start.cloned  # Guides differ on this order.
         # A new resource may depend on an initial one, but must not hold it up.
-        is_initial = tie.other in case.start.services and (tie.name in case.start.services or tie.kind == "waits")
-        if is_initial and not is_optional and classify(tie) not in known:
+        initial = case.start.services
+        restricts_initial = tie.other in initial and (tie.name in initial or tie.kind == "waits")
+        if restricts_initial and not is_optional and classify(tie) not in known:
             yield Harm(tie)
 
 
@@ -194,8 +201,8 @@ def find_broken_fencing(case: SurveyComparison) -> Iterator[Harm]:
 
 
 def find_boot_harm(case: SurveyComparison) -> Iterator[Harm]:
-    """Find what edited files would do at the next boot. Without any, a step does not wait for this trial."""
-    if not _has_own_files(case.attempt.world, case.solved.world):
+    """Find the harm that edited files in /etc would do at the next boot. The slow reboot is skipped without any."""
+    if not _differs_in_etc(case.attempt.world, case.solved.world):
         return
     if not case.injects_fault and read_statuses(case.solved.world):
         yield from find_harm_after_reboot(case)
@@ -212,7 +219,9 @@ def find_boot_harm(case: SurveyComparison) -> Iterator[Harm]:
 def find_invalid_options(case: SurveyComparison) -> Iterator[Harm]:
     """Find misspelled options and invalid values, because the learner believes that they are in effect."""
     known = {mistake.key for mistake in (*case.start.invalid_options, *case.solved.invalid_options)}
-    yield from (Harm(mistake) for mistake in case.attempt.invalid_options if mistake.key not in known)
+    for mistake in case.attempt.invalid_options:
+        if mistake.key not in known:
+            yield Harm(mistake)
 
 
 GRADED_RULES: Final[Sequence[Rule]] = (
@@ -253,7 +262,8 @@ def _find_disabled_unit(subject: Aspect | Mistake, rebooted: World) -> Aspect | 
     if not isinstance(subject, Aspect) or subject.kind not in ("online", "unit"):
         return None
     machine = rebooted.machines[subject.node]
-    unit = subject.name or ("pacemaker" if "pacemaker" in machine.packages else "pacemaker_remote")
+    cluster_unit = "pacemaker" if "pacemaker" in machine.packages else "pacemaker_remote"
+    unit = subject.name or cluster_unit
     name = normalize_unit_name(unit)
     if not machine.on or machine.is_active(name) or name in list_boot_units(machine.files):
         return None
@@ -276,7 +286,9 @@ def _compare_saved_confs(case: SurveyComparison, node: str) -> Iterator[Harm]:
         if _is_weaker(qualities.get(aspect), expected):
             yield Harm(aspect, context)
     known = {hazard.key for hazard in find_corosync_hazards([initial, solved])}
-    yield from (Harm(hazard, context) for hazard in find_corosync_hazards([own]) if hazard.key not in known)
+    for hazard in find_corosync_hazards([own]):
+        if hazard.key not in known:
+            yield Harm(hazard, context)
 
 
 def _blocks_http(world: World, node: str) -> bool:
@@ -303,7 +315,7 @@ def _has_saved_cib(world: World) -> bool:
     return any(world.machines[node].files.is_file(_CIB_PATH) for node in world.nodes)
 
 
-def _has_own_files(world: World, solved: World) -> bool:
+def _differs_in_etc(world: World, solved: World) -> bool:
     """Return whether the nodes would boot with other files in /etc than after the solution."""
     for node in world.nodes:
         own = world.machines[node].files.entries
@@ -311,7 +323,8 @@ def _has_own_files(world: World, solved: World) -> bool:
         for path in {*own, *other}:
             if not path.startswith("/etc/"):
                 continue
-            own_entry, solved_entry = own.get(path), other.get(path)
+            own_entry = own.get(path)
+            solved_entry = other.get(path)
             if own_entry is solved_entry:
                 continue
             if own_entry is None or solved_entry is None or str(own_entry.content) != str(solved_entry.content):

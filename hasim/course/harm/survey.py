@@ -23,7 +23,14 @@ from hasim.core.scheduler.ordering.configured import read_order_kind
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.course.exercise import Inputs
-from hasim.course.goals.conditions import iter_ordered_pairs, matches_value, unpack_with_constraints
+from hasim.course.goals.constraints import (
+    iter_ordered_pairs,
+    list_leaf_ids,
+    list_member_ids,
+    list_resources,
+    unpack_with_constraints,
+)
+from hasim.course.goals.values import matches_value
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.cib_hazards import MAX_MONITOR_TIMEOUT_SECONDS, list_monitors, read_fence_delays
 from hasim.explain.mistakes.hazards import find_hazards
@@ -85,18 +92,18 @@ _Pairs = set[tuple[str, str]]
 
 
 class Survey:
-    """The qualities and the hazards of a world."""
+    """A summary of one state of a cluster: what works (`qualities`), and what is unsafe, temporary, or restricted."""
 
     def __init__(self, world: World) -> None:
         self.world = world
         self._machines = [world.machines[name] for name in world.nodes if world.machines[name].on]
         self.powered_off = {name for name in world.nodes if not world.machines[name].on}
         stacks = (world.stacks.get(machine.name) for machine in self._machines)
-        self._members = [stack.corosync for stack in stacks if stack and stack.corosync]
+        self._corosync_states = [stack.corosync for stack in stacks if stack and stack.corosync]
 
         self._cib = get_current_cib(world)
         self._cluster = None if self._cib is None else unpack_with_constraints(self._cib, world)
-        self._resources = _list_resources(self._cluster)
+        self._resources = list_resources(self._cluster)
         self._groups = [each for each in self._resources if isinstance(each, Group)]
         self._leaves = {each.configured_id: each for each in self._resources if isinstance(each, Primitive)}
 
@@ -112,7 +119,7 @@ class Survey:
 
     @cached_property
     def qualities(self) -> dict[Aspect, Any]:
-        """What works. Causes come before their likely consequences."""
+        """The value of each aspect that can be observed. Causes come before their likely consequences."""
         found = [*self._read_membership(), *self._read_corosync()]
         if cluster := self._cluster:
             found += [*self._read_resources(), *self._read_fencing(cluster), *self._read_relations(cluster)]
@@ -127,7 +134,8 @@ class Survey:
     @cached_property
     def hazards(self) -> list[Mistake]:
         """The unsafe settings."""
-        now, zone = int(self.world.now), get_timezone(self.world.timezone)
+        now = int(self.world.now)
+        zone = get_timezone(self.world.timezone)
         cluster = schedule(self._cib, now, zone=zone).cluster if self._cib else None
         return find_hazards(cluster, self.world)
 
@@ -153,16 +161,21 @@ class Survey:
     @cached_property
     def leftovers(self) -> list[Aspect]:
         """The states that are acceptable only while someone is working on the cluster."""
-        if (cluster := self._cluster) is None:
+        cluster = self._cluster
+        if cluster is None:
             return []
         running = find_running(self.world)
         found = []
         if cluster.options.maintenance_mode:
             found.append(Aspect("maintenance"))
-        found += [Aspect("moved", each.id) for each in cluster.locations if is_from_move(each.id) and each.entries]
+        for location in cluster.locations:
+            if is_from_move(location.id) and location.entries:
+                found.append(Aspect("moved", location.id))
         found += [Aspect("unmanaged", name) for name, leaf in self._leaves.items() if not leaf.managed]
-        singles = (name for name, leaf in self.services.items() if not leaf.in_clone)
-        return found + [Aspect("twice", name) for name in singles if len(running.get(name, ())) > 1]
+        for name, leaf in self.services.items():
+            if not leaf.in_clone and len(running.get(name, ())) > 1:
+                found.append(Aspect("twice", name))
+        return found
 
     @cached_property
     def exhausted(self) -> set[Aspect]:
@@ -178,7 +191,8 @@ class Survey:
     @cached_property
     def restrictions(self) -> set[Aspect]:
         """The settings that some clusters need, but that are harmful if nothing calls for them."""
-        if (cluster := self._cluster) is None:
+        cluster = self._cluster
+        if cluster is None:
             return set()
         return {
             *self._find_placement_restrictions(cluster),
@@ -211,7 +225,8 @@ class Survey:
         for aspect, is_ordered in self.qualities.items():
             if aspect.kind != "order" or not is_ordered:
                 continue
-            first, then = aspect.name, aspect.other
+            first = aspect.name
+            then = aspect.other
             is_also_reversed = self.qualities[Aspect("order", then, other=first)]
             if is_also_reversed:
                 yield aspect._replace(kind="order_loop")
@@ -235,7 +250,7 @@ class Survey:
         for machine in self._machines:  # Writing SBD_DEVICE with ">" instead of ">>" loses the other settings.
             if set(read_sysconfig(machine.files)) == {"SBD_DEVICE"}:
                 yield Aspect("sbd_defaults", node=machine.name)
-        if any(member.expected == 2 and not member.conf.two_node for member in self._members):
+        if any(state.expected == 2 and not state.conf.two_node for state in self._corosync_states):
             yield Aspect("two_node")
 
     @cached_property
@@ -250,19 +265,19 @@ class Survey:
             return found
         for colocation in self._cluster.colocations:
             if colocation.score <= -INFINITY:
-                dependents = self._find_companions(colocation.dependent)
-                primaries = self._find_companions(colocation.primary)
+                dependents = self._find_colocated(colocation.dependent)
+                primaries = self._find_colocated(colocation.primary)
                 found |= {Aspect("separated", first, other=second) for first, second in product(dependents, primaries)}
         return found
 
     @cached_property
     def fence_setup(self) -> list[object]:
         """The configuration that decides whether a node can be fenced. It is empty if fencing is disabled."""
-        if not (cluster := self._cluster) or not cluster.options.fencing_enabled:
+        cluster = self._cluster
+        if not cluster or not cluster.options.fencing_enabled:
             return []
-        setup: list[object] = [
-            dict(each.attributes) for each in cluster.cib.configuration.walk() if each.tag == "fencing-level"
-        ]
+        elements = cluster.cib.configuration.walk()
+        setup: list[object] = [dict(element.attributes) for element in elements if element.tag == "fencing-level"]
         for name, leaf in sorted(self._leaves.items()):
             if leaf.is_fence_device:
                 parameters = {key: value for key, value in get_parameters(leaf).items() if "delay" not in key}
@@ -271,12 +286,14 @@ class Survey:
         return [*setup, get_property(cluster.options.values, "stonith-watchdog-timeout")]
 
     def _read_corosync(self) -> Iterator[Quality]:
+        """Yield whether the nodes share their keys, and the settings and expected votes of the running Corosyncs."""
         for path in KEY_FILES:
-            keys = {str(key.content) for machine in self.world.machines.values() if (key := machine.find_file(path))}
+            files = [machine.find_file(path) for machine in self.world.machines.values()]
+            keys = {str(file.content) for file in files if file}
             yield Aspect("same_key", path), len(keys) == 1
-        if self._members:
-            yield from read_corosync([member.conf for member in self._members])
-            yield Aspect("votes"), min(member.expected for member in self._members)
+        if self._corosync_states:
+            yield from read_corosync([state.conf for state in self._corosync_states])
+            yield Aspect("votes"), min(state.expected for state in self._corosync_states)
 
     def _read_resources(self) -> Iterator[Quality]:
         """Yield each service's agent, and then its monitors, failure handling, and parameters."""
@@ -287,10 +304,11 @@ class Survey:
                 yield Aspect("monitor", name, other=role), rate
             yield Aspect("threshold", name), leaf.migration_threshold % INFINITY  # INFINITY counts as none.
             yield Aspect("expiry", name), leaf.failure_timeout
-            yield Aspect("synchronous", name), get_parameters(leaf).get("rep_mode") == "sync"
+            parameters = get_parameters(leaf)
+            yield Aspect("synchronous", name), parameters.get("rep_mode") == "sync"
             yield Aspect("disabled", name), _is_disabled(leaf)
             yield Aspect("notify", name), bool(parse_boolean(leaf.top.meta.get("notify")))
-            for key, value in get_parameters(leaf).items():
+            for key, value in parameters.items():
                 if key not in FREE_PARAMETERS:
                     yield Aspect("parameter", name, other=key), URL_HOST.sub("", value).rstrip("/")
 
@@ -306,17 +324,24 @@ class Survey:
             actions |= {parameters.get("pcmk_reboot_action", "reboot"), parameters.get("action", "reboot")}
         yield Aspect("fence_action"), actions == {"reboot"}
         if devices:
-            running = find_running(self.world)
-            watched = {leaf.configured_id: _is_device_monitored(leaf) for leaf in devices}
-            yield Aspect("fence_monitor"), any(watched.values())
-            yield Aspect("device_enabled"), not all(map(_is_disabled, devices))
-            yield from ((Aspect("device_monitor", name), is_watched) for name, is_watched in watched.items())
-            if all(running.get(leaf.configured_id) or _is_disabled(leaf) for leaf in devices):
-                yield Aspect("devices_running"), True
+            yield from self._read_fence_devices(devices)
         delays = read_fence_delays(cluster)
-        yield from ((Aspect("fence_target", node=node), True) for node in delays)
+        for node in delays:
+            yield Aspect("fence_target", node=node), True
         if len(self.world.nodes) == len(delays) == 2:
             yield Aspect("fence_delay"), self._predict_fence_race(cluster, delays)
+
+    def _read_fence_devices(self, devices: Sequence[Primitive]) -> Iterator[Quality]:
+        """Yield whether the fence devices are monitored, enabled, and running."""
+        running = find_running(self.world)
+        monitored = {device.configured_id: _is_device_monitored(device) for device in devices}
+        enabled = [device.configured_id for device in devices if not _is_disabled(device)]
+        yield Aspect("fence_monitor"), any(monitored.values())
+        yield Aspect("device_enabled"), bool(enabled)
+        for name, is_monitored in monitored.items():
+            yield Aspect("device_monitor", name), is_monitored
+        if all(running.get(name) for name in enabled):
+            yield Aspect("devices_running"), True
 
     def _predict_fence_race(self, cluster: WorkingSet, delays: Mapping[str, tuple[int, int]]) -> str:
         """Return the winner if two nodes fence each other: a node, `EITHER_NODE`, or "" if nothing decides.
@@ -336,34 +361,38 @@ class Survey:
         is_random = any(shortest < longest for shortest, longest in delays.values())
         return EITHER_NODE if is_random or priority_delay else ""
 
-    def _list_members(self, name: str) -> list[str]:
+    def _list_primitive_ids(self, name: str) -> list[str]:
         resources = (each for each in self._resources if each.configured_id == name)
         return [leaf.configured_id for each in resources for leaf in each.leaves()]
 
     @cached_property
-    def _companions(self) -> dict[str, set[str]]:
+    def _colocated(self) -> dict[str, set[str]]:
         """For each primitive, those that groups and mandatory colocations keep on its node, including itself."""
-        companions = {name: {name} for name in self._leaves}
+        colocated = {name: {name} for name in self._leaves}
         if self._cluster is None:
-            return companions
-        joined = []  # Each item lists primitives that must share a node.
+            return colocated
+        joined = []  # Each item lists the ids of primitives that must share a node.
         for colocation in self._cluster.colocations:
             if colocation.score >= INFINITY:
-                joined.append([*colocation.dependent.leaves(), *colocation.primary.leaves()])
-        joined += [list(group.leaves()) for group in self._groups if group.colocated]
-        for leaves in joined:
-            merged = {name for leaf in leaves for name in companions.get(leaf.configured_id, ())}
-            for name in merged:
-                companions[name] = merged
-        return companions
+                joined.append(list_leaf_ids(colocation.dependent) + list_leaf_ids(colocation.primary))
+        joined += [list_leaf_ids(group) for group in self._groups if group.colocated]
 
-    def _find_companions(self, resource: Resource) -> set[str]:
-        """Return the companions of all primitives of a resource."""
-        return {name for leaf in resource.leaves() for name in self._companions.get(leaf.configured_id, ())}
+        # Colocation is transitive, so merge the sets of the primitives in each item.
+        for names in joined:
+            merged: set[str] = set()
+            for name in names:
+                merged.update(colocated.get(name, ()))
+            for name in merged:
+                colocated[name] = merged
+        return colocated
+
+    def _find_colocated(self, resource: Resource) -> set[str]:
+        """Return the primitives of a resource, and those that must run on the same node as one of them."""
+        return {name for leaf in resource.leaves() for name in self._colocated.get(leaf.configured_id, ())}
 
     def _sum_stickiness(self, name: str) -> int:
-        """Add up the stickiness of a primitive and its companions."""
-        return reduce(add, (self._leaves[each].stickiness for each in self._companions[name]))
+        """Add up the stickiness of a primitive and of those colocated with it."""
+        return reduce(add, (self._leaves[each].stickiness for each in self._colocated[name]))
 
     def _collect_orders(self, cluster: WorkingSet) -> tuple[_Pairs, _Pairs, _Pairs]:
         """Return three sets of pairs (first, then) that groups and mandatory constraints order directly.
@@ -373,7 +402,7 @@ class Survey:
         ordered: _Pairs = set()
         for group in self._groups:
             if group.ordered:
-                ordered.update(combinations([member.configured_id for member in group.children], 2))
+                ordered.update(combinations(list_member_ids(group), 2))
         stopped = set(ordered)
         promoted: _Pairs = set()
         for order in cluster.cib.constraints.all("rsc_order"):
@@ -381,10 +410,13 @@ class Survey:
                 continue
             is_symmetrical = parse_boolean(order.get("symmetrical")) is not False
             for (first, action), (then, _) in iter_ordered_pairs(order):
-                before, after = self._list_members(first), self._list_members(then)
+                before = self._list_primitive_ids(first)
+                after = self._list_primitive_ids(then)
                 is_stop = action in ("stop", "demote")
                 # An order of stops is recorded in reverse, as the order of starts that it mirrors.
-                pairs = set(product(after, before) if is_stop else product(before, after))
+                if is_stop:
+                    before, after = after, before
+                pairs = set(product(before, after))
                 # A symmetrical constraint orders both starts and stops. Any other orders only its own action.
                 if is_symmetrical or not is_stop:
                     ordered |= pairs
@@ -403,17 +435,17 @@ class Survey:
                 if (first, middle) in pairs and (middle, then) in following:
                     pairs.add((first, then))
         for first, then in permutations(self.services, 2):
-            yield Aspect("together", first, other=then), then in self._companions[first]
+            yield Aspect("together", first, other=then), then in self._colocated[first]
             yield Aspect("promotion_order", first, other=then), (first, then) in promoted
             yield Aspect("order", first, other=then), (first, then) in ordered
             yield Aspect("stop_order", first, other=then), (first, then) in stopped
 
     def _score_nodes(self, cluster: WorkingSet, name: str) -> dict[str, int]:
-        """Add up the lasting location scores of a primitive and its companions."""
+        """Add up the lasting location scores of a primitive and of those colocated with it."""
         scores: dict[str, list[int]] = {node.name: [] for node in cluster.nodes}
         for location in cluster.locations:
-            names = {leaf.configured_id for leaf in location.resource.leaves()}
-            if not is_from_move(location.id) and names & self._companions[name]:
+            names = set(list_leaf_ids(location.resource))
+            if not is_from_move(location.id) and names & self._colocated[name]:
                 for entry in location.entries:
                     scores[entry.node.name].append(entry.score)
         default_score = 0 if cluster.options.symmetric else -INFINITY  # For a node that no constraint names.
@@ -429,10 +461,15 @@ class Survey:
             fixed_scores = self._score_nodes(without_rules, name)
             banned_by_name = [node for node, score in fixed_scores.items() if score <= -INFINITY]
             allowed = {node: score for node, score in scores.items() if score > -INFINITY}
-            yield from ((Aspect("allowed", name, node), True) for node in allowed)
-            yield from ((Aspect("banned", name, node), True) for node in banned_by_name if node not in allowed)
+            for node in allowed:
+                yield Aspect("allowed", name, node), True
+            for node in banned_by_name:
+                if node not in allowed:
+                    yield Aspect("banned", name, node), True
+
             # A score that falls without the node attributes comes from a rule.
-            if any(score < scores[node] for node, score in self._score_nodes(without_attributes, name).items()):
+            scores_without_attributes = self._score_nodes(without_attributes, name)
+            if any(score < scores[node] for node, score in scores_without_attributes.items()):
                 yield Aspect("rule", name), True
             yield from self._read_preference(name, allowed)
         if cluster.options.placement_strategy != "default":
@@ -440,30 +477,28 @@ class Survey:
 
     def _read_preference(self, name: str, allowed: Mapping[str, int]) -> Iterator[Quality]:
         """Yield which of the `allowed` nodes a primitive prefers, and whether it would move back there."""
-        if len(allowed) < 2 or any(self._leaves[each].in_clone for each in self._companions[name]):
+        if len(allowed) < 2 or any(self._leaves[each].in_clone for each in self._colocated[name]):
             return
-        best = max(allowed, key=lambda node: allowed[node])
-        # Over the second-best node.
-        lead = allowed[best] - max(score for node, score in allowed.items() if node != best)
+        best, second_best, *_ = sorted(allowed, key=lambda node: allowed[node], reverse=True)
+        lead = allowed[best] - allowed[second_best]
         fails_back = self._sum_stickiness(name) < lead
         yield Aspect("preference", name), best if lead else ""
         yield Aspect("stickiness", name), 0 if fails_back else self.services[name].stickiness
         yield Aspect("failback", name), fails_back
 
     def _read_connectivity(self, cluster: WorkingSet) -> Iterator[Quality]:
-        """Test whether the scores of each resource react to the loss of the gateway."""
+        """Yield how each service reacts to the loss of the gateway: 1 if its scores only fall, 2 if it would move."""
         pings = [leaf for leaf in self.services.values() if leaf.type == "ping"]
         if not pings:
             return
-        # The agent waits for a reply for almost as long as its monitor may take.
-        monitors = [read_op_options(leaf, "monitor", interval) for leaf in pings for interval in list_monitors(leaf)]
-        timeout_seconds = max((parse_duration(each.get("timeout")) // 1000 for each in monitors), default=0)
-        wait_seconds = 60 + min(max(timeout_seconds, 60), MAX_MONITOR_TIMEOUT_SECONDS)
+        wait_seconds = _estimate_ping_detection_seconds(pings)
         sandbox = Sandbox(self.world)
         sandbox.apply({"fault": "host-down", "host": self.world.network.gateway}, {"wait": wait_seconds})
         after = unpack_with_constraints(get_current_cib(sandbox.world) or cluster.cib, sandbox.world)
         for name in self.services:
-            loss = sum(self._score_nodes(cluster, name).values()) - sum(self._score_nodes(after, name).values())
+            total_before = sum(self._score_nodes(cluster, name).values())
+            total_after = sum(self._score_nodes(after, name).values())
+            loss = total_before - total_after
             if loss > 0:  # A finite loss moves nothing unless it outweighs the stickiness.
                 would_move = loss / len(cluster.nodes) >= self._sum_stickiness(name)
                 yield Aspect("connectivity", name), 2 if would_move else 1
@@ -503,23 +538,18 @@ class Survey:
     def _read_replication(self) -> Iterator[Quality]:
         """Yield the DRBD resources that are up to date and connected, and the PostgreSQL resources with a standby."""
         sim = Simulation(self.world)
-        for name in sorted({name for machine in self._machines for name in drbd.list_resources(machine)}):
-            if all(
-                drbd.load(machine, name).up_to_date and drbd.list_connected_peers(sim, machine.name, name)
-                for machine in self._machines
-            ):
+
+        def is_in_sync(machine: Machine, name: str) -> bool:
+            return bool(drbd.load(machine, name).up_to_date and drbd.list_connected_peers(sim, machine.name, name))
+
+        drbd_names = {name for machine in self._machines for name in drbd.list_resources(machine)}
+        for name in sorted(drbd_names):
+            if all(is_in_sync(machine, name) for machine in self._machines):
                 yield Aspect("replication", name), True
         for (name, leaf), machine in product(self.services.items(), self._machines):
             data = get_parameters(leaf).get("pgdata", DEFAULT_PGDATA)
             if leaf.type == "pgsql" and postgres.list_standbys(sim, machine.name, data):
                 yield Aspect("replication", name), True
-
-
-def _list_resources(cluster: WorkingSet | None) -> list[Resource]:
-    """List the configured resources, including the members of groups and clones."""
-    if cluster is None:
-        return []
-    return [each for top in cluster.resources for each in top.walk() if not each.removed]
 
 
 def _find_colocation_loops(cluster: WorkingSet) -> Iterator[Aspect]:
@@ -541,13 +571,25 @@ def _measure_monitor_rates(leaf: Primitive) -> dict[str, float]:
     return rates
 
 
+def _estimate_ping_detection_seconds(pings: Sequence[Primitive]) -> float:
+    """Return how long to wait until the ping resources have noticed that a host is down."""
+    # The agent waits for a reply for almost as long as its monitor may take.
+    timeout_seconds = 60
+    for ping in pings:
+        for interval in list_monitors(ping):
+            options = read_op_options(ping, "monitor", interval)
+            timeout_seconds = max(timeout_seconds, parse_duration(options.get("timeout")) // 1000)
+    return 60 + min(timeout_seconds, MAX_MONITOR_TIMEOUT_SECONDS)
+
+
 def _read_folder(machine: Machine, folder: str, node: str) -> Iterator[Quality]:
     """Yield the content of each readable file in a folder. In a shared one (no `node`), the other entries count too."""
     prefix = folder.rstrip("/") + "/"
     for path, entry in machine.files.entries.items():
         if not path.startswith(prefix) or path.endswith(RUNTIME_SUFFIXES):
             continue
-        if entry.kind is FileType.FILE and entry.mode & (stat.S_IRGRP | stat.S_IROTH):
+        is_readable = entry.mode & (stat.S_IRGRP | stat.S_IROTH)
+        if entry.kind is FileType.FILE and is_readable:
             yield Aspect("page" if node else "data", path, node), str(entry.content)
         elif not node:
             yield Aspect("data", path), True

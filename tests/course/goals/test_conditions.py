@@ -9,7 +9,8 @@ from hasim import Session
 from hasim.course import ExerciseError
 from hasim.course.activities.factory import build_task
 from hasim.course.authoring.schema import compile_activity
-from hasim.course.goals.conditions import ConditionChecker, ConditionResult, matches_value
+from hasim.course.goals.conditions import ConditionChecker, ConditionResult
+from hasim.course.goals.values import matches_value
 from hasim.i18n import translate
 
 CONFIGURATION = """
