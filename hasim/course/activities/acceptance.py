@@ -54,9 +54,12 @@ class AcceptanceCase:
         start = self._prepared
         session = start.fork()
         history = simulate(start, self.trial.inputs[0], settle=False).history
-        action = describe_action(start.world, history, range(len(start.history), len(history)), StateSampler())
+        fault_positions = range(len(start.history), len(history))
+        action = describe_action(start.world, history, fault_positions, StateSampler())
         # A trial that was not survived must be shown exactly as it was graded.
-        if self.trial.is_survived and action and action.is_kill and action.verb != "freeze" and action.targets:
+        if not self.trial.is_survived or not action:
+            return session
+        if action.is_kill and action.verb != "freeze" and action.targets:
             with suppress(SessionError):  # The target is not a resource.
                 ConfigEditor(session, {}).pause({"verb": "pause", "target": action.targets[0], "node": None})
         return session
@@ -73,8 +76,9 @@ class AcceptanceCase:
 
     def measure_downtime_with(self, change: SettingChange) -> float | None:
         """Return the downtime of `Session.what_if` with a change, or None if the service does not recover."""
-        builder = AlternativeBuilder(hide_history(self.after, len(self._prepared.history)), [change], logs=False)
-        for _ in builder.build():
+        fault_only = hide_history(self.after, len(self._prepared.history))
+        builder = AlternativeBuilder(fault_only, [change], logs=False)
+        for _ in builder.build():  # Run the generator to its end.
             pass
         timeline = builder.alternative.replay.timeline()
         is_down = any(outage.end is None for outage in timeline.select_outages(timeline.services))
@@ -91,6 +95,7 @@ class Improvement(NamedTuple):
 
 
 def _measure_downtime(session: Session, since_seconds: float) -> float:
+    """Return the highest total downtime of any service, counting the outages that began at or after a time."""
     timeline = session.replay.timeline()
     totals: dict[str, float] = defaultdict(float)
     for resource, _, start, end in timeline.select_outages(timeline.services):

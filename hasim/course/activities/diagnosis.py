@@ -19,6 +19,7 @@ from hasim.core.cib.secrets import mask_text
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.course.exercise import Inputs
+from hasim.course.goals.queries import list_inputs
 from hasim.course.solutions import is_wait
 from hasim.course.variants import Table
 from hasim.explain import categories
@@ -45,7 +46,7 @@ _MEMBERSHIP_KEYS: Final = {"node", "quorum", "one-cluster"} | _SERVICE_KEYS | _F
 _PLACEMENT_KEYS: Final = {"location", "after", "failover"}
 
 _FENCING_FAULTS: Final = ("unprotected.", "hidden_cause.wrong-victim", "hidden_cause.no-plug")
-_HISTORY: Final = ("hidden_cause.not-cleaned", "hidden_cause.loop")
+_PAST_EVENT_KEYS: Final = ("hidden_cause.not-cleaned", "hidden_cause.loop")
 """The statements about past failures and fencings, which many tasks ask for."""
 _LOGIN_PARAMETERS: Final = ("username", "login", "password", "passwd")
 _TAKEN_ADDRESS: Final = "check.error.node-address"
@@ -95,9 +96,11 @@ class AttemptDiagnoser:
         lang: str,
         tools: str,
     ) -> None:
-        self._session, self._is_improved, self._solution = session, is_improved, solution
-        self._lang, self._tools = lang, tools
-        self._words = set(_list_words(condition))
+        self._session = session
+        self._is_improved = is_improved
+        self._solution = solution
+        self._lang = lang
+        self._goal_words = set(_list_words(condition))
         self._show_config = "pcs config" if tools == "pcs" else "crm configure show"
         actions = enumerate(step.input.action for step in session.history)
         self._commands = {index: action for index, action in actions if isinstance(action, RunAction)}
@@ -106,26 +109,27 @@ class AttemptDiagnoser:
         """Return the most telling cause, or None if none is known. `trial` has the inputs of the goal's failed test."""
         return next(self._iter_clues(trial), None)
 
-    def find_slip(self) -> Clue | None:
+    def find_tested_clue(self) -> Clue | None:
         """Return only a cause whose correction has met the goal on a copy, or None."""
         return next(chain(self._iter_pending_changes(), self._iter_wrong_targets()), None)
 
     def is_expected(self, clue: Clue) -> bool:
-        """Return whether the sample solution also passes through a cause, which therefore need not be a mistake."""
+        """Return whether a clue also appears while the sample solution is applied, so that it need not be a mistake."""
         sample = self._rewind(0)
         with suppress(SessionError):  # An input does not fit the learner's cluster.
             for data in self._solution:
                 if not is_wait(data):
                     sample = simulate(sample, data)
-                    if clue.key in self._list_keys(sample):
+                    if clue.key in self._list_clue_keys(sample):
                         return True
         return False
 
     def _iter_clues(self, trial: Inputs) -> Iterator[Clue]:
+        """Yield the possible causes, the most specific first. They are computed lazily, because most need a trial."""
         yield from self._iter_pending_changes()
         yield from self._find_wrong_address()
         yield from self._find_new_clues(self._session)
-        if trial and "can_be_fenced" in self._words:  # The test may have to turn fencing on first.
+        if trial and "can_be_fenced" in self._goal_words:  # The test may have to turn fencing on first.
             yield from self._find_new_clues(simulate(self._session, *trial, settle=False))
         yield from self._iter_wrong_targets()
 
@@ -152,42 +156,47 @@ class AttemptDiagnoser:
         findings.sort(key=lambda finding: not _has_statement(finding, _TAKEN_ADDRESS))
         known = self._list_blameless_keys() if findings else []
         for finding in findings:
-            yield from (clue for clue in self._list_clues(finding, session.world) if clue.key not in known)
+            for clue in self._list_clues(finding, session.world):
+                if clue.key not in known:
+                    yield clue
 
     def _list_blameless_keys(self) -> list[object]:
-        """List the causes that the task started with, and those despite which the sample solution meets the goal."""
+        """List the keys of the clues that exist at the start of the task or after a successful sample solution."""
         start = self._rewind(0)
-        keys = self._list_keys(start)
+        keys = self._list_clue_keys(start)
         with suppress(SessionError):  # An input does not fit the learner's cluster.
             solved = simulate(start, *self._solution)
             if self._is_improved(solved):
-                keys += self._list_keys(solved)
+                keys += self._list_clue_keys(solved)
         return keys
 
-    def _list_keys(self, session: Session) -> list[object]:
+    def _list_clue_keys(self, session: Session) -> list[object]:
         findings = session.diagnose(lang=self._lang)
         return [clue.key for finding in findings for clue in self._list_clues(finding, session.world)]
 
     def _can_explain(self, finding: Explanation) -> bool:
         """Return whether a finding is about something that the goal tests."""
         if finding.situation == "refused":
-            return self._is_last_change(finding.subject) or self._mentions(*_NAME.findall(finding.subject)[3:])
+            arguments = _NAME.findall(finding.subject)[3:]  # After a command such as "pcs resource create".
+            return self._is_last_change(finding.subject) or self._goal_mentions(*arguments)
         if finding.situation == "hazard":
-            return _has_statement(finding, *_FENCING_FAULTS) and self._mentions(*_FENCING_KEYS)
-        if self._mentions(*(str(item.fields.get("name")) for item in select_statements(finding, MISTAKE))):
-            return True  # It is about an option that the goal asks for.
+            return _has_statement(finding, *_FENCING_FAULTS) and self._goal_mentions(*_FENCING_KEYS)
+        wrong_options = [str(mistake.fields.get("name")) for mistake in select_statements(finding, MISTAKE)]
+        if self._goal_mentions(*wrong_options):
+            return True
         if finding.situation == "ignored-option":
-            return self._mentions("after")
+            return self._goal_mentions("after")
         if finding.situation == "config-error" and not _has_statement(finding, _TAKEN_ADDRESS):
-            return self._mentions(*_PLACEMENT_KEYS)
+            return self._goal_mentions(*_PLACEMENT_KEYS)
         if finding.subject in self._session.nodes:
-            return not finding.is_requested and self._mentions(*_MEMBERSHIP_KEYS)
+            return not finding.is_requested and self._goal_mentions(*_MEMBERSHIP_KEYS)
         if _is_fence_device(self._session.world, finding.primitive):
-            return self._mentions(finding.subject, *_FENCING_KEYS)
-        return self._mentions(finding.subject, *_SERVICE_KEYS)
+            return self._goal_mentions(finding.subject, *_FENCING_KEYS)
+        return self._goal_mentions(finding.subject, *_SERVICE_KEYS)
 
-    def _mentions(self, *words: str) -> bool:
-        return not self._words.isdisjoint(words)
+    def _goal_mentions(self, *words: str) -> bool:
+        """Return whether one of the words is a key or a value in the goal's condition."""
+        return not self._goal_words.isdisjoint(words)
 
     def _is_last_change(self, masked_line: str) -> bool:
         """Return whether no successful change has followed a refused command, so that the learner has not moved on."""
@@ -208,7 +217,7 @@ class AttemptDiagnoser:
         faults = select_statements(finding, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
         faults += [item for item in finding.statements if item.key == "actual_state.only-cleanup"]
         for fault in faults:
-            if fault.key not in _HISTORY and not fault.key.startswith("situation."):
+            if fault.key not in _PAST_EVENT_KEYS and not fault.key.startswith("situation."):
                 yield self._describe_fault(fault, finding, world)
         if finding.causes and finding.subject in world.nodes:
             yield self._describe_node(finding, world)
@@ -216,7 +225,9 @@ class AttemptDiagnoser:
             yield from self._describe_resource(finding)
 
     def _describe_fault(self, fault: Statement, finding: Explanation, world: World) -> Clue:
-        text, node = fault.describe(self._lang), str(fault.fields.get("node", ""))
+        """Return the clue for one statement of a finding, with a command that shows the fault if there is one."""
+        text = fault.describe(self._lang)
+        node = str(fault.fields.get("node", ""))
         if fault.key == "hidden_cause.firewall":
             return Clue(text, text, _choose_firewall_command(world, node), node)
         if fault.key.startswith("agent-notice."):  # The rest tells how to create another session.
@@ -234,12 +245,15 @@ class AttemptDiagnoser:
 
     def _describe_resource(self, finding: Explanation) -> Iterator[Clue]:
         """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
-        stray = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
-        is_intended = finding.cause_keys <= categories.REQUESTED and not (finding.symptom or stray)
+        stray_copies = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
+        is_requested = finding.cause_keys <= categories.REQUESTED
+        is_intended = is_requested and not finding.symptom and not stray_copies
         if finding.is_problem and not is_intended:
-            key = stray, [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
-            command = "" if stray else "crm_mon -1rf"  # The status lacks a copy that the cluster did not start.
-            yield Clue(key, replace(finding, statements=stray, reaction=None).cause, command)
+            cause_keys = [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
+            text = replace(finding, statements=stray_copies, reaction=None).cause
+            # The status does not show a copy that the cluster did not start.
+            command = "" if stray_copies else "crm_mon -1rf"
+            yield Clue((stray_copies, cause_keys), text, command)
         for cause in finding.causes:
             if cause.key in categories.CANNOT_START:
                 text = translate("summary.reason", self._lang, clause=cause.describe(self._lang))
@@ -249,7 +263,7 @@ class AttemptDiagnoser:
         """Describe the first reason why a node is missing. The others are mostly its consequences."""
         cause = finding.causes[0]
         text = replace(finding, causes=(cause,), statements=(), reaction=None).cause
-        node = next(iter(cause.nodes), finding.subject)
+        node = next(iter(cause.nodes), finding.subject)  # The cause may be on another node than the missing one.
         machine = world.machines[node]
         if cause.key == "join.firewall":
             return Clue(cause.key, text, _choose_firewall_command(world, node), node)
@@ -268,9 +282,12 @@ class AttemptDiagnoser:
     def _find_uncommitted_change(self) -> Iterator[Clue]:
         """Yield a change that was entered at the prompt of crm, if it meets the goal once it is committed."""
         for action in islice(reversed(self._commands.values()), MAX_COMMANDS):
-            lines = list_edits(action.typed or ()) if action.line.split()[:1] == ["crm"] else []
+            is_crm = action.line.split()[:1] == ["crm"]
+            if not is_crm:
+                continue
+            lines = list_edits(action.typed or ())
             script = "\n".join(["crm configure <<'EOF'", *lines, "EOF"])
-            if lines and self._is_cured(self._session, [{"at": action.node, "run": script}]):
+            if lines and self._would_meet_goal(self._session, [{"at": action.node, "run": script}]):
                 text = translate("clue.uncommitted", self._lang, command=mask_text(lines[-1]))
                 yield Clue(text, text, self._show_config)
 
@@ -281,28 +298,33 @@ class AttemptDiagnoser:
             if options := re.findall(r"--permanent|--reload", action.line):
                 is_pending[action.node] = options[-1] == "--permanent"
         nodes = [node for node in self._session.nodes if is_pending.get(node)]
-        if nodes and self._is_cured(self._session, [{"at": node, "run": "firewall-cmd --reload"} for node in nodes]):
+        reloads = [{"at": node, "run": "firewall-cmd --reload"} for node in nodes]
+        if nodes and self._would_meet_goal(self._session, reloads):
             text = translate("clue.not_reloaded", self._lang, nodes=format_list(nodes, self._lang))
             yield Clue(text, text, "firewall-cmd --list-all", nodes[0])
 
     def _find_misspelled_id(self) -> Iterator[Clue]:
-        """Yield a new resource that meets the goal under a similar name, which the goal asks for."""
-        existing = _list_resources(self._session.world)
-        for name in sorted({*existing} - {*_list_resources(self._session.replay.initial_world)} - self._words):
-            for wanted in get_close_matches(name, self._words - {*existing}, n=1, cutoff=0.75):
+        """Yield a clue for each new resource whose id is a misspelling of one that the goal asks for."""
+        existing = set(_list_resources(self._session.world))
+        created = existing - set(_list_resources(self._session.replay.initial_world))
+        missing = self._goal_words - existing
+        for name in sorted(created - self._goal_words):
+            for wanted in get_close_matches(name, missing, n=1, cutoff=0.75):
                 inputs = [_rename(step.input.to_json(), {name: wanted}) for step in self._session.history]
-                if self._is_cured(self._rewind(0), inputs):
+                if self._would_meet_goal(self._rewind(0), inputs):
                     text = translate("clue.misspelled_id", self._lang, name=name, wanted=wanted)
                     yield Clue(text, text, self._show_config)
 
     def _find_wrong_address(self) -> Iterator[Clue]:
         """Yield an address that the learner has configured, if no resource has the one that the goal requests."""
         addresses = _read_addresses(self._session.world)
-        wanted = next((word for word in self._words if re.fullmatch(r"\d+(\.\d+){3}", word)), VIRTUAL_ADDRESS)
-        is_requested = any(word == "served" or VIRTUAL_ADDRESS in word for word in self._words)
+        goal_addresses = (word for word in self._goal_words if re.fullmatch(r"\d+(\.\d+){3}", word))
+        wanted = next(goal_addresses, VIRTUAL_ADDRESS)
+        is_requested = any(word == "served" or VIRTUAL_ADDRESS in word for word in self._goal_words)
         if not is_requested or wanted in addresses.values():
             return
-        for name, address in sorted(addresses.items() - _read_addresses(self._session.replay.initial_world).items()):
+        initial_addresses = _read_addresses(self._session.replay.initial_world)
+        for name, address in sorted(addresses.items() - initial_addresses.items()):
             text = translate("clue.wrong_address", self._lang, resource=name, address=address, wanted=wanted)
             yield Clue(text, text, self._show_config)
 
@@ -311,33 +333,50 @@ class AttemptDiagnoser:
         changes = []
         for index, action in reversed(self._commands.items()):
             step = self._session.history[index]
-            if step.records or step.result.exit or is_changing_command(action.line) or ">" in action.line:
+            has_redirection = ">" in action.line
+            if step.records or step.result.exit or is_changing_command(action.line) or has_redirection:
                 changes.append((index, action))
         return changes[:MAX_COMMANDS]
 
     def _find_wrong_name(self) -> Iterator[Clue]:
         """Yield a command with which the attempt meets the goal once two names of nodes or resources are exchanged."""
-        for index, action, pair in islice(self._iter_exchanges(), MAX_TRIALS):
-            inputs = [step.input.to_json() for step in self._session.history[index:]]
-            inputs[0] = _rename(inputs[0], {pair[0]: pair[1], pair[1]: pair[0]})
+        for index, action, pair in islice(self._iter_name_swaps(), MAX_TRIALS):
+            inputs = list_inputs(self._session.history[index:])
+            first, second = pair
+            inputs[0] = _rename(inputs[0], {first: second, second: first})
             before = self._rewind(index)
             # If leaving the command out helps too, the other name has only made it harmless.
-            if self._is_cured(before, inputs) and not self._is_cured(before, inputs[1:]):
-                used = [name for name in dict.fromkeys(_NAME.findall(action.line)) if name in pair]
-                kind = "wrong_node" if used[0] in self._session.nodes else "wrong_resource"
-                key = "clue.reversed" if used[1:] else f"clue.{kind}"
-                text = translate(key, self._lang, command=mask_text(action.line), name=used[0], other=used[-1])
-                yield Clue(text, text, self._show_config if used[1:] else "")
+            if self._would_meet_goal(before, inputs) and not self._would_meet_goal(before, inputs[1:]):
+                yield self._describe_swap(action.line, pair)
 
-    def _iter_exchanges(self) -> Iterator[tuple[int, RunAction, tuple[str, str]]]:
-        """Yield each command with each pair of names of which it has one, and it or the solution has the other."""
+    def _describe_swap(self, line: str, pair: tuple[str, str]) -> Clue:
+        """Return the clue for a command that has the wrong one of two names, or both in the wrong order."""
+        used = [name for name in dict.fromkeys(_NAME.findall(line)) if name in pair]
+        evidence = ""
+        if len(used) > 1:
+            key = "clue.reversed"
+            evidence = self._show_config
+        elif used[0] in self._session.nodes:
+            key = "clue.wrong_node"
+        else:
+            key = "clue.wrong_resource"
+        text = translate(key, self._lang, command=mask_text(line), name=used[0], other=used[-1])
+        return Clue(text, text, evidence)
+
+    def _iter_name_swaps(self) -> Iterator[tuple[int, RunAction, tuple[str, str]]]:
+        """Yield the position and action of each recent command, with each pair of names that it may have mixed up.
+
+        The command has one name of the pair. The other is in the command too, or in the sample solution.
+        """
         expected = {name for data in self._solution for name in _NAME.findall(data.get("run", ""))}
         for index, action in self._list_changes():
             used = set(_NAME.findall(action.line))
             resources = _list_resources(self._rewind(index).world)
             pairs = [*combinations(self._session.nodes, 2), *combinations(resources, 2)]
-            for pair in sorted(pairs, key=lambda pair: not used.issuperset(pair)):
-                if used.intersection(pair) and (used | expected).issuperset(pair):
+            pairs.sort(key=used.issuperset, reverse=True)  # Try first the pairs of which the command has both names.
+            known = used | expected
+            for pair in pairs:
+                if used.intersection(pair) and known.issuperset(pair):
                     yield index, action, pair
 
     def _find_omitted_node(self) -> Iterator[Clue]:
@@ -345,17 +384,21 @@ class AttemptDiagnoser:
         typed = {(action.node, action.line) for action in self._commands.values()}
         local = [action for _, action in reversed(self._list_changes()) if not _is_cluster_wide(action.line)]
         for node in self._session.nodes:
-            omitted = [action for action in local if (node, action.line) not in typed]
-            inputs = [{"at": node, "run": action.line} for action in omitted]
-            if not inputs or not self._is_cured(self._session, inputs):
+            inputs = [{"at": node, "run": action.line} for action in local if (node, action.line) not in typed]
+            if not inputs or not self._would_meet_goal(self._session, inputs):
                 continue
             # One command is named if it is enough.
-            needed = next(([data] for data in inputs if self._is_cured(self._session, [data])), inputs)
+            needed = inputs
+            for data in inputs:
+                if self._would_meet_goal(self._session, [data]):
+                    needed = [data]
+                    break
             command = mask_text("; ".join(data["run"] for data in needed))
             text = translate("clue.omitted_node", self._lang, command=command, node=node)
             yield Clue(text, text)
 
-    def _is_cured(self, start: Session, inputs: Sequence[Mapping[str, Any]]) -> bool:
+    def _would_meet_goal(self, start: Session, inputs: Sequence[Mapping[str, Any]]) -> bool:
+        """Return whether applying inputs to a copy of `start` meets the goal without giving up another one."""
         with suppress(SessionError):  # An input does not fit the changed cluster.
             return self._is_improved(simulate(start, *inputs))
         return False
@@ -399,18 +442,18 @@ def _is_cluster_wide(line: str) -> bool:
     return line.startswith(("crm", "pcs", "cibadmin"))
 
 
-def _list_tops(world: World) -> list[Resource]:
+def _list_top_resources(world: World) -> list[Resource]:
     cib = get_current_cib(world)
     tops = unpack_cached(cib, int(world.now), world.timezone).resources if cib else []
     return [top for top in tops if not top.removed]
 
 
 def _list_resources(world: World) -> list[str]:
-    return list(dict.fromkeys(resource.configured_id for top in _list_tops(world) for resource in top.walk()))
+    return list(dict.fromkeys(resource.configured_id for top in _list_top_resources(world) for resource in top.walk()))
 
 
 def _list_primitives(world: World) -> list[Primitive]:
-    return [leaf for top in _list_tops(world) for leaf in top.leaves()]
+    return [leaf for top in _list_top_resources(world) for leaf in top.leaves()]
 
 
 def _is_fence_device(world: World, name: str) -> bool:

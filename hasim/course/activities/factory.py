@@ -55,10 +55,10 @@ def build_task(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Ta
         return Task(name, title, text, setup, table, seed, variant, build_incident_goals(variant), incident=incident)
     title = Text(variant.get("title", variant["text"]), tools)
     text = Text(variant["text"], tools)
-    goals = tuple(Goal.from_table({"text": variant["text"]} | goal, tools) for goal in list_items(variant["goals"]))
-    mistakes = tuple(
-        Misconception(key, Text(item["hint"], tools), item) for key, item in variant.get("misconceptions", {}).items()
-    )
+    goal_defaults = {"text": variant["text"]}
+    goals = tuple(Goal.from_table(goal_defaults | goal, tools) for goal in list_items(variant["goals"]))
+    mistake_tables = variant.get("misconceptions", {})
+    mistakes = tuple(Misconception(key, Text(item["hint"], tools), item) for key, item in mistake_tables.items())
     setup = _identify_setup(_build_setup(variant), table, seed)
     return Task(name, title, text, setup, table, seed, variant, goals, mistakes)
 
@@ -71,6 +71,7 @@ def build_question(name: str, table: Table, seed: int = 0, tools: str = "crm") -
     if not (inputs and is_wait(inputs[-1])):
         inputs = (*inputs, {"settle": True})
     mistakes = variant.get("misconceptions", {})
+    distractors = tuple(Distractor(key, item["answer"], Text(item["hint"], tools)) for key, item in mistakes.items())
     return Question(
         name,
         Text(variant["title"], tools),
@@ -81,9 +82,7 @@ def build_question(name: str, table: Table, seed: int = 0, tools: str = "crm") -
         variant,
         inputs=inputs,
         question=parse_question(variant["ask"]),
-        misconceptions=tuple(
-            Distractor(key, item["answer"], Text(item["hint"], tools)) for key, item in mistakes.items()
-        ),
+        misconceptions=distractors,
         choices=tuple(variant.get("choices", ())),
         labels={answer: Text(label, tools) for answer, label in variant.get("labels", {}).items()},
         explanation=Text(variant.get("explanation", ""), tools),
@@ -91,10 +90,12 @@ def build_question(name: str, table: Table, seed: int = 0, tools: str = "crm") -
 
 
 def _choose_variant(name: str, table: Table, seed: int) -> Table:
+    """Return the variant of a table for a seed. With ``one_of``, the seed also selects one of several incidents."""
     if not isinstance(seed, int):
         raise TypeError(f"seed must be an integer, not {type(seed).__name__}")
     if "one_of" in table:
-        name = draw_option(list(table["one_of"]), seed, name.rpartition("/")[2])
+        _, _, short_name = name.rpartition("/")
+        name = draw_option(list(table["one_of"]), seed, short_name)
         table = table["one_of"][name] | {"title": table["title"]}
     return build_variant(name.removeprefix(INCIDENT_PREFIX), table, seed)
 

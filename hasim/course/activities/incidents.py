@@ -41,7 +41,8 @@ class Incident:
     """
 
     def __init__(self, variant: Table, tools: str = "crm") -> None:
-        base, values = variant["base"], variant["values"]
+        base = variant["base"]
+        values = variant["values"]
         self._variant = variant
         self._tools = tools
         self._home = values["home"]
@@ -67,7 +68,7 @@ class Incident:
         self.hint_stages = [stage for stage in HINT_STAGES if stage in self._hints]
 
     def parse_inputs(self, items: Solution, tools: str = "crm") -> Inputs:
-        """Convert commands and faults to inputs. The cluster settles after each item, except at a wait."""
+        """Convert commands and faults to inputs. The cluster settles after each item, unless a wait separates two."""
         parts = [list(parse_solution(item, self._nodes, self._home, tools)) for item in list_items(items, tools=tools)]
         inputs: list[dict[str, Any]] = []
         nonempty_parts = [part for part in parts if part]
@@ -115,33 +116,34 @@ class Incident:
         """Run the revealing commands on a copy of the broken cluster, and return their relevant lines."""
         evidence = []
         for item in list_items(self._variant.get("evidence", [])):
-            node, command = item.get("at", self._home), select_variant(item["run"], tools=tools)
+            node = item.get("at", self._home)
+            command = select_variant(item["run"], tools=tools)
             result = Sandbox(self.start.world).run(node, command)
             lines = (result.stdout + result.stderr).splitlines()
             evidence.append(Evidence(node, command, [line for line in lines if re.search(item["match"], line)]))
-        if self.answer and not any(self.answer.line in lines for _, _, lines in evidence):
+        if self.answer and not any(self.answer.line in found.lines for found in evidence):
             evidence.insert(0, Evidence(self.answer.node, "journalctl", [self.answer.line]))
         return evidence
 
     def measure_added_downtime(self, attempt: Session) -> float:
         """Return the seconds of the outages that began during an attempt, less those that would have begun anyway."""
-        start, resources = self.start, self._variant["base"]["failover"]["resources"]
-
-        def measure(session: Session) -> float:
-            timeline = session.replay.timeline()
-            outages = sorted(timeline.select_outages(resources), key=lambda outage: outage.start)
-            earlier_starts = {outage.start for outage in start.replay.timeline().select_outages(resources)}
-            total = 0.0
-            counted_until = start.time
-            for outage in outages:  # The outages of the resources overlap, and each second counts only once.
-                end = max(counted_until, timeline.resolve_end(outage.end))
-                if outage.start not in earlier_starts:
-                    total += end - max(counted_until, outage.start)
-                counted_until = end
-            return total
-
-        seconds = measure(attempt)
+        seconds = self._measure_new_outages(attempt)
         if not seconds:
             return 0.0
-        untouched = simulate(start, {"wait": attempt.time - start.time}, settle=False)
-        return max(0.0, seconds - measure(untouched))
+        untouched = simulate(self.start, {"wait": attempt.time - self.start.time}, settle=False)
+        return max(0.0, seconds - self._measure_new_outages(untouched))
+
+    def _measure_new_outages(self, session: Session) -> float:
+        """Return the seconds of the outages that began after the learner received the cluster."""
+        resources = self._variant["base"]["failover"]["resources"]
+        timeline = session.replay.timeline()
+        outages = sorted(timeline.select_outages(resources), key=lambda outage: outage.start)
+        earlier_starts = {outage.start for outage in self.start.replay.timeline().select_outages(resources)}
+        total = 0.0
+        counted_until = self.start.time
+        for outage in outages:  # The outages of the resources overlap, and each second counts only once.
+            end = max(counted_until, timeline.resolve_end(outage.end))
+            if outage.start not in earlier_starts:
+                total += end - max(counted_until, outage.start)
+            counted_until = end
+        return total

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from hashlib import blake2b
 from typing import Any, Final
 
-from hasim.course.variants import Table
+from hasim.course.variants import Table, omit_keys
 
 GOAL_TEXT_KEYS: Final = {"text", "hint", "hint_if", "trial_names"}
 """The keys of a goal that affect only what the learner reads."""
@@ -37,10 +37,10 @@ def compute_revision(table: Table) -> str:
 
 def _select_graded_parts(table: Table) -> Table:
     """Return a table without the keys that do not affect a grade, at every level."""
-    parts = {key: value for key, value in table.items() if key not in _UNGRADED_KEYS}
+    parts = omit_keys(table, *_UNGRADED_KEYS)
     if goals := parts.get("goals"):
         goals = goals if isinstance(goals, list) else [goals]
-        parts["goals"] = [{key: goal[key] for key in goal.keys() - GOAL_TEXT_KEYS} for goal in goals]
+        parts["goals"] = [omit_keys(goal, *GOAL_TEXT_KEYS) for goal in goals]
     if "base" in parts:
         parts["base"] = _select_graded_parts(parts["base"])
     if "one_of" in parts:
@@ -53,11 +53,15 @@ def _select_graded_parts(table: Table) -> Table:
 def list_graded_ids(compiled: Table) -> list[str]:
     """List the graded activities of a compiled lesson, followed by those that have been removed from it."""
     current = (name for name, table in compiled.get("activities", {}).items() if _is_graded(table))
-    return list(dict.fromkeys([*current, *compiled.get("revisions", {}).get("changes", {})]))
+    return list(dict.fromkeys([*current, *_get_archived_changes(compiled)]))
 
 
 def _is_graded(table: Table) -> bool:
     return bool(table.keys() & {"setup", "trigger", "one_of", "ask"})
+
+
+def _get_archived_changes(compiled: Table) -> Any:
+    return compiled.get("revisions", {}).get("changes", {})
 
 
 def read_revisions(compiled: Table, name: str) -> dict[str, Table]:
@@ -66,7 +70,7 @@ def read_revisions(compiled: Table, name: str) -> dict[str, Table]:
     current = compiled.get("activities", {}).get(name, {})
     tables: dict[str, Table] = {}
     for revision, changes in archive.get("changes", {}).get(name, {}).items():
-        unchanged = {key: value for key, value in current.items() if key not in changes}
+        unchanged = omit_keys(current, *changes)
         # A key without a digest did not exist in that revision.
         changed = {key: archive["parts"][digest] for key, digest in changes.items() if digest}
         tables[revision] = unchanged | changed
@@ -85,28 +89,37 @@ def update_archive(previous: Table, activities: Mapping[str, Table], *, is_draft
     changes: dict[str, dict[str, Table]] = {}
     parts: dict[str, Any] = {}
 
-    def store(value: Any) -> str:
-        digest = blake2b(json.dumps(value).encode(), digest_size=8).hexdigest()
-        parts[digest] = value
-        return digest
-
     for name in sorted(list_graded_ids(previous)):
         current = activities.get(name, {})
         tables = read_revisions(previous, name)
         if is_draft:
-            archived = previous.get("revisions", {}).get("changes", {}).get(name, {})
+            archived = _get_archived_changes(previous).get(name, {})
             tables = {revision: tables[revision] for revision in archived}
         else:
             tables.pop(compute_revision(current), None)
-        # A revision is stored as the keys in which it differs from the current table. None marks an absent key.
         for revision, table in tables.items():
-            digests = {}
-            for key in sorted({*table, *current}):
-                # The texts are compared, because the order of `values` matters.
-                if json.dumps(table.get(key)) != json.dumps(current.get(key)):
-                    digests[key] = store(table[key]) if key in table else None
-            changes.setdefault(name, {})[revision] = digests
+            changes.setdefault(name, {})[revision] = _store_differences(table, current, parts)
     return {"changes": changes, "parts": parts} if changes else {}
+
+
+def _store_differences(old: Table, current: Table, parts: dict[str, Any]) -> Table:
+    """Add the values in which an old table differs from the current one to `parts`, and return their hashes by key.
+
+    A key that the old table lacks has None instead of a hash.
+    """
+    digests: dict[str, str | None] = {}
+    for key in sorted({*old, *current}):
+        # The JSON texts are compared, because the order of `values` matters.
+        old_json = json.dumps(old.get(key))
+        if old_json == json.dumps(current.get(key)):
+            continue
+        if key in old:
+            digest = blake2b(old_json.encode(), digest_size=8).hexdigest()
+            parts[digest] = old[key]
+            digests[key] = digest
+        else:
+            digests[key] = None
+    return digests
 
 
 def archive_release(compiled: Table) -> dict[str, Any]:

@@ -14,9 +14,9 @@ from hasim.course.activities.revisions import GOAL_TEXT_KEYS
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.goals.conditions import ConditionChecker, ConditionResult, FaultTrial
 from hasim.course.goals.log_answers import format_command
-from hasim.course.goals.queries import run_trial
+from hasim.course.goals.queries import fork_at_start, list_inputs, run_trial
 from hasim.course.solutions import Solution, adapt_constraint_ids, is_wait, list_items, parse_solution
-from hasim.course.variants import TOOLS, Table, Text
+from hasim.course.variants import TOOLS, Table, Text, omit_keys
 from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import hide_history
 from hasim.session import Session, SessionError
@@ -48,15 +48,16 @@ class Goal:
     trial_names: tuple[Text, ...] = ()
     """The name of each ``after`` trial in an acceptance test."""
     _trials: Sequence[FaultTrial] = field(default=(), init=False, repr=False, compare=False)
-    _last: tuple[World, tuple[str, int], ConditionResult] | None = field(
+    _cached: tuple[World, tuple[str, int], ConditionResult] | None = field(
         default=None, init=False, repr=False, compare=False
     )
 
     @classmethod
     def from_table(cls, table: Table, tools: str = "crm") -> Goal:
         """Return the goal for a table with conditions and optionally the `GOAL_TEXT_KEYS`."""
-        condition = {key: value for key, value in table.items() if key not in GOAL_TEXT_KEYS}
-        text, hint = (Text(table.get(key, ""), tools) for key in ("text", "hint"))
+        condition = omit_keys(table, *GOAL_TEXT_KEYS)
+        text = Text(table.get("text", ""), tools)
+        hint = Text(table.get("hint", ""), tools)
         names = tuple(Text(name, tools) for name in table.get("trial_names", ()))
         return cls(text, condition, hint, hint_if=table.get("hint_if", {}), trial_names=names)
 
@@ -64,8 +65,8 @@ class Goal:
         """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
         # The explanation is requested right after the result, and a trial on a copy is too slow to repeat.
         key = lang, len(session.history)
-        if self._last is not None:
-            world, last_key, finding = self._last
+        if self._cached is not None:
+            world, last_key, finding = self._cached
             if world is session.world and last_key == key:
                 return finding
         checker = ConditionChecker(session, lang)
@@ -76,7 +77,7 @@ class Goal:
             finding = ConditionResult(False)
         if self.is_opaque:
             finding = ConditionResult(finding.met)
-        self._last = session.world, key, finding
+        self._cached = session.world, key, finding
         return finding
 
     def list_trials(self, session: Session, lang: str) -> list[FaultTrial]:
@@ -110,7 +111,7 @@ def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
     # An incident without an answer or a repair condition does not get that goal.
     conditions = {
         "up": base["up"],
-        "answer": variant.get("answer") and {"answer": variant["answer"]},
+        "answer": {"answer": variant["answer"]} if variant.get("answer") else None,
         "repaired": variant.get("repaired"),
         "failover": failover,
     }
@@ -119,7 +120,9 @@ def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
     for key, condition in conditions.items():
         if condition:
             text = Text(partial(translate, f"incident.goal.{key}"))
-            goals.append(Goal(text, condition, Text(hints.get(key, "")), is_opaque=key in ("up", "repaired")))
+            hint = Text(hints.get(key, ""))
+            would_reveal_cause = key in ("up", "repaired")
+            goals.append(Goal(text, condition, hint, is_opaque=would_reveal_cause))
     return tuple(goals)
 
 
@@ -142,8 +145,8 @@ class Misconception:
         if any(goal.examine(session, lang).met for goal in must_be_unmet):
             return False
         # The remaining keys form a condition, which is evaluated like a goal.
-        own = {key: value for key, value in self.table.items() if key not in ("example", "met", "unmet", "problem")}
-        return Goal.from_table(own).examine(session, lang).met
+        condition = omit_keys(self.table, "example", "met", "unmet", "problem")
+        return Goal.from_table(condition).examine(session, lang).met
 
     def _has_failover_problem(self, session: Session, goals: Sequence[Goal]) -> bool:
         """Return whether the failover trial of a goal ends with one of the errors under ``problem``."""
@@ -240,9 +243,14 @@ class Task:
         if session is None:
             return hints
         remaining = []
-        for hint, done in zip_longest(hints, self.variant.get("skip_hint_if", ())[: len(hints)]):
-            goal = self.goals[done - 1] if isinstance(done, int) else Goal.from_table(done or {})
-            if not (goal.condition and goal.examine(session, lang).met):
+        skip_conditions = self.variant.get("skip_hint_if", ())[: len(hints)]
+        for hint, skip_if in zip_longest(hints, skip_conditions):
+            if isinstance(skip_if, int):  # The number of a goal.
+                goal = self.goals[skip_if - 1]
+            else:
+                goal = Goal.from_table(skip_if or {})
+            is_done = goal.condition and goal.examine(session, lang).met
+            if not is_done:
                 remaining.append(hint)
         return remaining
 
@@ -264,7 +272,7 @@ class Task:
         return self.parse_inputs(self.variant["solution"], tools, nodes) if self.has_solution else ()
 
     def parse_inputs(self, answer: Solution, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
-        """Convert `answer`, which is written like a solution, as `list_solution` does for `tools` and `nodes`.
+        """Convert `answer`, which is written like a solution, to the session inputs for `tools` and `nodes`.
 
         If an incident has a question, the inputs begin with the command that answers it.
         """
@@ -273,8 +281,10 @@ class Task:
         if self.incident:
             reply = [format_command(self.incident.answer.words)] if self.incident.answer else []
             return self.incident.parse_inputs([*reply, *list_items(answer, tools=tools)], tools)
-        entries = parse_solution(answer, nodes or self.setup.nodes, self.variant.get("node", ""), tools)
-        return tuple(data for entry in entries for data in (entry, {"settle": True}))
+        inputs: list[Mapping[str, Any]] = []
+        for entry in parse_solution(answer, nodes or self.setup.nodes, self.variant.get("node", ""), tools):
+            inputs += [entry, {"settle": True}]
+        return tuple(inputs)
 
     def evaluate(
         self, session: Session, answer: str = "", lang: str = "en", *, checkpoint: World | None = None
@@ -310,7 +320,7 @@ class Task:
                 return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
             return ExerciseResult(True, goals, warnings=self._list_warnings(session, lang, checkpoint))
         # A known misconception takes precedence over the hints of the unmet goals.
-        unmet = [goal for goal, (_, met) in zip(self.goals, goals, strict=False) if not met]
+        unmet = self._select_goals(goals, met=False)
         findings = (goal.examine(session, lang) for goal in unmet)
         trial: Inputs = next((finding.trial for finding in findings if finding.trial), ())
         for mistake in self.misconceptions:
@@ -336,7 +346,7 @@ class Task:
             If a change of the learner explains the first unmet goal, its ``hint`` names that change. An incident and
             an exam task are not diagnosed.
         """
-        unmet = [goal for goal, (_, met) in zip(self.goals, result.goals, strict=False) if not met]
+        unmet = self._select_goals(result.goals, met=False)
         if not unmet or self.incident or self.is_exam:
             return result
         result = replace(result, next_hints=tuple(self.list_hints(lang, session)))
@@ -345,25 +355,30 @@ class Task:
         diagnoser = self._create_diagnoser(unmet[0], result, session, lang)
         # The author's hint for a misconception is better than a finding, but not better than a proven correction.
         trial = unmet[0].examine(session, lang).trial
-        clue = diagnoser.find_slip() if result.misconception else diagnoser.find_clue(trial)
+        clue = diagnoser.find_tested_clue() if result.misconception else diagnoser.find_clue(trial)
         if clue is None:
             return result
         if self.is_step and diagnoser.is_expected(clue):  # The step may want the learner to find this cause.
             return replace(result, next_hints=(clue.describe(lang), *result.next_hints))
         return replace(result, hint=clue.describe(lang), is_diagnosed=True)
 
+    def _select_goals(self, outcomes: Sequence[tuple[str, bool]], *, met: bool) -> list[Goal]:
+        """Return the met or the unmet goals, according to the ``goals`` of a result."""
+        return [goal for goal, (_, is_met) in zip(self.goals, outcomes, strict=False) if is_met == met]
+
     def _create_diagnoser(self, goal: Goal, result: ExerciseResult, session: Session, lang: str) -> AttemptDiagnoser:
+        """Create the diagnoser for an unmet goal. A correction must meet it, and keep the goals that `result` meets."""
         from hasim.course.activities.diagnosis import AttemptDiagnoser  # Not needed for the first cluster view.
 
-        required = [goal, *(each for each, (_, met) in zip(self.goals, result.goals, strict=False) if met)]
-        start = session.fork()
-        start.reset()
+        required = [goal, *self._select_goals(result.goals, met=True)]
+        start = fork_at_start(session)
 
         def is_improved(corrected: Session) -> bool:
             if not _meets_all(required, corrected):
                 return False
             # Any harmless command restores a goal that was met at the start, so that alone proves nothing.
-            return not _meets_all([goal], start) or self._meets_goals(corrected)
+            was_met_at_start = _meets_all([goal], start)
+            return not was_met_at_start or self._meets_goals(corrected)
 
         tools = self._choose_tools(session)
         solution = self.list_solution(tools, session.nodes)
@@ -377,7 +392,8 @@ class Task:
         from hasim.course.harm.rules import find_harm  # Not needed for the first cluster view.
         from hasim.course.harm.survey import Survey, apply_inputs
 
-        surveys, start = self._surveys, session.replay.initial_world
+        surveys = self._surveys
+        start = session.replay.initial_world
         # The surveys of the reference clusters are cached for as long as the initial world is the same.
         if not surveys or surveys["start"].world is not start:
             solved = apply_inputs(start, self.list_solution(nodes=session.nodes))
@@ -396,17 +412,10 @@ class Task:
         from hasim.course.harm import advice  # Not needed for the first cluster view.
 
         tools = self._choose_tools(session)
-        start = session.fork()
-        start.reset()
+        start = fork_at_start(session)
         solution = tuple(self.list_inputs(start, tools, checkpoint))
-        commands = [data for data in solution if not is_wait(data)]
-        inputs = [step.input.to_json() for step in session.history]
-        applied = [data for data in inputs if not is_wait(data)]
-        is_short_enough = len(applied) <= len(commands)
-        pairs = zip(applied, commands, strict=False)
-        # An applied input matches a command if it has all its items. It may have further ones.
-        if is_short_enough and all(command.items() <= given.items() for given, command in pairs):
-            return ()  # The attempt is the solution.
+        if _follows_solution(session, solution):
+            return ()
         if self.is_step:
             warnings = advice.StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
         else:
@@ -441,7 +450,8 @@ def list_observations(task: Task, session: Session, result: ExerciseResult, lang
         text = ""
         if not is_met:
             count = 2 if goal.examine(session, lang).trial else 1  # A test is described before its result.
-            text = "".join(_SENTENCE.findall(goal.explain(session, lang))[:count]).strip()
+            sentences = _SENTENCE.findall(goal.explain(session, lang))
+            text = "".join(sentences[:count]).strip()
         is_repeated = any(text in earlier for earlier in observations)
         observations.append("" if is_repeated else text)
     harm_count = len(result.goals) - len(task.goals)  # Harm adds a goal to the result, which its hint describes.
@@ -453,7 +463,18 @@ def _meets_all(goals: Sequence[Goal], session: Session) -> bool:
     return all(replace(goal).is_met(session) for goal in goals)
 
 
+def _follows_solution(session: Session, solution: Inputs) -> bool:
+    """Return whether the inputs of a session are those of a solution, or the first of them. Waits are ignored."""
+    commands = [data for data in solution if not is_wait(data)]
+    applied = [data for data in list_inputs(session.history) if not is_wait(data)]
+    if len(applied) > len(commands):
+        return False
+    # An applied input matches a command if it has all its items. It may have further ones.
+    return all(command.items() <= given.items() for given, command in zip(applied, commands, strict=False))
+
+
 def _has_key(value: object, key: str) -> bool:
+    """Return whether a key occurs at any level of nested tables and lists."""
     if isinstance(value, Mapping):
         return key in value or _has_key(list(value.values()), key)
     return isinstance(value, list | tuple) and any(_has_key(item, key) for item in value)

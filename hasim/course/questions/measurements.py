@@ -46,8 +46,12 @@ def find_service_parts(session: Session, resource: str) -> dict[str, ServicePart
     """Map the primitives that make up a resource or, by default, the main service to their kinds."""
     timeline = session.replay.timeline()
     services = timeline.configuration.resources
-    if name := resource or timeline.main_resource:
-        return {part.id: part.kind for part in services[name].parts} if name in services else {}
+    name = resource or timeline.main_resource
+    if name:
+        if name not in services:
+            return {}
+        return {part.id: part.kind for part in services[name].parts}
+    # The main service is the website, which consists of the web servers and the addresses.
     parts = (part for service in services.values() for part in service.parts)
     return {part.id: part.kind for part in parts if part.is_web_server or part.kind is ServicePartKind.ADDRESS}
 
@@ -62,7 +66,8 @@ def list_fenced_nodes(session: Session, before: Session | None) -> list[str]:
 
 def list_running_services(session: Session) -> list[str]:
     """List the running primitives other than fence devices."""
-    cib, running = session.cib(), session.running()
+    cib = session.cib()
+    running = session.running()
     primitives = list_primitives(cib) if cib is not None else []
     return [primitive.id for primitive in primitives if primitive.kind != FENCE and running.get(primitive.id)]
 
@@ -88,11 +93,16 @@ def read_scores(session: Session, resource: str, viewer: str = "") -> dict[str, 
     For a clone, this is the highest score of any instance. The scores are those in the partition of `viewer`, if it
     runs Pacemaker.
     """
-    matrix = build_score_matrix(session, viewer if viewer in session.nodes and session.cib(viewer) else None)
+    has_own_view = viewer in session.nodes and session.cib(viewer)
+    matrix = build_score_matrix(session, viewer if has_own_view else None)
     if matrix is None:
         return None
     rows = [row.scores for row in matrix.rows if resource in row.primitives and not row.is_promotion]
-    return {node: max((row.get(node, -INFINITY) for row in rows), default=-INFINITY) for node in matrix.nodes}
+    best_scores = {}
+    for node in matrix.nodes:
+        instance_scores = [row.get(node, -INFINITY) for row in rows]
+        best_scores[node] = max(instance_scores, default=-INFINITY)
+    return best_scores
 
 
 def measure_outage(session: Session, before: Session | None, resource: str = "") -> float | None:
@@ -105,7 +115,10 @@ def measure_outage(session: Session, before: Session | None, resource: str = "")
 
 
 def find_outages(session: Session, before: Session | None, resource: str) -> list[tuple[float, float]]:
-    """Return the disjoint outages after `before`, as seconds from and to. An ongoing one is continued on a copy."""
+    """Return the disjoint outages after `before`, as (start, end) in seconds.
+
+    An ongoing outage is simulated further on a copy. If the service does not recover, its end is infinite.
+    """
     if is_down(session, resource):
         session = session.fork("")
         session.wait(RECOVERY_WAIT_SECONDS)
@@ -125,9 +138,10 @@ def is_down(session: Session, resource: str) -> bool:
 
 
 def _list_outages(session: Session, resource: str) -> list[tuple[float, float | None]]:
-    """List the outages of a resource or the main service, as seconds from and to. An ongoing one ends with None."""
+    """List the outages of a resource or the main service, as (start, end) in seconds. An ongoing one has no end."""
     timeline = session.replay.timeline()
-    if resource in timeline.primitives and all(row.resource != resource for row in timeline.placement):
+    has_never_run = resource in timeline.primitives and all(row.resource != resource for row in timeline.placement)
+    if has_never_run:
         return [(timeline.start, None)]  # The timeline does not count the time before the first start.
     if resource:
         return [(row.start, row.end) for row in timeline.select_outages([resource])]

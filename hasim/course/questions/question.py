@@ -137,7 +137,8 @@ def is_correct(answer: str, truth: str) -> bool:
         is_number = truth.lstrip("-")[:1].isdigit()
         return is_number and float(low) <= float(truth) < float(high)
     if answer.startswith("#"):
-        return truth not in ("", NOWHERE) and answer == f"#{len(truth.split(','))}"
+        size = len(truth.split(","))
+        return truth not in ("", NOWHERE) and answer == f"#{size}"
     return answer == truth or (answer == SEVERAL and "," in truth)
 
 
@@ -188,7 +189,7 @@ def list_subset_answers(names: Collection[str]) -> list[str]:
     """List every subset of `names` or, if there are more than `MAX_SUBSET_SIZE` names, the possible subset sizes."""
     if len(names) > MAX_SUBSET_SIZE:
         return [NOWHERE, *(f"#{size}" for size in range(1, len(names) + 1))]
-    return [_join(subset) for size in range(len(names) + 1) for subset in combinations(sorted(names), size)]
+    return [_encode_names(subset) for size in range(len(names) + 1) for subset in combinations(sorted(names), size)]
 
 
 def _list_single_answers(nodes: Collection[str]) -> list[str]:
@@ -203,13 +204,14 @@ def _list_location_answers(question: ClusterQuestion, before: Session) -> list[s
     return list_subset_answers(before.world.machines) if is_cloned else _list_single_answers(before.world.machines)
 
 
-def _join(names: Iterable[str]) -> str:
+def _encode_names(names: Iterable[str]) -> str:
+    """Return the answer that stands for a set of names."""
     return ",".join(sorted(set(names))) or NOWHERE
 
 
 def _solve_online(question: ClusterQuestion, session: Session, _: Session | None) -> str:
     view = session.view(question.node)
-    return _join(node for node, state in view.nodes.items() if state == "online") if view else ""
+    return _encode_names(node for node, state in view.nodes.items() if state == "online") if view else ""
 
 
 def _solve_role(question: ClusterQuestion, session: Session, _: Session | None) -> str:
@@ -235,7 +237,8 @@ def _solve_highest_score(question: ClusterQuestion, session: Session, _: Session
     scores = measurements.read_scores(session, question.resource)
     if scores is None:
         return ""
-    return _join(node for node, score in scores.items() if -INFINITY < score == max(scores.values()))
+    highest = max(scores.values(), default=-INFINITY)
+    return _encode_names(node for node, score in scores.items() if score == highest and score > -INFINITY)
 
 
 def _solve_downtime(question: ClusterQuestion, session: Session, before: Session | None) -> str:
@@ -262,7 +265,7 @@ _DOWNTIME_LABELS: Final = {
 KINDS: Final[Mapping[str, QuestionKind]] = {
     "where": QuestionKind(
         "RESOURCE",
-        lambda question, session, _: _join(session.running().get(question.resource, ())),
+        lambda question, session, _: _encode_names(session.running().get(question.resource, ())),
         _list_location_answers,
         labels={},
         facts={NOWHERE: "predict.fact.where.none"},
@@ -281,19 +284,19 @@ KINDS: Final[Mapping[str, QuestionKind]] = {
     ),
     "quorum": QuestionKind(
         "",
-        lambda _, session, __: _join(measurements.list_quorate_nodes(session)),
+        lambda _, session, __: _encode_names(measurements.list_quorate_nodes(session)),
         lambda _, before: list_subset_answers(before.nodes),
         facts={NOWHERE: "predict.fact.quorum.none", SEVERAL: "predict.fact.quorum.several"},
     ),
     "fenced": QuestionKind(
         "",
-        lambda _, session, before: _join(measurements.list_fenced_nodes(session, before)),
+        lambda _, session, before: _encode_names(measurements.list_fenced_nodes(session, before)),
         lambda _, before: _list_single_answers(before.world.machines),
         facts={NOWHERE: "predict.fact.fenced.none", SEVERAL: "predict.fact.fenced.several"},
     ),
     "dc": QuestionKind(
         "",
-        lambda _, session, __: _join(measurements.list_dc_nodes(session)),
+        lambda _, session, __: _encode_names(measurements.list_dc_nodes(session)),
         lambda _, before: _list_single_answers(before.nodes),
         facts={NOWHERE: "predict.fact.dc.none", SEVERAL: "predict.fact.dc.several"},
     ),
@@ -323,14 +326,14 @@ KINDS: Final[Mapping[str, QuestionKind]] = {
     ),
     "promoted": QuestionKind(
         "RESOURCE",
-        lambda question, session, _: _join(measurements.list_promoted_nodes(session, question.resource)),
+        lambda question, session, _: _encode_names(measurements.list_promoted_nodes(session, question.resource)),
         lambda _, before: _list_single_answers(before.world.machines),
         facts={NOWHERE: "predict.fact.promoted.none"},
     ),
     "role": QuestionKind("RESOURCE NODE", _solve_role, lambda *_: ("Started", "Promoted", "Unpromoted", "Stopped")),
     "restarted": QuestionKind(
         "",
-        lambda _, session, before: _join(measurements.list_stopped_services(session, before)),
+        lambda _, session, before: _encode_names(measurements.list_stopped_services(session, before)),
         lambda _, before: list_subset_answers(measurements.list_running_services(before)),
         labels={NOWHERE: "predict.none", "#": "predict.choice.resources"},
         facts={NOWHERE: "predict.fact.restarted.none", SEVERAL: "predict.fact.restarted.several"},

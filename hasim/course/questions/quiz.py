@@ -21,7 +21,7 @@ def parse_question(text: str) -> ClusterQuestion:
     if kind not in KINDS:
         raise TableError(("ask",), describe_unknown("question", word, (name.replace("_", "-") for name in KINDS)))
     arguments = KINDS[kind].arguments.split()
-    required = [name for name in arguments if "[" not in name]
+    required = [name for name in arguments if "[" not in name]  # An optional one is in brackets.
     if not len(required) <= len(values) <= len(arguments):
         raise TableError(("ask",), f"expected {' '.join([word, *arguments])!r}")
     fields = [name.strip("[]").lower() for name in arguments]
@@ -141,10 +141,11 @@ class Question:
         truth = self.question.solve(after, before)
         feedback = translate("exercise.answer", lang, answer=self.format_choice(answer, lang))
         if is_correct(answer, truth):
-            return ExerciseResult(True, ((feedback, True),))
+            return ExerciseResult(True, goals=((feedback, True),))
         distractor = next((each for each in self.misconceptions if each.answer == answer), None)
         if distractor is None and self.question.is_tied(answer, after, before.time):
-            return ExerciseResult(True, ((translate("exercise.also_correct", lang, answer=answer, node=truth), True),))
+            feedback = translate("exercise.also_correct", lang, answer=answer, node=truth)
+            return ExerciseResult(True, goals=((feedback, True),))
         from hasim.course.questions.feedback import explain_answer  # Not needed for the first cluster view.
         from hasim.explain.summary import split_lead
 
@@ -153,4 +154,5 @@ class Question:
         lead, _ = split_lead(reason, lang)
         distractor_hint = distractor.hint.render(lang) if distractor else ""
         hint = join_sentences([lead, distractor_hint], lang)
-        return ExerciseResult(False, ((feedback, False),), distractor.name if distractor else "", hint)
+        misconception = distractor.name if distractor else ""
+        return ExerciseResult(False, goals=((feedback, False),), misconception=misconception, hint=hint)

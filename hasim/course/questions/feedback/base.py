@@ -5,6 +5,7 @@ from typing import Any
 
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
+from hasim.course.goals.queries import has_fields
 from hasim.course.questions import measurements
 from hasim.course.questions.question import NOWHERE, SEVERAL, ClusterQuestion
 from hasim.explain.cause import Cause
@@ -46,7 +47,10 @@ class Explainer:
         self.chosen = self._list_chosen()
 
     def _list_chosen(self) -> list[str]:
-        """List the names in the answer. One that gives only a number stands for all names or, if too low, for none."""
+        """List the nodes or resources that the learner's answer names.
+
+        "several" and a count such as "#3" stand for all candidates. A count that is not too high stands for none.
+        """
         is_count = self.answer.startswith("#")
         if self.answer != SEVERAL and not is_count:
             return _split_names(self.answer)
@@ -72,23 +76,24 @@ class Explainer:
             yield from getattr(self, f"_explain_{kind}")(name)
 
     def _say(self, key: str, **fields: object) -> str:
+        """Return the message ``feedback.<key>``. A field can be a list, and ``resource`` defaults to the question's."""
         lists = {name: format_list(value, self.lang) for name, value in fields.items() if isinstance(value, list)}
         return translate(f"feedback.{key}", self.lang, **{"resource": self.resource, **fields, **lists})
 
-    def _join(self, causes: Sequence[Cause]) -> str:
+    def _join_causes(self, causes: Sequence[Cause]) -> str:
+        """Return the descriptions of some causes as one clause."""
         clauses = [*(cause.describe(self.lang) for cause in causes), *describe_links(causes, self.lang)[:1]]
         return translate("why.separator", self.lang).join(clauses)
 
-    def _select(self, *kinds: type, **fields: object) -> list[Any]:
+    def _select_events(self, *kinds: type, **fields: object) -> list[Any]:
         """List the events since the question that have one of these types and all of these field values."""
-        events = (event for event in self.events if isinstance(event, kinds))
-        return [event for event in events if all(getattr(event, name) == value for name, value in fields.items())]
+        return [event for event in self.events if isinstance(event, kinds) and has_fields(event, fields)]
 
     def _list_outcomes(self, episode: Episode) -> list[Outcome]:
         """List the outcomes of an episode that followed the question."""
         return [outcome for outcome in episode.outcomes if outcome.time > self.before.world.time]
 
-    def _search(self, node: str = "", past: TransitionRecord | None = None) -> BlockerSearch:
+    def _run_scheduler(self, node: str = "", past: TransitionRecord | None = None) -> BlockerSearch:
         """Run the scheduler on the input of a past transition, or on the present CIB as `node` sees it."""
         if not (node in self.after.nodes and self.after.cib(node)):
             node = ""  # The node has no CIB, so use the default view.
@@ -101,7 +106,8 @@ class Explainer:
         decision = schedule(cib, int(self.world.now), explain=True, zone=self.zone)
         return BlockerSearch(decision, collect_runtime_facts(self.world, node))
 
-    def _list_members(self, node: str) -> Sequence[str]:
+    def _list_partition(self, node: str) -> Sequence[str]:
+        """List the nodes in a node's Corosync partition, or none if Corosync does not run there."""
         state = self.world.stacks[node].corosync if self.world.machines[node].on else None
         return state.members if state else ()
 
@@ -109,45 +115,55 @@ class Explainer:
         stack = self.world.stacks[node]
         return self.world.machines[node].on and bool(stack.cib or stack.remoted)
 
-    def _is_informed(self, search: BlockerSearch, node: str = "") -> bool:
+    def _knows_all_instances(self, search: BlockerSearch, node: str = "") -> bool:
         """Return whether the scheduler knows of every instance that actually runs, on `node` or on any node."""
         leaves = list(search.cluster.leaves())
         known = {(leaf.configured_id, host.name) for leaf in leaves for host in leaf.active_on}
         services = {leaf.configured_id for leaf in leaves if not leaf.is_fence_device}
         for name, hosts in self.after.running().items():
             for host in hosts:
-                if name in services and node in ("", host) and (name, host) not in known:
+                is_relevant = name in services and node in ("", host)
+                if is_relevant and (name, host) not in known:
                     return False
         return True
 
-    def _is_current(self, cause: Cause) -> bool:
+    def _still_holds(self, cause: Cause) -> bool:
         """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
         if cause.key != "unreachable":
             return True
-        hosts, network = cause.fields["hosts"].split(), self.world.network
-        wired_nodes = [node for node in cause.nodes if hosts and self.world.machines[node].addresses]
-        return not any(all(network.is_host_reachable(node, host) for host in hosts) for node in wired_nodes)
+        hosts = cause.fields["hosts"].split()
+        for node in cause.nodes:
+            can_ping = hosts and self.world.machines[node].addresses
+            if can_ping and all(self.world.network.is_host_reachable(node, host) for host in hosts):
+                return False
+        return True
 
     def _select_causes(self, causes: Iterable[Cause], node: str) -> list[Cause]:
         """Return the causes that still hold and that apply to a node. One that names no nodes applies to all."""
-        return [cause for cause in causes if (not cause.nodes or node in cause.nodes) and self._is_current(cause)]
+        return [cause for cause in causes if (not cause.nodes or node in cause.nodes) and self._still_holds(cause)]
 
     def _diagnose(self, search: BlockerSearch, resource: str) -> Explanation:
         now = search.cluster.now
         return explain_resource(search.cib, now, resource, lang=self.lang, facts=search.facts, zone=self.zone)
 
+    def _list_instances(self, search: BlockerSearch) -> list[Primitive]:
+        """List the instances of the primitive in question. Only a clone has more than one."""
+        return [leaf for leaf in search.cluster.leaves() if leaf.configured_id == self.resource]
+
     def _find_leaf(self, search: BlockerSearch, node: str = "") -> Primitive:
         """Return the primitive in question. For a clone, prefer the instance on `node`."""
-        leaves = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == self.resource]
+        leaves = self._list_instances(search)
         return next((leaf for leaf in leaves if leaf.assigned and leaf.assigned.name == node), leaves[0])
 
     def _describe_absence(self, node: str) -> str:
         """Say that a machine is off or does not run Pacemaker, or return "" if it takes part in the cluster."""
-        machine, stack = self.world.machines[node], self.world.stacks[node]
+        machine = self.world.machines[node]
+        stack = self.world.stacks[node]
         if not machine.on:
             return self._say("powered_off" if machine.power == "off" else "booting", node=node)
-        member = self.after.cib() and self._search().cluster.node(node)
-        if stack.cib or stack.launcher or stack.remoted or (member and member.is_remote):
+        member = self._run_scheduler().cluster.node(node) if self.after.cib() else None
+        is_remote = member and member.is_remote
+        if stack.cib or stack.launcher or stack.remoted or is_remote:
             return ""
         return self._say("pacemaker_off" if stack.corosync else "services_off", node=node)
 
@@ -155,17 +171,17 @@ class Explainer:
         """Describe a problem on which the cluster and the actual state agree, or a failure that it has not detected."""
         state = self._diagnose(search, resource or self.resource)
         actual = self.after.running().get(state.primitive, [])
-        if not (self._is_informed(search) and all(map(self._is_current, state.causes))):
-            # The scheduler's view is out of date.
+        is_up_to_date = self._knows_all_instances(search) and all(map(self._still_holds, state.causes))
+        if not is_up_to_date:
             return ""
         if state.situation == "unmanaged" and not actual:
-            return self._say("unmanaged", resource=state.primitive, causes=self._join(state.causes[:1]))
+            return self._say("unmanaged", resource=state.primitive, causes=self._join_causes(state.causes[:1]))
         if state.situation == "unmanaged" and set(state.nodes) != set(actual):
             # It runs elsewhere than the cluster believes.
             return ""
         if state.situation in LASTING_PROBLEMS:
             return state.cause
         unnoticed = find_unnoticed_failure(self.world, search.cib, state.primitive, self.lang)
-        if unnoticed and self._list_members(unnoticed.nodes[0]) and state.situation == "running":
+        if unnoticed and self._list_partition(unnoticed.nodes[0]) and state.situation == "running":
             return unnoticed.cause
         return ""

@@ -22,11 +22,13 @@ class FailureExplainer(Explainer):
     """Explains questions about what happened to resources."""
 
     def _explain_fail_count(self, node: str) -> Iterator[str]:
-        """Tell the events that changed the count, if they add up to it. Other partitions keep their own counts."""
-        search = self._search(node)
-        old = self.question.solve(self.before)
+        """Explain a fail count by the resets and failures since the question, if they account for its value."""
+        search = self._run_scheduler(node)
+        old_count = self.question.solve(self.before)
         leaf = self._find_leaf(search, node)
-        events = self._select(records.FailCountRecord, records.OperationResultRecord, resource=self.resource, node=node)
+        events = self._select_events(
+            records.FailCountRecord, records.OperationResultRecord, resource=self.resource, node=node
+        )
         reset = self._find_reset(events, node)
         if reset is not None:
             has_reason = reset.cause == "lost" or (reset.cause == "expired" and leaf.failure_timeout)
@@ -34,12 +36,12 @@ class FailureExplainer(Explainer):
             yield self._say(key, node=node, seconds=leaf.failure_timeout)
             # Counting starts again from here.
             events = events[events.index(reset) + 1 :]
-            old = "0"
+            old_count = "0"
         results = [event for event in events if isinstance(event, records.OperationResultRecord)]
         failed = [result.operation for result in results if result.failed]
-        if sentences := self._describe_increase(node, old, failed):
+        if sentences := self._describe_increase(node, old_count, failed):
             yield from sentences
-        elif reset is None and old == self.truth:
+        elif reset is None and old_count == self.truth:
             yield from self._explain_unchanged_count(search, node, results)
 
     def _find_reset(self, events: list[Any], node: str) -> Any:
@@ -48,18 +50,19 @@ class FailureExplainer(Explainer):
         if not resets:
             return None
         last = resets[-1]
+        # When a node is cut off, only the other partition forgets its fail count.
         is_only_elsewhere = last.cause == "lost" and self.truth != "0" and self._was_cut_off(node)
         return None if is_only_elsewhere else last
 
-    def _describe_increase(self, node: str, old: str, failed: list[str]) -> list[str]:
-        """Describe how the `failed` operations have raised the count from `old`, if they account for the result."""
+    def _describe_increase(self, node: str, old_count: str, failed: list[str]) -> list[str]:
+        """Describe how the `failed` operations have raised the fail count, if they account for the result."""
         fatal = [operation for operation in failed if operation in ("start", "stop")]
         if fatal and self.truth == "INFINITY":
             return [self._say("count.infinite", node=node, operation=fatal[-1])]
-        adds_up = old.isdecimal() and str(int(old) + len(failed)) == self.truth
+        adds_up = old_count.isdecimal() and str(int(old_count) + len(failed)) == self.truth
         if not (failed and adds_up):
             return []
-        sentences = [self._say("count.added", node=node, old=old, count=len(failed))]
+        sentences = [self._say("count.added", node=node, old=old_count, count=len(failed))]
         if self.answer == "INFINITY":
             sentences.append(self._say("count.finite"))
         return sentences
@@ -74,11 +77,11 @@ class FailureExplainer(Explainer):
             unnoticed = find_unnoticed_failure(self.world, search.cib, self.resource, self.lang)
             if unnoticed and node in unnoticed.nodes and self.after.cib(node):
                 causes = [*search.find_unmanaged_causes(leaf), *unnoticed.causes]
-                yield self._say("count.undetected", node=node, causes=self._join(causes[:1]))
+                yield self._say("count.undetected", node=node, causes=self._join_causes(causes[:1]))
                 return
         yield self._say("count.uncounted" if has_failed else "count.unchanged", node=node, old=self.truth)
         # Add why a count was not cleared, or else that a clean stop is not a failure.
-        cleaned = {event.node for event in self._select(records.CleanupRecord, resource=self.resource)}
+        cleaned = {event.node for event in self._select_events(records.CleanupRecord, resource=self.resource)}
         if self.truth != "0" and node not in cleaned:
             yield self._say("count.cleaned_elsewhere" if cleaned else "count.kept", nodes=sorted(cleaned))
         elif not has_failed and any(result.operation == "stop" for result in results):
@@ -86,7 +89,7 @@ class FailureExplainer(Explainer):
 
     def _was_cut_off(self, node: str) -> bool:
         """Return whether a node lost other members, which then discard only their own copy of its fail counts."""
-        return any(event.left for event in self._select(records.MembershipRecord, node=node))
+        return any(event.left for event in self._select_events(records.MembershipRecord, node=node))
 
     def _explain_downtime(self, _: str) -> Iterator[str]:
         """Explain the downtime. Only a single outage within the question is split into phases."""
@@ -96,8 +99,9 @@ class FailureExplainer(Explainer):
             return
         outages = measurements.find_outages(self.after, self.before, self.resource)
         if not outages:
-            sessions = (self.before, self.after)
-            if parts and all(session.running().get(name) for session in sessions for name in parts):
+            ran_before = self.before.running()
+            runs_now = self.after.running()
+            if parts and all(ran_before.get(name) and runs_now.get(name) for name in parts):
                 yield self._say("no_outage")
             return
         start, end = outages[0]
@@ -116,13 +120,17 @@ class FailureExplainer(Explainer):
 
     def _describe_lasting_outage(self, parts: Mapping[str, ServicePartKind]) -> str:
         """Describe why a service stays down: one of its parts runs twice, or does not run."""
-        running, timeline = self.after.running(), self.after.replay.timeline()
+        running = self.after.running()
+        timeline = self.after.replay.timeline()
         for name in parts:
             is_multiple_active = any(row.end is None for row in timeline.select_multiple_active([name]))
             if is_multiple_active and name not in timeline.cloned:
                 return self._say("duplicate", resource=name, nodes=running[name])
-        problems = (self._describe_problem(self._search(), name) for name in parts if not running.get(name))
-        return next(filter(None, problems), "")
+        stopped = [name for name in parts if not running.get(name)]
+        for name in stopped:
+            if problem := self._describe_problem(self._run_scheduler(), name):
+                return problem
+        return ""
 
     def _describe_detection(self, phases: OutagePhases) -> str:
         """Say how the cluster noticed the outage, or that it was planned. Return "" if neither is known."""
@@ -142,8 +150,9 @@ class FailureExplainer(Explainer):
         if resource not in self.actual:
             yield self._describe_survival()
             return
-        rows = measurements.find_stops(self.after) - measurements.find_stops(self.before)
-        _, node = min((row.end, row.node) for row in rows if row.resource == resource)  # The node of its first stop.
+        new_stops = measurements.find_stops(self.after) - measurements.find_stops(self.before)
+        times_and_nodes = [(stop.end, stop.node) for stop in new_stops if stop.resource == resource]
+        _, node = min(times_and_nodes)  # The node of its first stop.
         for episode in self.episodes:
             for outcome in self._list_outcomes(episode):
                 if (outcome.resource, outcome.kind, outcome.node) == (resource, "stopped", node):
@@ -152,7 +161,7 @@ class FailureExplainer(Explainer):
                     return
         # No reaction of the cluster accounts for the stop.
         operations = (records.OperationStartRecord, records.OperationRecord)
-        if not self._select(*operations, resource=resource, node=node, operation="stop"):
+        if not self._select_events(*operations, resource=resource, node=node, operation="stop"):
             yield self._say("stopped.outside", node=node)
 
     def _describe_survival(self) -> str:
@@ -165,7 +174,7 @@ class FailureExplainer(Explainer):
         nodes = [node for node in running.get(self.resource, ()) if node in self.before.running()[self.resource]]
         if not nodes or not all(map(self._has_pacemaker, nodes)):
             return ""
-        searches = [self._search(node) for node in nodes]
+        searches = [self._run_scheduler(node) for node in nodes]
         for node, search in zip(nodes, searches, strict=True):
             state = self._diagnose(search, self.resource)
             if state.situation not in ("running", "instance") or node not in state.nodes:
@@ -175,7 +184,8 @@ class FailureExplainer(Explainer):
         parent_role = leaf.top.meta.get("target-role", "").lower()
         if own_role == "started" and parent_role == "stopped":
             return self._say("kept.override", parent=leaf.top.id)
-        if stopped := [name for name in self.actual if not running.get(name)]:
+        stopped = [name for name in self.actual if not running.get(name)]
+        if stopped:
             return self._say("kept.independent", others=stopped)
-        is_spared = not self._select(records.OperationStartRecord, resource=self.resource, operation="stop")
+        is_spared = not self._select_events(records.OperationStartRecord, resource=self.resource, operation="stop")
         return self._say("kept", nodes=nodes) if is_spared else ""

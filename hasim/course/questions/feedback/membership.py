@@ -28,7 +28,8 @@ class MembershipExplainer(Explainer):
 
     def _explain_dc(self, node: str) -> Iterator[str]:
         """Explain why a node is or is not a DC. Say nothing if its view disagrees with the DCs in its partition."""
-        view, members = self.after.view(node), self._list_members(node)
+        view = self.after.view(node)
+        members = self._list_partition(node)
         partition_dcs = [name for name in self.actual if name in members]
         if view is None:
             yield self._describe_absence(node)
@@ -47,13 +48,13 @@ class MembershipExplainer(Explainer):
 
     def _are_apart(self, nodes: list[str]) -> bool:
         """Return whether each node is the only one of `nodes` in its partition."""
-        return all(set(self._list_members(node)) & set(nodes) == {node} for node in nodes)
+        return all(set(self._list_partition(node)) & set(nodes) == {node} for node in nodes)
 
     def _explain_online(self, node: str) -> Iterator[str]:
-        """Explain why the node that the question asks from does or does not see `node` online."""
+        """Explain why the node in the question (the viewer) does or does not see `node` online."""
         viewer = self.question.node
         state = self.world.stacks[viewer].corosync
-        search = self._search(viewer)
+        search = self._run_scheduler(viewer)
         member = search.cluster.node(node)
         if node in self.actual:
             if member and member.is_remote:
@@ -68,20 +69,20 @@ class MembershipExplainer(Explainer):
             # Both run Pacemaker, but in different partitions.
             yield self._say("online.unreachable", node=node, viewer=viewer)
             if obstacles := list(diagnose_link(self.world, viewer, node)):
-                yield translate("actual_state.separate", self.lang, cause=self._join(obstacles[:1]))
+                yield translate("actual_state.separate", self.lang, cause=self._join_causes(obstacles[:1]))
         elif member:  # Only the scheduler's view of the node can explain it.
             yield self._describe_node_problem(node, search.find_node_problems(member))
 
     def _describe_membership(self, node: str, viewer: str) -> str:
         """Say that a node is in the viewer's partition, and whether another link has replaced a failed one."""
         state = self.world.stacks[viewer].corosync
-        if state is None or node not in self._list_members(viewer):
+        if state is None or node not in self._list_partition(viewer):
             return ""
         down = {number for name, number in state.down_links if name == node}
         up = {number for number, link in enumerate(self.world.network.links) if link.is_connected(viewer, node)}
         if node == viewer:
             key = "online.self"
-        elif len(down) == 1 and up - down and self._list_members(node):  # One link is down, and another one works.
+        elif len(down) == 1 and up - down and self._list_partition(node):  # One link is down, and another one works.
             key = "online.link"
         else:
             key = "online.member"
@@ -94,20 +95,22 @@ class MembershipExplainer(Explainer):
 
     def _explain_fenced(self, node: str) -> Iterator[str]:
         """Explain why a node was or was not fenced, from the most informative evidence that exists."""
-        resets = self._select(records.WatchdogRecord, records.PanicRecord, node=node)
-        attempts = self._select(records.FenceRequestRecord, records.FenceResultRecord, target=node)
-        views = [view for name in self.before.nodes if (view := self.before.view(name))]
+        resets = self._select_events(records.WatchdogRecord, records.PanicRecord, node=node)
+        attempts = self._select_events(records.FenceRequestRecord, records.FenceResultRecord, target=node)
+        earlier_views = [self.before.view(name) for name in self.before.nodes]
+        was_unclean = any(view and view.nodes.get(node) == "unclean" for view in earlier_views)
         if reaction := self._find_fencing(node):
             yield from (reaction.event, reaction.decider)
-        elif events := resets[:1] or attempts[-1:]:  # Its first self-reset, or else the last attempt to fence it.
-            yield self._say("event", event=translate_record(events[0], self.lang))
-        elif not any(self._search(name).cluster.options.fencing_enabled for name in self.after.nodes):
+        elif resets or attempts:
+            event = resets[0] if resets else attempts[-1]
+            yield self._say("event", event=translate_record(event, self.lang))
+        elif not any(self._run_scheduler(name).cluster.options.fencing_enabled for name in self.after.nodes):
             yield self._say("fenced.off", node=node)
-        elif all(view.nodes.get(node) != "unclean" for view in views):  # No node saw it as unclean before the question.
+        elif not was_unclean:
             yield self._say("fenced.not", node=node)
 
     def _find_fencing(self, node: str) -> Reaction | None:
-        """Explain the fencing of a node after the question or, if it was spared, that of the node that it beat."""
+        """Explain the fencing of a node after the question or, if it won a fence race, that of the loser."""
         for episode in self.episodes:
             for fencing in episode.fencings:
                 has_won = node not in self.actual and fencing.rival is not None and fencing.rival.target == node

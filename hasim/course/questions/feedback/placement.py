@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from hasim.core.cib import INFINITY
+from hasim.core.cib import INFINITY, Cib
 from hasim.core.cib.score import format_score
 from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Role
@@ -40,14 +40,17 @@ class PlacementExplainer(Explainer):
             if applies_here and not cause.key.startswith(("colocation", *skip)):
                 bans.append(cause)
         if key == "banned":  # A statement about the present must agree with the actual state.
-            bans = list(filter(self._is_current, bans)) if self._is_informed(search, name) else []
+            if not self._knows_all_instances(search, name):
+                return ""
+            bans = [ban for ban in bans if self._still_holds(ban)]
         bans.sort(key=lambda cause: (cause.depth, len(cause.links)))
-        return self._say(key, node=name, causes=self._join(bans[:1])) if bans else ""
+        return self._say(key, node=name, causes=self._join_causes(bans[:1])) if bans else ""
 
     def _describe_score(self, search: BlockerSearch, leaf: Primitive, node: str) -> str:
         """Describe a score, with its terms if they account for it."""
         total = search.scores.get_breakdown(leaf.id, node)
-        if (score := total.score) is None:
+        score = total.score
+        if score is None:
             return ""
         terms = [term for term in total.causes if term.score]
         if abs(score) >= INFINITY:  # One infinite term decides.
@@ -83,7 +86,7 @@ class PlacementExplainer(Explainer):
         if not runs_here and not self._has_pacemaker(node):
             yield self._describe_absence(node)
             return
-        search = self._search(node)
+        search = self._run_scheduler(node)
         leaf = self._find_leaf(search, node)
         state = self._diagnose(search, self.resource)
         # The resource runs normally, and where the cluster believes that it does.
@@ -97,7 +100,7 @@ class PlacementExplainer(Explainer):
         elif is_steady:
             yield from self._explain_steady_placement(search, leaf, node)
         elif not leaf.in_clone and (other := self._find_unseen_copy(state)):
-            yield from self._explain_copy(node, other)
+            yield from self._explain_unseen_copy(node, other)
         else:
             yield self._describe_problem(search)
 
@@ -106,11 +109,11 @@ class PlacementExplainer(Explainer):
         causes = self._select_causes(state.causes, node)
         quorum_causes = [cause for cause in causes if cause.key.startswith("no-quorum")]
         if quorum_causes:
-            return self._say("banned", node=node, causes=self._join(quorum_causes[:1]))
+            return self._say("banned", node=node, causes=self._join_causes(quorum_causes[:1]))
         if ban := self._describe_ban(search, node):
             return ban
-        if state.situation == "stopped" and causes and self._is_informed(search):
-            return self._say("banned", node=node, causes=self._join(causes[:1]))
+        if state.situation == "stopped" and causes and self._knows_all_instances(search):
+            return self._say("banned", node=node, causes=self._join_causes(causes[:1]))
         return ""
 
     def _find_unseen_copy(self, state: Explanation) -> str:
@@ -129,73 +132,84 @@ class PlacementExplainer(Explainer):
             return
         host = self.actual[0]
         count = ClusterQuestion("fail_count", self.resource, host).solve(self.after)
-        has_failed = self._select(records.MonitorFailureRecord, resource=self.resource, node=host)
+        has_failed = self._select_events(records.MonitorFailureRecord, resource=self.resource, node=host)
         if has_failed and count.isdecimal() and 0 < int(count) < leaf.migration_threshold < INFINITY:
             # It has failed, but not often enough to move.
             yield self._say("below_threshold", node=host, failures=count, limit=leaf.migration_threshold)
         if node in self.actual:
             yield self._say("allowed", node=node)
         else:
-            yield from self._compare(search, node)
+            yield from self._compare_with_host(search, node)
 
     def _describe_merge(self) -> str:
         """Name the partition whose configuration replaced that of another one, if there is one."""
-        cibs = {name: cib for name in measurements.list_dc_nodes(self.before) if (cib := self.before.cib(name))}
-        if len(cibs) != 2 or not (merged := self.after.cib()):
+        cibs = {}  # The CIB of each partition before the question, by its DC.
+        for dc in measurements.list_dc_nodes(self.before):
+            if cib := self.before.cib(dc):
+                cibs[dc] = cib
+        merged = self.after.cib() if len(cibs) == 2 else None
+        if not merged:
             return ""
-        epochs = {name: cib.version[:2] for name, cib in cibs.items()}  # The last part counts status updates.
-        loser, winner = sorted(cibs, key=lambda name: epochs[name])
-        contents = [(cib.resources, cib.constraints, cib.nodes) for cib in (cibs[loser], cibs[winner], merged)]
-        loser_content, winner_content, merged_content = contents
-        has_taken_winner = loser_content != winner_content and merged_content == winner_content
+
+        epochs = {dc: cibs[dc].version[:2] for dc in cibs}  # The last part counts status updates.
+        loser, winner = sorted(cibs, key=lambda dc: epochs[dc])
+        has_taken_winner = _has_same_content(merged, cibs[winner]) and not _has_same_content(cibs[loser], cibs[winner])
         is_replaced = epochs[loser] < epochs[winner] and has_taken_winner
-        if is_replaced and loser in self._list_members(winner):
+        if is_replaced and loser in self._list_partition(winner):
             return self._say("merged", node=winner)
         return ""
 
-    def _explain_copy(self, asked: str, other: str) -> Iterator[str]:
+    def _explain_unseen_copy(self, asked: str, other: str) -> Iterator[str]:
         """Explain a copy on `other` that the partition of the node `asked` does not know about."""
-        partition = (asked, *self._list_members(asked))
+        partition = (asked, *self._list_partition(asked))
         # Prefer the node of this partition that runs the resource.
         node = next((name for name in partition if name in self.actual), asked)
-        if not self._has_pacemaker(other) and (self._describe_absence(other) or not self._list_members(other)):
+        if not self._has_pacemaker(other) and (self._describe_absence(other) or not self._list_partition(other)):
             yield self._say("left_running", other=other)
-        elif other in self._list_members(node) or self.world.stacks[other].remoted:
+        elif other in self._list_partition(node) or self.world.stacks[other].remoted:
             # The node is within reach, but the copy is not tracked.
             yield self._say("untracked", other=other)
         elif node in self.actual:  # Each partition may run its own copy.
             view = self.after.view(other)
             if view and other in view.resources.get(self.resource, ()):
                 yield self._say("split", node=node, other=other)
-                has_fencing = any(self._search(name).cluster.options.fencing_enabled for name in (node, other))
+                has_fencing = any(self._run_scheduler(name).cluster.options.fencing_enabled for name in (node, other))
                 if not has_fencing:
                     yield self._say("no_fencing")
 
-    def _compare(self, search: BlockerSearch, node: str) -> Iterator[str]:
-        """Compare an eligible node with the chosen one, at the time when the scheduler chose."""
+    def _compare_with_host(self, search: BlockerSearch, node: str) -> Iterator[str]:
+        """Explain why the scheduler preferred the resource's present node to `node` when it made that decision."""
         host = self.actual[0]
         outcomes = (outcome for episode in self.episodes for outcome in self._list_outcomes(episode))
         placement = find_last_placement(outcomes, self.resource, [host])
         past = placement.decision if placement else None
         if past:
-            search = self._search(past=past)
+            search = self._run_scheduler(past=past)
             if ban := self._describe_ban(search, node, "banned.then"):
                 yield ban
                 return
-        leaf, rival = self._find_leaf(search), search.cluster.node(node)
+        leaf = self._find_leaf(search)
+        rival = search.cluster.node(node)
         if rival is None or leaf.assigned is None or leaf.assigned.name != host:
             return
-        # The learner may have taken an order for a colocation, if the other resource runs on the node.
+        yield from self._explain_misleading_orders(search, node)
+        causes = select_deciding(explain_absence(search, leaf, rival, self.lang))
+        if causes:
+            yield self._say("chosen.then" if past else "chosen", node=host, causes=self._join_causes(causes))
+
+    def _explain_misleading_orders(self, search: BlockerSearch, node: str) -> Iterator[str]:
+        """Point out each ordering with a resource on `node`, which the learner may have taken for a colocation."""
         for order in search.cib.constraints.all("rsc_order"):
             others = {order.get("first"), order.get("then")} - {self.resource}
-            if len(others) == 1 and node in self.after.running().get(others.pop() or "", ()):
+            if len(others) != 1:
+                continue
+            other = others.pop() or ""
+            if node in self.after.running().get(other, ()):
                 yield self._say("order", id=order.id)
-        if causes := select_deciding(explain_absence(search, leaf, rival, self.lang)):
-            yield self._say("chosen.then" if past else "chosen", node=host, causes=self._join(causes))
 
     def _describe_final_score(self, node: str, viewer: str = "") -> str:
         """Describe the score that the question counts, which for a clone is that of its best instance."""
-        search = self._search(viewer)
+        search = self._run_scheduler(viewer)
         scores = measurements.read_scores(self.after, self.resource, viewer) or {}
         score = scores.get(node, -INFINITY)
         if score <= -INFINITY:
@@ -206,12 +220,13 @@ class PlacementExplainer(Explainer):
             member = search.cluster.node(node)
             if member and any(search.find_node_problems(member)):
                 return ""
-        for leaf in search.cluster.leaves():
-            if leaf.configured_id == self.resource and search.scores.get_breakdown(leaf.id, node).score == score:
+        for leaf in self._list_instances(search):
+            if search.scores.get_breakdown(leaf.id, node).score == score:
                 return self._describe_score(search, leaf, node)
         return ""
 
     def _describe_viewpoint(self) -> str:
+        """Say whose scores are shown if the cluster is partitioned, or return ""."""
         view = find_viewpoint(self.world, None)
         return self._say("score.partition", node=view.node) if view and view.is_partitioned else ""
 
@@ -223,11 +238,11 @@ class PlacementExplainer(Explainer):
         """Explain the resource's score on a node. A sentence that would only repeat the number is left out."""
         if not (node in self.after.nodes and self.after.cib(node)):
             yield self._describe_viewpoint()
-        reason = self._describe_final_score(node, node)
+        reason = self._describe_final_score(node, viewer=node)
         if reason != self._say("score.plain", node=node, score=self.truth):
             yield reason
         elif self.truth == "0":
-            search = self._search(node)
+            search = self._run_scheduler(node)
             terms = search.scores.get_breakdown(self._find_leaf(search, node).id, node).causes
             if not any(term.score for term in terms):
                 yield self._say("score.none", node=node)
@@ -236,7 +251,7 @@ class PlacementExplainer(Explainer):
 
     def _explain_promoted(self, node: str) -> Iterator[str]:
         """Explain the role on a node: the resource is absent, not promotable, or blocked, or the scores decide."""
-        search = self._search(node)
+        search = self._run_scheduler(node)
         leaf = self._find_leaf(search, node)
         promoted = measurements.list_promoted_nodes(self.after, self.resource)
         # `_explain_where` reads this as the nodes on which the resource runs, in any role.
@@ -246,22 +261,42 @@ class PlacementExplainer(Explainer):
             yield from self._explain_where(node)
         elif not is_promotable:
             yield self._say("not_promotable")
-        elif not (self._is_informed(search) and self._is_promoted_as_planned(search, promoted)):
-            # The scheduler's view differs from the actual state, so its reasons do not apply.
+        elif self._knows_all_instances(search) and self._is_promoted_as_planned(search, promoted):
+            # The scheduler's reasons apply only if its view matches the actual state.
+            yield from self._explain_promotion_choice(search, leaf, node, promoted)
+
+    def _explain_promotion_choice(
+        self, search: BlockerSearch, leaf: Primitive, node: str, promoted: Sequence[str]
+    ) -> Iterator[str]:
+        """Explain what prevents a promotion on `node`, or else why the scheduler preferred the promoted node."""
+        blockers = [] if node in promoted else list(search.find_blockers(leaf, promoted=True))
+        if blockers:
+            causes = self._select_causes(blockers, node)
+            if causes:
+                yield self._say("not_promoted", node=node, causes=self._join_causes(causes[:1]))
             return
-        elif node not in promoted and (blockers := list(search.find_blockers(leaf, promoted=True))):
-            if causes := self._select_causes(blockers, node):
-                yield self._say("not_promoted", node=node, causes=self._join(causes[:1]))
-        elif promoted and (losers := [name for name in (node, *self.actual) if name not in promoted]):
-            winner, rival = self._find_leaf(search, promoted[0]), search.cluster.node(losers[0])
-            if rival and (causes := explain_absence(search, winner, rival, self.lang, promoted=True)):
-                yield self._say("promoted", node=promoted[0], causes=self._join(causes[:1]))
+
+        unpromoted = [name for name in (node, *self.actual) if name not in promoted]
+        if not promoted or not unpromoted:
+            return
+        winner = self._find_leaf(search, promoted[0])
+        rival = search.cluster.node(unpromoted[0])
+        if not rival:
+            return
+        reasons = explain_absence(search, winner, rival, self.lang, promoted=True)
+        if reasons:
+            yield self._say("promoted", node=promoted[0], causes=self._join_causes(reasons[:1]))
 
     def _is_promoted_as_planned(self, search: BlockerSearch, promoted: Sequence[str]) -> bool:
-        leaves = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == self.resource]
+        leaves = self._list_instances(search)
         planned = {leaf.assigned.name for leaf in leaves if leaf.assigned and leaf.next_role is Role.PROMOTED}
         return planned == {*promoted} and all(leaf.managed for leaf in leaves)
 
     def _explain_role(self, node: str) -> Iterator[str]:
-        self.actual, self.chosen = self.after.running().get(self.resource, []), []
+        self.actual = self.after.running().get(self.resource, [])
+        self.chosen = []
         return self._explain_where(node) if self.answer == "Stopped" else self._explain_promoted(node)
+
+
+def _has_same_content(cib: Cib, other: Cib) -> bool:
+    return (cib.resources, cib.constraints, cib.nodes) == (other.resources, other.constraints, other.nodes)
