@@ -69,8 +69,11 @@ class NotebookRecord:
         try:
             metadata = notebook.get("metadata", {})
             parts = [metadata[METADATA_KEY]] if METADATA_KEY in metadata else []
-            bundles = [output.get("data", {}) for cell in notebook["cells"] for output in cell.get("outputs", ())]
-            parts += [bundle[MIME_TYPE] for bundle in bundles if MIME_TYPE in bundle]
+            for cell in notebook["cells"]:
+                for output in cell.get("outputs", ()):
+                    bundle = output.get("data", {})
+                    if MIME_TYPE in bundle:
+                        parts.append(bundle[MIME_TYPE])
         except (AttributeError, KeyError, TypeError):
             raise ValueError("not a Jupyter notebook") from None
         record = cls()
@@ -94,7 +97,8 @@ class NotebookRecord:
             (self.attempts, other.attempts),
             (self.answers, other.answers),
         ):
-            own.update({key: value for key, value in added.items() if key not in own})
+            for key, value in added.items():
+                own.setdefault(key, value)
 
     def select(self, *prefixes: str) -> NotebookRecord:
         """Return a record of the entries whose keys start with one of the prefixes."""

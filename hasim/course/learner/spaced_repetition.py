@@ -50,14 +50,14 @@ def schedule_reviews(attempts: Iterable[PracticeAttempt]) -> list[ScheduledRevie
     by_name: dict[str, list[PracticeAttempt]] = {}
     for attempt in attempts:
         by_name.setdefault(attempt.exercise, []).append(attempt)
-    return sorted(
-        (_schedule_review(name, history) for name, history in by_name.items()),
-        key=lambda review: (review.day, review.exercise),
-    )
+    reviews = [_schedule_review(name, history) for name, history in by_name.items()]
+    return sorted(reviews, key=lambda review: (review.day, review.exercise))
 
 
 def _schedule_review(name: str, attempts: Sequence[PracticeAttempt]) -> ScheduledReview:
-    streak, last = 0, attempts[-1].day
+    """Schedule one exercise. The more practice days in a row it was solved, the longer the interval."""
+    streak = 0
+    last = attempts[-1].day
     for _, same_day in groupby(attempts, key=lambda attempt: attempt.day):
         first, *_ = same_day
         streak = streak + 1 if first.status == "solved" else 0  # Only the first attempt of a day counts.

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from hasim.course.activities.factory import build_task
 from hasim.course.activities.task import Task
 from hasim.course.exercise import ExerciseResult
-from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells, replay_cells
 from hasim.course.lessons.compiled import load_builtin
 from hasim.course.lessons.registry import get_table, list_ids, load_step, require_id
 from hasim.replay.sandbox import hide_history
@@ -117,10 +117,7 @@ def _replay_lesson(step: str, lang: str) -> Session:
                 continue
             # A cell with a header opens a cluster. The last one before the step opens the step's.
             opening = max(number for number in range(index) if cells[number].header)
-            session = Session._from_header({**cells[opening].header, "lang": lang})
-            for earlier in cells[opening:index]:
-                for data in earlier.inputs:
-                    session.apply(data)
+            session = replay_cells({**cells[opening].header, "lang": lang}, cells[opening:index])
             return hide_history(session, len(session.history))
     raise KeyError(f"{step!r} is not a step of a built-in lesson")
 

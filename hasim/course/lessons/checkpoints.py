@@ -66,8 +66,11 @@ def get_builtin_path(lesson: str, tools: str) -> Path:
 
 def format_cells(cells: Iterable[RecordedCell]) -> str:
     """Return the text of a checkpoint file."""
-    rows = ({key: value for key, value in asdict(cell).items() if value or key in ("id", "source")} for cell in cells)
-    return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in rows)
+    text = ""
+    for cell in cells:
+        row = {key: value for key, value in asdict(cell).items() if value or key in ("id", "source")}
+        text += json.dumps(row, ensure_ascii=False) + "\n"
+    return text
 
 
 def parse_cells(text: str) -> list[RecordedCell]:
@@ -79,6 +82,15 @@ def parse_cells(text: str) -> list[RecordedCell]:
     if not cells or not cells[0].header:
         raise SessionError("not a checkpoint file")
     return cells
+
+
+def replay_cells(header: Mapping[str, Any], cells: Iterable[RecordedCell]) -> Session:
+    """Create a session from a header, and apply the recorded inputs of some cells to it."""
+    session = Session._from_header(header)
+    for cell in cells:
+        for data in cell.inputs:
+            session.apply(data)
+    return session
 
 
 class Checkpoints:
@@ -129,37 +141,46 @@ class Checkpoints:
         return trial is not None and summarize_state(trial.world) == summarize_state(self.get(end).world)
 
     def try_inputs(self, session: Session, start: int, end: int, is_example: bool) -> Session | None:
-        """Apply the inputs between two positions to a fork. Return it if it behaves as recorded, however configured."""
+        """Apply the inputs between two positions to a fork, and return it if it behaves as recorded, or else None.
+
+        Only the status and the results of the commands are compared, so the configuration may differ.
+        """
         if not _matches_status(session.world, self.get(start).world):
             return None
         trial = simulate(session, *self._inputs[start:end], settle=False)
-        if self._describe_results(trial, start, end, is_example):
+        if self._describe_result_difference(trial, start, end, is_example):
             return None
         return trial if _matches_status(trial.world, self.get(end).world) else None
 
     def describe_difference(self, session: Session, start: int, end: int, is_example: bool) -> str:
         """Return a sentence that says why `try_inputs` fails, or "" if there is none for the difference."""
         lang = session.lang
-        if difference := next(describe_status_differences(session.world, self.get(start).world, lang), ""):
+        recorded_before = self.get(start).world
+        difference = next(describe_status_differences(session.world, recorded_before, lang), "")
+        if difference:
             return translate("lesson.differs.before", lang, difference=difference)
-        if not _matches_status(session.world, self.get(start).world):  # The inputs may not even apply.
+        if not _matches_status(session.world, recorded_before):  # The inputs may not even apply.
             return ""
         trial = simulate(session, *self._inputs[start:end], settle=False)
-        if sentence := self._describe_results(trial, start, end, is_example):
+        if sentence := self._describe_result_difference(trial, start, end, is_example):
             return sentence
-        if difference := next(describe_status_differences(trial.world, self.get(end).world, lang), ""):
+        difference = next(describe_status_differences(trial.world, self.get(end).world, lang), "")
+        if difference:
             return translate("lesson.differs.after", lang, difference=difference)
         return ""
 
-    def _describe_results(self, trial: Session, start: int, end: int, is_example: bool) -> str:
+    def _describe_result_difference(self, trial: Session, start: int, end: int, is_example: bool) -> str:
         """Describe the first of the tried commands that does not have its recorded result, or return ""."""
-        steps = trial.history[len(trial.history) - (end - start) :]
-        pairs = zip(steps, self.get(end).history[start:], strict=True)
+        input_count = end - start
+        tried_steps = trial.history[len(trial.history) - input_count :]
+        recorded_steps = self.get(end).history[start:]
+        pairs = zip(tried_steps, recorded_steps, strict=True)
         for position, (step, recorded) in enumerate(pairs, start):
-            sentence = describe_output_difference(step, recorded, trial.lang) if is_example else ""
-            # The messages of a command that changes something are incidental.
-            if sentence and is_read_only(self.get(position).world, recorded):
-                return sentence
+            if is_example:
+                sentence = describe_output_difference(step, recorded, trial.lang)
+                # The output matters only if the command is run for it, and not to change something.
+                if sentence and is_read_only(self.get(position).world, recorded):
+                    return sentence
             if sentence := describe_exit_difference(step, recorded, trial.lang):
                 return sentence
         return ""

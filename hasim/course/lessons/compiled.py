@@ -162,7 +162,8 @@ class Lesson:
 def read_compiled(path: Path) -> dict[str, Any]:
     """Return the content of a compiled file. Raise OSError, or ExerciseError if it is not such a file."""
     with suppress(ValueError, RecursionError):
-        match compiled := json.loads(read_text(str(path))):
+        compiled = json.loads(read_text(str(path)))
+        match compiled:
             case {"format": version, "lesson": dict(), "activities": dict(), "demos": dict()}:
                 if version == COMPILED_FORMAT:
                     return dict(compiled)

@@ -67,6 +67,8 @@ Entry: TypeAlias = Keep | Credit | Reset
 
 
 class _Span(NamedTuple):
+    """The positions of the recorded states before and after a cell, and whether the text discusses its output."""
+
     start: int
     end: int
     is_example: bool
@@ -89,7 +91,8 @@ class ClusterProgress:
         self._cells = cells
         self._opening = opening
         self._initial = session.fork()
-        self._stop = next((index for index in range(opening + 1, len(cells)) if cells[index].header), len(cells))
+        later_openings = (index for index in range(opening + 1, len(cells)) if cells[index].header)
+        self._next_opening = next(later_openings, len(cells))
         """The cell that starts the next cluster, or the number of cells."""
         self._reached = session.history
         """The history when a cell last started or finished. Later steps are the learner's own."""
@@ -100,7 +103,7 @@ class ClusterProgress:
 
     @cached_property
     def _checkpoints(self) -> Checkpoints:
-        inputs = (data for cell in self._cells[self._opening : self._stop] for data in cell.inputs)
+        inputs = (data for cell in self._cells[self._opening : self._next_opening] for data in cell.inputs)
         return Checkpoints(self._initial, inputs)
 
     def compute_checkpoint(self) -> bool:
@@ -112,12 +115,13 @@ class ClusterProgress:
         return self._checkpoints.get(self._count_inputs(index))
 
     def _count_inputs(self, index: int) -> int:
+        """Return the number of recorded inputs of this cluster before a cell."""
         return sum(len(cell.inputs) for cell in self._cells[self._opening : index])
 
-    def _locate(self, index: int) -> _Span:
+    def _get_span(self, index: int) -> _Span:
         """Return the positions of the recorded states before and after a cell. The opening cell has already run."""
         start = self._count_inputs(max(index, self._opening + 1))
-        is_example = index < self._stop and self._cells[index].kind in ("shell", "question")
+        is_example = index < self._next_opening and self._cells[index].kind in ("shell", "question")
         return _Span(start, self._count_inputs(index + 1), is_example)
 
     # Decisions
@@ -127,7 +131,7 @@ class ClusterProgress:
 
         With `is_attended`, the learner can get credit, and a card waits for them instead of applying its inputs.
         """
-        checkpoint = self._checkpoints.get(self._locate(index).start)
+        checkpoint = self._checkpoints.get(self._get_span(index).start)
         if not self.is_own(session):
             return Reset(checkpoint, is_in_use=True)
         # First choice: the cell works on the learner's cluster as it is.
@@ -137,7 +141,7 @@ class ClusterProgress:
         start = self._count_reached(session)
         before = rewind(session, start)
         if is_attended and self._try_keeping(index, before, may_ask=False):
-            if entry := self._follow(index, session, start):
+            if entry := self._match_work_ahead(index, session, start):
                 return entry
         # Last resort: return to the checkpoint. What remains is to tell whether that discards any work.
         has_accepted_status = self._accepted_status == summarize_status(session.world)
@@ -150,7 +154,7 @@ class ClusterProgress:
 
     def describe_difference(self, index: int, session: Session) -> str:
         """Say why a cell needs a `Reset` after a correct answer."""
-        span = self._locate(index)
+        span = self._get_span(index)
         if sentence := self._checkpoints.describe_difference(session, *span):
             return sentence
         has_same_effect = self._checkpoints.try_inputs(session, *span) is not None
@@ -162,11 +166,11 @@ class ClusterProgress:
 
     def can_continue(self, index: int, session: Session) -> bool:
         """Return whether a cell has its recorded effect on a session."""
-        return self._checkpoints.can_continue(session, *self._locate(index))
+        return self._checkpoints.can_continue(session, *self._get_span(index))
 
     def has_only_waited(self, index: int, session: Session) -> bool:
         """Return whether a session has exactly the recorded commands before a cell, so a reset needs no notice."""
-        expected = self._checkpoints.count_commands(self._locate(index).start)
+        expected = self._checkpoints.count_commands(self._get_span(index).start)
         return self._checkpoints.find_position(session) == expected
 
     def has_own_work(self, session: Session) -> bool:
@@ -175,45 +179,52 @@ class ClusterProgress:
 
     def list_answers(self, index: int) -> list[str]:
         """Return the correct answers to the question of a cell, on the recorded cluster."""
-        return list_correct_choices(self._parse(index), self.get_checkpoint(index), self.get_checkpoint(index + 1))
+        return list_correct_choices(
+            self._parse_question(index), self.get_checkpoint(index), self.get_checkpoint(index + 1)
+        )
 
-    def _parse(self, index: int) -> ClusterQuestion:
+    def _parse_question(self, index: int) -> ClusterQuestion:
         from hasim.course.questions.quiz import parse_question  # Slow to import, and the set-up cell does not need it.
 
-        return parse_question(self._cells[index].source.strip().splitlines()[0].removeprefix("%%predict"))
+        magic_line = self._cells[index].source.strip().splitlines()[0]
+        return parse_question(magic_line.removeprefix("%%predict"))
 
     def _has_recorded_answer(self, index: int, before: Session, after: Session) -> bool:
+        """Return whether a cell's question, if it has one, has the same correct answers here as in the recording."""
         if self._cells[index].kind != "question":
             return True
-        return list_correct_choices(self._parse(index), before, after) == self.list_answers(index)
+        return list_correct_choices(self._parse_question(index), before, after) == self.list_answers(index)
 
     def _try_keeping(self, index: int, session: Session, *, may_ask: bool) -> Keep | None:
-        """Return how a cell starts on the session as it is, or None if it would not have its recorded effect."""
+        """Return `Keep` if a cell would have its recorded effect on the session as it is, or else None.
+
+        With `may_ask`, a step or a question waits for the learner instead of applying its inputs.
+        """
         kind = self._cells[index].kind
         if self._is_accepted(index, session):
             # The sample solution need not fit the learner's configuration, but extra failures must not get in its way.
             expected = summarize_status(self.get_checkpoint(index).world)
             if may_ask and kind == "step" and summarize_status(session.world) == expected:
                 return Keep(session.fork())
-            trial = self._checkpoints.try_inputs(session, *self._locate(index))
+            trial = self._checkpoints.try_inputs(session, *self._get_span(index))
             if trial is not None and self._has_recorded_answer(index, session, trial):
                 waits_for_learner = may_ask and kind in CARD_KINDS
                 return Keep(session.fork(), None if waits_for_learner else trial)
         # Failing that, the state of the cluster must match the recorded one.
         return Keep(session.fork()) if self.can_continue(index, session) else None
 
-    def _follow(self, index: int, session: Session, start: int) -> Keep | Credit | None:
+    def _match_work_ahead(self, index: int, session: Session, start: int) -> Keep | Credit | None:
         """Match the learner's steps from `start` with this cell and the next ones. None of them may be left over.
 
         Return `Credit` if some of the steps reach the result of this cell, `Keep` if they have only begun a "Your turn"
         step, and None otherwise.
         """
-        if index == self._stop or self._cells[index].kind not in ("shell", *CARD_KINDS):
+        if index == self._next_opening or self._cells[index].kind not in ("shell", *CARD_KINDS):
             return None
         history = session.history
         before = rewind(session, start)
         present_state = summarize_state(session.world)
-        trial = self._checkpoints.try_inputs(before, *self._locate(index))
+        trial = self._checkpoints.try_inputs(before, *self._get_span(index))
         if trial is None or not has_same_files(before.world, trial.world):  # The status does not show an edited file.
             return None
         steps = trial.history[start:]
@@ -228,7 +239,7 @@ class ClusterProgress:
             after = rewind(session, end)
             if not self._has_recorded_answer(index, before, after):
                 continue
-            if target_state == present_state or self._follow(index + 1, session, end):
+            if target_state == present_state or self._match_work_ahead(index + 1, session, end):
                 return Credit(before, after, steps)
         is_step = self._cells[index].kind == "step"
         is_begun = is_step and any(summarize_state(step.world) == present_state for step in steps)
@@ -260,7 +271,7 @@ class ClusterProgress:
 
     def _is_accepted(self, index: int, session: Session) -> bool:
         """Return whether a session has the configuration of a correct answer to the cells before `index`."""
-        position = str(self._locate(index).start)
+        position = str(self._get_span(index).start)
         return _read_accepted(session).get(position) == hash_configuration(session.world)
 
     def enter(self, index: int, session: Session, entry: Entry) -> None:

@@ -11,7 +11,7 @@ from hasim.course.exercise import ExerciseSetup
 from hasim.course.goals.conditions import ConditionChecker
 from hasim.course.lessons.setup_errors import create_session, quote_input
 from hasim.course.solutions import parse_script
-from hasim.course.variants import resolve_tools
+from hasim.course.variants import omit_keys, resolve_tools
 from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session, SessionError
 
@@ -85,21 +85,24 @@ def _verify_condition(condition: Mapping[str, Any], session: Session) -> None:
 
 def _verify_row(row: Row, session: Session) -> None:
     """Apply a row's input, if it has one, and raise an error unless the resources run where it expects."""
-    if row.keys() - {"note", "hide", "running"}:
+    entry = omit_keys(row, "note", "hide", "running")
+    if entry:
         try:
             _verify_input(row, session)
         except (ExerciseError, SessionError) as error:
-            entry = {key: value for key, value in row.items() if key not in ("note", "hide", "running")}
             raise TableError(("inputs",), str(error), quote_input(entry)) from None
     for resource, expected in row.get("running", {}).items():
-        if (nodes := session.running().get(resource, [])) != expected:
+        nodes = session.running().get(resource, [])
+        if nodes != expected:
             raise ExerciseError(f"{resource} runs on {nodes}, not on {expected}")
 
 
 def _verify_input(row: Row, session: Session) -> None:
+    """Apply an input, and raise ExerciseError unless it fails and prints as the row says."""
     result = session.apply(row).result
     if bool(result.exit) != row.get("fails", False):
-        output = (result.stderr or result.stdout).strip().partition("\n")[0] or "no output"
+        first_line, _, _ = (result.stderr or result.stdout).strip().partition("\n")
+        output = first_line or "no output"
         raise ExerciseError(f"{row.get('run')!r} exits with {result.exit} ({output}); if that is intended, set `fails`")
     if not re.search(row.get("prints", ""), result.stdout + result.stderr):
         raise ExerciseError(f"{row.get('run')!r} does not print {row['prints']!r}")

@@ -26,20 +26,23 @@ def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
 
     Further lines are harmless, unless the text can refer to the output as empty or as a single line.
     """
-    lines, expected = _list_output_lines(step), _list_output_lines(recorded)
+    lines = _list_output_lines(step)
+    expected = _list_output_lines(recorded)
     if lines == expected:
         return ""
     renamed = _list_id_words(recorded.world) - _list_id_words(step.world)
-    unmatched = [(line, _list_words(line, step.world)) for line in lines]
-    unmatched.sort(key=lambda pair: len(pair[1]))  # The closest match has the fewest further words.
-    for line in expected:
-        words = [word for word in _list_words(line, recorded.world) if word not in renamed]
-        match = next((pair for pair in unmatched if _is_subsequence(words, pair[1])), None)
+    words_by_line = {line: _list_words(line, step.world) for line in lines}
+    # Short lines come first, because the closest match has the fewest further words.
+    unmatched = sorted(lines, key=lambda line: len(words_by_line[line]))
+    for expected_line in expected:
+        words = [word for word in _list_words(expected_line, recorded.world) if word not in renamed]
+        matches = (line for line in unmatched if _is_subsequence(words, words_by_line[line]))
+        match = next(matches, None)
         if match is None:
-            return translate("lesson.differs.missing_line", lang, line=_quote(line))
+            return translate("lesson.differs.missing_line", lang, line=_quote(expected_line))
         unmatched.remove(match)
     if unmatched and len(expected) <= 1:
-        return translate("lesson.differs.extra_line", lang, line=_quote(unmatched[0][0]))
+        return translate("lesson.differs.extra_line", lang, line=_quote(unmatched[0]))
     return ""
 
 
@@ -57,6 +60,7 @@ def _quote(line: str) -> str:
 
 
 def _is_subsequence(words: list[str], others: list[str]) -> bool:
+    """Return whether all words occur among `others` in the same order."""
     remaining = iter(others)
     return all(word in remaining for word in words)
 
@@ -68,7 +72,7 @@ def _list_output_lines(step: Step) -> list[str]:
 
 
 def _list_words(line: str, world: World) -> list[str]:
-    """Return the words of a line that a text can rely on.
+    """Return the words of an output line that stay the same from one run to the next.
 
     Most words with digits are times, process IDs, and counters. The exceptions are the name of a node, and a value
     after a label, such as a score. An operation such as ``httpd_monitor_10000`` counts as three words.
@@ -79,6 +83,7 @@ def _list_words(line: str, world: World) -> list[str]:
 
 
 def _list_id_words(world: World) -> set[str]:
+    """Return the words that make up the ids in the cluster's configuration."""
     cib = get_current_cib(world)
     elements = cib.configuration.walk() if cib else ()
     return {word for element in elements for word in _WORD.findall(element.id)}
@@ -94,6 +99,7 @@ def describe_status_differences(world: World, recorded: World, lang: str) -> Ite
             if expected.nodes.get(node, state) != state:
                 yield translate("lesson.differs.node", lang, node=node, yours=state, theirs=expected.nodes[node])
     yield from _describe_resources(world, recorded, lang)
+    yield from _describe_fail_counts(world, recorded, lang)
     for status, expected in pairs:
         if status.dc and expected.dc and status.dc != expected.dc:
             yield translate("lesson.differs.dc", lang, yours=status.dc, theirs=expected.dc)
@@ -101,6 +107,7 @@ def describe_status_differences(world: World, recorded: World, lang: str) -> Ite
 
 
 def _describe_machines(world: World, recorded: World, lang: str) -> Iterator[str]:
+    """Yield a clause for each difference in the power state, the firewalls, and the network faults."""
     for node, machine in world.machines.items():
         expected = recorded.machines.get(node, machine)
         if machine.on != expected.on:
@@ -113,28 +120,41 @@ def _describe_machines(world: World, recorded: World, lang: str) -> Iterator[str
 
 
 def _describe_resources(world: World, recorded: World, lang: str) -> Iterator[str]:
-    running, expected = find_running(world), find_running(recorded)
-    for resource, nodes in (running | expected).items():
+    """Yield a clause for each resource that is missing, is additional, or runs on other nodes than recorded."""
+    running = find_running(world)
+    expected = find_running(recorded)
+    for resource in running | expected:
         if resource not in running:
             yield translate("lesson.differs.missing", lang, resource=resource)
         elif resource not in expected:
             yield translate("lesson.differs.extra", lang, resource=resource)
-        elif absent := [node for node in nodes if node not in running[resource]]:
-            yield translate("lesson.differs.stopped", lang, name=resource, nodes=format_list(absent, lang))
-        elif surplus := [node for node in running[resource] if node not in nodes]:
-            yield translate("lesson.differs.running", lang, name=resource, nodes=format_list(surplus, lang))
-    counts, expected_counts = read_fail_counts(world), read_fail_counts(recorded)
+        else:
+            absent = [node for node in expected[resource] if node not in running[resource]]
+            surplus = [node for node in running[resource] if node not in expected[resource]]
+            if absent:
+                yield translate("lesson.differs.stopped", lang, name=resource, nodes=format_list(absent, lang))
+            elif surplus:
+                yield translate("lesson.differs.running", lang, name=resource, nodes=format_list(surplus, lang))
+
+
+def _describe_fail_counts(world: World, recorded: World, lang: str) -> Iterator[str]:
+    """Yield a clause for each different fail count of a resource that has failed in the recording."""
+    counts = read_fail_counts(world)
+    expected_counts = read_fail_counts(recorded)
     failed = {resource for resource, _ in expected_counts}  # The text says nothing about the other fail counts.
     for resource, node in sorted({*counts, *expected_counts}):
-        yours, theirs = (format_score(each.get((resource, node), 0)) for each in (counts, expected_counts))
+        yours = format_score(counts.get((resource, node), 0))
+        theirs = format_score(expected_counts.get((resource, node), 0))
         if yours != theirs and resource in failed:
             yield translate("lesson.differs.fail_count", lang, resource=resource, node=node, yours=yours, theirs=theirs)
 
 
 def _describe_units(world: World, recorded: World, lang: str) -> Iterator[str]:
+    """Yield a clause for each systemd unit that is active in only one of the clusters."""
     for node, machine in world.machines.items():
         expected = recorded.machines.get(node, machine)
         for unit in sorted({*machine.units, *expected.units}):
-            if machine.is_active(unit) != expected.is_active(unit):
-                key = "lesson.differs.running" if machine.is_active(unit) else "lesson.differs.stopped"
+            is_active = machine.is_active(unit)
+            if is_active != expected.is_active(unit):
+                key = "lesson.differs.running" if is_active else "lesson.differs.stopped"
                 yield translate(key, lang, name=unit, nodes=node)

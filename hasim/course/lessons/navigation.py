@@ -34,9 +34,11 @@ def format_header(course: Sequence[Lesson], lesson: Lesson, lang: str) -> str:
 def format_next_steps(course: Sequence[Lesson], lesson: Lesson, lang: str) -> str:
     """Return the last section of a lesson, which links to the next one. The optional lessons follow the core path."""
     path = sorted(course, key=lambda other: (not other.is_core, other.number))
-    following = next((after for before, after in pairwise(path) if before.number == lesson.number), None)
+    successors = (after for before, after in pairwise(path) if before.number == lesson.number)
+    following = next(successors, None)
     items = []
-    if lesson.is_core and not (following and following.is_core):
+    continues_core = following and following.is_core
+    if lesson.is_core and not continues_core:
         items.append(translate("course.next.core_complete", lang))
     if following is None:
         items.append(translate("course.next.last", lang, exam=EXAM_NOTEBOOK))
@@ -48,7 +50,10 @@ def format_next_steps(course: Sequence[Lesson], lesson: Lesson, lang: str) -> st
 
 
 def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] | None = None) -> str:
-    """Return a Continue button and the table of lessons. `done_keys` has the latest card last, if cards are known."""
+    """Return a Continue button and the table of lessons.
+
+    `done_keys` has the record keys of the finished cards, oldest first. With None, the table shows no progress.
+    """
     columns = ["lesson", "path", "duration", "prerequisite"]
     if done_keys is not None:
         columns.append("progress")
@@ -77,16 +82,20 @@ def _format_index_row(
     cells = [_link(lesson, lang), path, duration, _link_prerequisite(course, lesson, lang)]
     if done_keys is not None:
         progress = count_progress(lesson, done_keys)
-        cells.append(f"**{progress.render(lang)}**" if progress.done else progress.render(lang))
+        text = progress.render(lang)
+        cells.append(f"**{text}**" if progress.done else text)
     return cells
 
 
 def _recommend_lesson(course: Sequence[Lesson], done_keys: Sequence[str]) -> Lesson | None:
-    """Choose the latest lesson until its last card is done. Skipped cards do not hold the learner back."""
+    """Return the lesson to continue with, or None if all are finished. A lesson is finished once its last card is.
+
+    The lesson that was worked on last is preferred, then a core lesson, and then one that was not skipped.
+    """
     cards = {lesson.name: list(list_cards(lesson).values()) for lesson in course}
     remaining = [lesson for lesson in course if cards[lesson.name][-1] not in done_keys]
-    # The last finished core lesson.
-    reached = max((each.number for each in course if each.is_core and each not in remaining), default=0)
+    finished_core = [lesson.number for lesson in course if lesson.is_core and lesson not in remaining]
+    reached = max(finished_core, default=0)
 
     def rank(lesson: Lesson) -> tuple[bool, bool, bool]:
         is_latest = done_keys[-1] in cards[lesson.name]

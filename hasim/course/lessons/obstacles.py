@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import combinations
 from typing import Any, Final, NamedTuple
 
 from hasim.course.activities.task import Task
+from hasim.course.goals.queries import list_inputs
 from hasim.course.lessons.continuation import rewind
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.course.solutions import is_wait
@@ -69,7 +70,8 @@ def list_blocking_warnings(
     def can_solve_without(suspects: Sequence[_Suspect]) -> bool:
         with suppress(SessionError):  # A later input needs the change.
             trial = _take_back(session, suspects)
-            return can_solve(step, solution, trial, since + len(trial.history) - len(session.history))
+            shift = len(trial.history) - len(session.history)  # Inputs were added or left out before the step.
+            return can_solve(step, solution, trial, since + shift)
         return False
 
     suspects = _list_suspects(session, since, tools)
@@ -82,9 +84,11 @@ def list_blocking_warnings(
 
 def _take_back(session: Session, suspects: Sequence[_Suspect]) -> Session:
     """Return a fork that repeats the history without the causes of some warnings."""
-    trial = rewind(session, min(position for suspect in suspects for position in (*suspect.omitted, suspect.last)))
+    omitted = {position for suspect in suspects for position in suspect.omitted}
+    step_ends = {suspect.last for suspect in suspects}
+    trial = rewind(session, min(omitted | step_ends))
     for position in range(len(trial.history), len(session.history)):
-        if not any(position in suspect.omitted for suspect in suspects):
+        if position not in omitted:
             trial = simulate(trial, session.history[position].input.to_json(), settle=False)
         for suspect in suspects:
             if position == suspect.last:
@@ -97,23 +101,27 @@ def _list_suspects(session: Session, since: int, tools: str) -> list[_Suspect]:
 
     They are computed again, because the learner may have removed the harm or returned to a checkpoint.
     """
-    suspects = []
+    suspects: list[_Suspect] = []
     for name, span in _read_warned_steps(session).items():
         match span:
             case [int(start), int(end)] if 0 <= start < end <= since and name in list_ids("step"):
-                attempt = hide_history(rewind(session, end), start)
-                for warning in load_step(name, tools).list_remaining_warnings(attempt, session.world, session.lang):
-                    omitted = []
-                    if not warning.reversal and warning.origin is not None:
-                        omitted = [start + index for index in _find_repeats(attempt, warning.origin)]
-                    suspects.append(_Suspect(warning.text, warning.reversal, end - 1, omitted))
+                suspects += _iter_step_suspects(load_step(name, tools), session, start, end)
     return suspects
+
+
+def _iter_step_suspects(step: Task, session: Session, start: int, end: int) -> Iterator[_Suspect]:
+    """Yield the warnings that still apply from one step, which was solved between two positions of the history."""
+    attempt = hide_history(rewind(session, end), start)
+    for warning in step.list_remaining_warnings(attempt, session.world, session.lang):
+        omitted = []
+        if not warning.reversal and warning.origin is not None:  # No command undoes it, so its cause is left out.
+            omitted = [start + index for index in _find_repeats(attempt, warning.origin)]
+        yield _Suspect(warning.text, warning.reversal, last=end - 1, omitted=omitted)
 
 
 def _find_repeats(attempt: Session, index: int) -> list[int]:
     """Return the indexes of an input and of its repetitions on any node, which get no warning of their own."""
-    inputs = [step.input.to_json() for step in attempt.history]
-    commands = [data.get("run", data) for data in inputs]
+    commands = [data.get("run", data) for data in list_inputs(attempt.history)]
     return [other for other, command in enumerate(commands) if command == commands[index]]
 
 

@@ -7,7 +7,7 @@ from contextlib import suppress
 from typing import Final
 
 from hasim.course.learner.record import NotebookRecord
-from hasim.course.lessons.checkpoints import parse_cells
+from hasim.course.lessons.checkpoints import parse_cells, replay_cells
 from hasim.course.lessons.compiled import get_lesson
 from hasim.export.script import ClusterScript, NothingToExportError, export_script
 from hasim.replay.files.autosave_journal import has_same_start, parse_journal
@@ -32,7 +32,8 @@ def _iter_sessions(record: NotebookRecord, tools: str) -> Iterator[Session]:
     header = PROJECT.setups[tools].create_session("en").replay.header
     for text in (*record.sessions.values(), *record.attempts.values()):
         with suppress(SessionError):
-            if (contents := parse_journal(text)) and has_same_start(contents.header, header):
+            contents = parse_journal(text)
+            if contents and has_same_start(contents.header, header):
                 session = Session._from_header(header)
                 for line in contents.done:
                     session.apply(line)
@@ -42,8 +43,4 @@ def _iter_sessions(record: NotebookRecord, tools: str) -> Iterator[Session]:
 def build_sample_project(tools: str) -> Session:
     """Return the cluster that the solutions of the project's steps build."""
     cells = parse_cells(PROJECT.get_checkpoints_path(tools).read_text(encoding="utf-8"))
-    session = Session._from_header(cells[0].header)
-    for cell in cells:
-        for line in cell.inputs:
-            session.apply(line)
-    return session
+    return replay_cells(cells[0].header, cells)

@@ -33,7 +33,10 @@ def find_revisions(name: str) -> dict[str, Table]:
         return read_revisions({"activities": _registered, "revisions": _registered_archives[name]}, name)
     # An activity that has moved leaves its earlier revisions in another lesson.
     lessons = sorted(load_builtin().values(), key=lambda lesson: name in lesson["activities"])
-    return {revision: table for lesson in lessons for revision, table in read_revisions(lesson, name).items()}
+    revisions: dict[str, Table] = {}
+    for lesson in lessons:
+        revisions |= read_revisions(lesson, name)
+    return revisions
 
 
 @contextmanager

@@ -74,8 +74,8 @@ def list_incidents(lang: str = "en") -> pd.DataFrame:
     import pandas as pd
 
     columns = ["level", "topic", "kind", "lesson", "title"]
-    rows = [
-        [name.removeprefix(INCIDENT_PREFIX), *(select_variant(table[key], lang) for key in columns)]
-        for name, table in select_incidents().items()
-    ]
+    rows = []
+    for name, table in select_incidents().items():
+        values = [select_variant(table[column], lang) for column in columns]
+        rows.append([name.removeprefix(INCIDENT_PREFIX), *values])
     return pd.DataFrame(rows, columns=["id", *columns])

@@ -12,6 +12,7 @@ from hasim.core.cib import CibError
 from hasim.core.errors import VerbError
 from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.exercise import ExerciseSetup
+from hasim.course.variants import omit_keys
 from hasim.session import Session
 from hasim.simulator.stack.status.records import OperationResultRecord
 
@@ -23,7 +24,8 @@ def list_causes(session: Session) -> list[str]:
     findings = session.diagnose(lang="en")
     if not findings and session.view() is not None:
         findings = [session.why(name, lang="en") for name, nodes in session.running().items() if not nodes]
-    return list(dict.fromkeys(f"Diagnosis: {finding.cause}" for finding in findings))[:MAX_CAUSES]
+    causes = list(dict.fromkeys(f"Diagnosis: {finding.cause}" for finding in findings))
+    return causes[:MAX_CAUSES]
 
 
 def find_broken_line(setup: ExerciseSetup, *later: Session) -> str | None:
@@ -35,8 +37,10 @@ def find_broken_line(setup: ExerciseSetup, *later: Session) -> str | None:
         return None
     start = replace(setup, inputs=({"settle": True},)).create_session()
     initial = start.running()
-    placements = [initial, *(session.running() for session in later)]
-    stopped = [name for name in initial if not any(each.get(name) for each in placements)]
+    stopped = [name for name, nodes in initial.items() if not nodes]
+    for session in later:
+        running = session.running()
+        stopped = [name for name in stopped if not running.get(name)]
     lines = [line.strip() for line in setup.settings["configure"].split("\n")]
     if resource := _find_failed_resource(start, stopped):
         return next((line for line in lines if line.startswith(f"primitive {resource} ")), "")
@@ -91,14 +95,17 @@ def create_session(setup: ExerciseSetup, path: KeyPath, locate: Callable[[int], 
     except (ValueError, CibError) as error:
         reason = str(error)
     # Creation has failed, so find the cause. If it also fails without the inputs, a setting is to blame.
-    if _try_settings(setup, setup.settings):
+    if _find_settings_error(setup, setup.settings):
         raise _locate_setting(setup, path, reason)
     try:
         # Otherwise, apply the inputs one by one to find the one that fails.
-        apply_inputs(replace(setup, inputs=()).create_session(), setup.inputs, locate or (lambda _: (*path, "inputs")))
+        start = replace(setup, inputs=()).create_session()
+        apply_inputs(start, setup.inputs, locate or (lambda _: (*path, "inputs")))
     except TableError as error:
-        if isinstance(error.__cause__, VerbError) and (line := find_broken_line(setup)) is not None:
-            raise TableError((*path, "configure"), f"{error.quote} fails: {error.reason}", line) from None
+        if isinstance(error.__cause__, VerbError):  # The input may need a resource that has never started.
+            line = find_broken_line(setup)
+            if line is not None:
+                raise TableError((*path, "configure"), f"{error.quote} fails: {error.reason}", line) from None
         raise
     raise TableError(path, reason)
 
@@ -110,7 +117,7 @@ def _check_operation_names(configuration: str, path: KeyPath) -> None:
             raise TableError(path, describe_unknown("operation", match[1], ["monitor"]), match[0])
 
 
-def _try_settings(setup: ExerciseSetup, settings: Mapping[str, Any]) -> str:
+def _find_settings_error(setup: ExerciseSetup, settings: Mapping[str, Any]) -> str:
     """Return the error that the settings cause, or ""."""
     try:
         replace(setup, inputs=(), settings=settings).create_session()
@@ -120,22 +127,25 @@ def _try_settings(setup: ExerciseSetup, settings: Mapping[str, Any]) -> str:
 
 
 def _locate_setting(setup: ExerciseSetup, path: KeyPath, reason: str) -> TableError:
-    """Blame the setting without which the error disappears, and the first of its lines that brings the error back."""
+    """Return the error `reason`, located at the setting without which it disappears."""
     settings = dict(setup.settings)
-    errors_without = {}
-    for key in settings:
-        others = {name: value for name, value in settings.items() if name != key}
-        errors_without[key] = _try_settings(setup, others)
+    errors_without = {key: _find_settings_error(setup, omit_keys(settings, key)) for key in settings}
     suspects = [key for key in settings if errors_without[key] != reason]
     if not suspects:
         return TableError(path, reason)
     # Prefer a setting without which there is no error at all.
     culprit = next((key for key in suspects if not errors_without[key]), suspects[0])
-    if culprit == "configure":
-        first_reason = reason.partition("; ")[0]
-        lines = settings[culprit].split("\n")
-        for count, line in enumerate(lines, 1):
-            beginning = "\n".join(lines[:count]).rstrip("\\ ")
-            if line.strip() and first_reason in _try_settings(setup, settings | {culprit: beginning}):
-                return TableError((*path, culprit), reason, line)
-    return TableError((*path, culprit), reason)
+    line = _find_rejected_line(setup, reason) if culprit == "configure" else ""
+    return TableError((*path, culprit), reason, line)
+
+
+def _find_rejected_line(setup: ExerciseSetup, reason: str) -> str:
+    """Add the lines of ``configure`` one by one, and return the one with which an error appears, or ""."""
+    first_reason, _, _ = reason.partition("; ")
+    lines: list[str] = setup.settings["configure"].split("\n")
+    for count, line in enumerate(lines, 1):
+        beginning = "\n".join(lines[:count]).rstrip("\\ ")
+        settings = {**setup.settings, "configure": beginning}
+        if line.strip() and first_reason in _find_settings_error(setup, settings):
+            return line
+    return ""
