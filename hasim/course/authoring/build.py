@@ -54,7 +54,10 @@ class Build:
     def __init__(
         self, path: Path, target: Path, compiled: dict[str, Any], blocks: Mapping[str, Block], *, force: bool
     ) -> None:
-        self.path, self._target, self._compiled, self._blocks = path, target, compiled, blocks
+        self.path = path
+        self._target = target
+        self._compiled = compiled
+        self._blocks = blocks
         try:
             self._previous = read_compiled(target) if target.exists() else {}
         except ExerciseError as error:
@@ -78,6 +81,7 @@ class Build:
         return {}
 
     def _has_changed(self, *keys: tuple[str, str]) -> bool:
+        """Return whether any (section, key) entry of the compiled file differs from the last verified build."""
         return any(self._compiled[part].get(key) != self._verified.get(part, {}).get(key) for part, key in keys)
 
 
@@ -85,10 +89,12 @@ class LibraryBuild(Build):
     """The build of the built-in incidents. Each file in `folder` is the body of a task."""
 
     def __init__(self, folder: Path, *, force: bool = False) -> None:
-        blocks, tables = {}, {}
+        blocks = {}
+        tables = {}
         for path in sorted(folder.glob("*.toml"), key=lambda path: path.stem):
             name = INCIDENT_PREFIX + path.stem
-            block = blocks[name] = Block("task", read_text(str(path)), file=path.name)
+            block = Block("task", read_text(str(path)), file=path.name)
+            blocks[name] = block
             with block.locate_errors():
                 tables[name] = compile_activity(name, block.parse_table(), block.kind)
         register_activities(tables)  # The exam copies incidents.
@@ -102,9 +108,12 @@ class LessonBuild(Build):
     def __init__(self, path: Path, *, stamp: bool = False, force: bool = False) -> None:
         if path.suffix != ".md" or not NAME_PATTERN.fullmatch(path.stem):
             raise SourceError(1, NAME_RULE)
-        folder = None if path.resolve().parent == find_sources_folder() else path.parent
+        is_builtin = path.resolve().parent == find_sources_folder()
+        folder = None if is_builtin else path.parent
         source = LessonSource(path.stem, read_text(str(path)), folder)
-        self._source, self.lesson, self._stamp = source, source.lesson, stamp
+        self._source = source
+        self.lesson = source.lesson
+        self._stamp = stamp
         if not stamp:
             check_stamps(source.cells, self.lesson.languages[0])
         target = (folder or COMPILED_FOLDER) / f"{path.stem}{COMPILED_SUFFIX}"
@@ -112,7 +121,8 @@ class LessonBuild(Build):
 
     def render(self, course: Sequence[Lesson]) -> dict[Path, str]:
         """Return the notebooks, the stamped source, and the compiled file."""
-        source, lesson = self._source, self.lesson
+        source = self._source
+        lesson = self.lesson
         files = {}
         for edition in lesson.editions:
             path = self._get_notebook_path(edition)
@@ -120,11 +130,14 @@ class LessonBuild(Build):
             files[path] = format_notebook(source, edition, course, _read_reference_page, previous)
         if lesson.folder:
             self._compiled["notebooks"] = {path.stem: json.loads(text) for path, text in files.items()}
-        if self._stamp and (text := write_stamps(source.text, source.cells, lesson.languages[0])) != source.text:
-            files[self.path] = text
+        if self._stamp:
+            stamped = write_stamps(source.text, source.cells, lesson.languages[0])
+            if stamped != source.text:
+                files[self.path] = stamped
         return files | super().render(course)
 
     def _get_notebook_path(self, edition: Edition) -> Path:
+        """Return where an edition's notebook is written. Raise SourceError if an unrelated notebook is in the way."""
         folder = self.lesson.folder or find_lessons_folder() / str(edition)
         path = folder / f"{self.lesson.get_notebook_name(edition)}.ipynb"
         if self.lesson.folder and path.exists() and f'"{LANGUAGE_KEY}"' not in read_text(str(path)):
@@ -153,6 +166,7 @@ class LessonBuild(Build):
         return [cell for cell in self._source.list_cells(Edition(self.lesson.languages[0], tools)) if cell.is_code]
 
     def _has_recorded_cells(self, tools: str) -> bool:
+        """Return whether the checkpoint file for a tool exists and has the present code cells."""
         with suppress(OSError, SessionError):
             recorded = parse_cells(read_text(str(self.lesson.get_checkpoints_path(tools))))
             return _list_sources(recorded) == _list_sources(self._list_code_cells(tools))
@@ -160,10 +174,13 @@ class LessonBuild(Build):
 
     def _record(self, tools: str, recorder: Recorder, report: Reporter) -> str:
         """Run the lesson, verify each step on the cluster that the learner gets, and return the checkpoint file."""
-        source, cells = self._source, self._list_code_cells(tools)
-        recorded, session = [], None
+        source = self._source
+        cells = self._list_code_cells(tools)
+        recorded = []
+        session = None
         self._verify_setups(tools, report)
-        with closing(recorder(self.lesson, Edition(self.lesson.languages[0], tools), _list_sources(cells))) as results:
+        edition = Edition(self.lesson.languages[0], tools)
+        with closing(recorder(self.lesson, edition, _list_sources(cells))) as results:
             for cell in cells:
                 block = cell.block
                 with block.locate_errors():
@@ -190,13 +207,18 @@ class LessonBuild(Build):
 
     def _verify_setups(self, tools: str, report: Reporter) -> None:
         """Locate the errors in the lesson's clusters, and warn if the first one cannot start its resources."""
-        block, setup = self._source.settings_block, self.lesson.setups[tools]
+        block = self._source.settings_block
+        setup = self.lesson.setups[tools]
         with block.locate_errors():
             session = create_session(setup, ("setup",))
             for name, table in self.lesson.clusters.items():
                 create_session(ExerciseSetup.from_table(table), ("clusters", name))
-        if self.lesson.folder and (line := find_broken_line(setup, session)) is not None:
-            report(f"{self.path}:{block.find_line(('setup', 'configure'), line)}: warning: a resource never starts")
+        if not self.lesson.folder:  # The warning is for instructors.
+            return
+        broken_line = find_broken_line(setup, session)
+        if broken_line is not None:
+            line_number = block.find_line(("setup", "configure"), broken_line)
+            report(f"{self.path}:{line_number}: warning: a resource never starts")
             for cause in list_causes(session):
                 report(cause)
 
@@ -220,8 +242,10 @@ def _read_reference_page(name: str) -> str:
 def _describe_failures(steps: Iterable[Step]) -> Iterator[tuple[str, str]]:
     """Yield the failed commands with descriptions. They are not errors, because a lesson may intend them."""
     for step in steps:
-        if isinstance(action := step.input.action, RunAction) and step.result.exit:
-            reason = step.result.stderr.strip().partition("\n")[0] or f"exit status {step.result.exit}"
+        action = step.input.action
+        if isinstance(action, RunAction) and step.result.exit:
+            first_line, _, _ = step.result.stderr.strip().partition("\n")
+            reason = first_line or f"exit status {step.result.exit}"
             yield action.line, f"{action.line!r} fails on {action.node}: {reason}"
 
 

@@ -66,11 +66,14 @@ class LessonSource:
     """A parsed and validated lesson source. `folder` is None for a built-in one. Mistakes raise SourceError."""
 
     def __init__(self, name: str, text: str, folder: Path | None) -> None:
-        self.name, self.text, self.folder = name, text, folder
+        self.name = name
+        self.text = text
+        self.folder = folder
         self.cells = parse_source(text)
-        self.settings_block, *others = self._list_blocks("lesson") or [Block("lesson", "")]
-        if others:
-            raise SourceError(others[0].line, "a lesson has only one {lesson} block")
+        settings_blocks = self._list_blocks("lesson")
+        if len(settings_blocks) > 1:
+            raise SourceError(settings_blocks[1].line, "a lesson has only one {lesson} block")
+        self.settings_block = settings_blocks[0] if settings_blocks else Block("lesson", "")
         self._settings = self._read_settings()
         self.activity_blocks: dict[str, Block] = {}
         self.demo_blocks: dict[str, Block] = {}
@@ -98,24 +101,21 @@ class LessonSource:
         table = self.settings_block.parse_table()
         with self.settings_block.locate_errors():
             for tools in TOOLS:
-                validate_table(table | {"setup": resolve_tools(table.get("setup", {}), tools)}, describe_lesson())
+                setup = resolve_tools(table.get("setup", {}), tools)
+                validate_table(table | {"setup": setup}, describe_lesson())
         topic = choose_topic(self.name) if self.folder else self.name
         defaults = OWN_DEFAULTS if self.folder else COURSE_DEFAULTS
         settings: dict[str, Any] = {"topics": [topic], **defaults, **table}
-        all_tags = [block.tags for cell in self.cells for block in cell.versions]
-        for tags in all_tags:
-            for key, tag in (("languages", tags.lang), ("tools", tags.tools)):
-                if tag == settings[key][0]:
-                    raise SourceError(tags.line, f"remove {tag!r}: the first of the lesson's {key} needs no tag")
-                if tag and tag not in settings[key]:
-                    setting = f"{key} = {json.dumps([*settings[key], tag])}"
-                    raise SourceError(tags.line, f"to use {tag!r}, add {setting} to the {{lesson}} block")
+        for cell in self.cells:
+            for block in cell.versions:
+                _check_tags(block.tags, settings)
         return settings
 
     def _compile_settings(self) -> dict[str, Any]:
         """Return the ``lesson`` entry of the compiled file, with a title per language and a setup per tool."""
         settings = dict(self._settings)
-        setup, tools = settings.pop("setup", None), settings["tools"]
+        setup = settings.pop("setup", None)
+        tools = settings["tools"]
         code = "\n".join(self._format_code(block) for block in self._list_blocks("task", "code-cell"))
         return {
             "title": {lang: self._find_title(Edition(lang, tools[0])) for lang in settings["languages"]},
@@ -125,6 +125,7 @@ class LessonSource:
         }
 
     def _find_title(self, edition: Edition) -> str:
+        """Return the first heading of an edition without a prefix such as "Lesson 3: ", or else the lesson's name."""
         heading = re.match(r"# (?:\S+ \d+: )?(.+)", self.select_version(self._shown[0], edition).body)
         return heading[1] if heading else self.name
 
@@ -144,7 +145,8 @@ class LessonSource:
     def _compile_demos(self) -> Iterator[tuple[str, Any]]:
         """Yield the name and the validated table of each demo, and record its block."""
         for block in self._list_blocks("demo"):
-            name, table = block.argument or self.name, block.parse_table()
+            name = block.argument or self.name
+            table = block.parse_table()
             _add_block(self.demo_blocks, name, block)
             with block.locate_errors():
                 for tools in self._settings["tools"]:
@@ -178,11 +180,13 @@ class LessonSource:
         for cell_id, cell in zip(self._assign_ids(), self._shown, strict=True):
             block = self.select_version(cell, edition)
             source = select_spans(block.body, edition.tools) if block.kind == TEXT else self._format_code(block)
-            if edition.tools != CRM and CRM in self.lesson.tools and not block.tags.tools:
+            is_shared_with_crm = CRM in self.lesson.tools and not block.tags.tools
+            if edition.tools != CRM and is_shared_with_crm:
                 _reject_crm_commands(source, block)
             cells.append(EditionCell(cell_id, source, block))
         if self.lesson.setups or self.lesson.minutes:
-            functions = {name for cell in cells if cell.is_code for name in _LAB_CALL.findall(cell.source)}
+            code = "\n".join(cell.source for cell in cells if cell.is_code)
+            functions = set(_LAB_CALL.findall(code))
             setup = EditionCell(SETUP_ID, self.lesson.format_setup_cell(edition, functions), self.settings_block)
             cells.insert(0 if cells[0].is_code else 1, setup)
         return cells
@@ -198,7 +202,8 @@ class LessonSource:
                 used.add(cell.label)
         stems = [cell.label or self._derive_id(cell.original) for cell in self._shown]
         ids: list[str] = []
-        for cell, stem, following in zip(self._shown, stems, [*stems[1:], ""], strict=True):
+        following_stems = [*stems[1:], ""]
+        for cell, stem, following in zip(self._shown, stems, following_stems, strict=True):
             if cell.label:
                 cell_id = cell.label
             elif stem:
@@ -212,6 +217,7 @@ class LessonSource:
         return ids
 
     def _derive_id(self, block: Block) -> str:
+        """Return a cell ID based on the name of a block's activity or on a hash of its code, or "" for a text."""
         if block.kind in ACTIVITY_KINDS:
             name = block.argument.rpartition("/")[2]
             return name if self.is_step(block) else f"exercise-{name}"
@@ -235,13 +241,15 @@ class LessonSource:
     def _format_call(self, block: Block) -> str:
         """Return the call that opens a block's activity."""
         name = self.get_activity_id(block)
-        match classify_table(self.get_table(block)), self._settings.get("setup"):
-            case "step", _:
-                return f'your_turn("{name}")'
-            case "incident", _:
-                return f'incident("{name.removeprefix(INCIDENT_PREFIX)}")'
-            case _, {"exercise": project} if project == name:  # The task is graded on the lesson's own cluster.
-                return f'exercise("{name}", board=board)'
+        kind = classify_table(self.get_table(block))
+        if kind == "step":
+            return f'your_turn("{name}")'
+        if kind == "incident":
+            return f'incident("{name.removeprefix(INCIDENT_PREFIX)}")'
+        setup = self._settings.get("setup")
+        uses_lesson_cluster = isinstance(setup, dict) and setup.get("exercise") == name
+        if uses_lesson_cluster:
+            return f'exercise("{name}", board=board)'
         return f'exercise("{name}")'
 
 
@@ -253,6 +261,17 @@ def is_shown(block: Block) -> bool:
 def choose_topic(name: str) -> str:
     """Return the default prefix of the activity ids in an instructor's lesson, which the course does not use."""
     return f"my-{name}" if any(known.startswith(f"{name}/") for known in list_tables()) else name
+
+
+def _check_tags(tags: Tags, settings: dict[str, Any]) -> None:
+    """Raise SourceError if a tag names the lesson's default language or tool, or one that the lesson does not list."""
+    for key, tag in (("languages", tags.lang), ("tools", tags.tools)):
+        listed = settings[key]
+        if tag == listed[0]:
+            raise SourceError(tags.line, f"remove {tag!r}: the first of the lesson's {key} needs no tag")
+        if tag and tag not in listed:
+            setting = f"{key} = {json.dumps([*listed, tag])}"
+            raise SourceError(tags.line, f"to use {tag!r}, add {setting} to the {{lesson}} block")
 
 
 def _choose_unused_id(stem: str, used: set[str]) -> str:

@@ -71,8 +71,10 @@ def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) ->
     if not cell.is_code:
         return data | {"cell_type": "markdown"}
     data["metadata"][METADATA_KEY] = CellMetadata(kind=classify_cell(cell.source))
-    if call := re.fullmatch(r'(?:exercise|incident)\("([\w/-]+)".*\)', cell.source):
-        title = select_variant(source.get_table(cell.block, call[1]).get("title", ""), *edition)
+    call = re.fullmatch(r'(?:exercise|incident)\("(?P<name>[\w/-]+)".*\)', cell.source)
+    if call:
+        table = source.get_table(cell.block, call["name"])
+        title = select_variant(table.get("title", ""), edition.lang, edition.tools)
         if "{" not in title:  # The page shows it on the cell's button, before a variant is chosen.
             data["metadata"]["hasim_title"] = title
     elif cell.source == "on_call()":
@@ -81,6 +83,7 @@ def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) ->
 
 
 def _keep_previews(cells: Sequence[Any], previous: str) -> None:
+    """Copy the previews from the notebook text `previous` to the cells whose ID and source are unchanged."""
     saved = {}
     with suppress(ValueError):  # The file is new, or has a merge conflict.
         saved = {(cell.id, cell.source): cell.get("outputs", []) for cell in nbformat.v4.reads(previous).cells}
@@ -93,11 +96,13 @@ def _fold_explanations(cells: Sequence[Any], lang: str) -> None:
     """Fold the answer after each prediction, and the next text, which often reveals the result too."""
     kinds = ""  # One letter for each cell so far: "p" for a prediction, "c" for other code, and "m" for Markdown.
     for cell in cells:
-        kinds += "p" if classify_cell(cell.source) == "question" else cell.cell_type[0]
-        if re.search("pc?m$", kinds):  # The text after a prediction, with at most one code cell between them.
+        is_prediction = classify_cell(cell.source) == "question"
+        kinds += "p" if is_prediction else cell.cell_type[0]
+        is_answer = kinds.endswith(("pm", "pcm"))  # At most one code cell comes between a prediction and its answer.
+        follows_answer = re.search("pc?mcc?m$", kinds)  # The next text, one or two code cells later.
+        if is_answer:
             cell.source = _fold(cell.source, lang, "hasim-explanation")
-        elif re.search("pc?mcc?m$", kinds) and not cell.source.startswith("#"):
-            # The next text, one or two code cells later.
+        elif follows_answer and not cell.source.startswith("#"):
             cell.source = _fold(cell.source, lang, "hasim-follow-up")
 
 
@@ -109,7 +114,8 @@ def _fold(text: str, lang: str, css_class: str) -> str:
     heading = ""
     boundary = "\n\n##"
     if match := _HEADING.match(text):
-        heading, text = match[0], text[match.end() :]
+        heading = match[0]
+        text = text[match.end() :]
         boundary = "\n\n"
     answer, separator, rest = text.partition(boundary)
     if not answer:
@@ -121,39 +127,50 @@ def _fold(text: str, lang: str, css_class: str) -> str:
 def _add_preview_note(cells: Sequence[Any], lesson: Lesson, edition: Edition) -> None:
     """Say how to run the notebook in its first text, below the title. A cell of its own would take up space."""
     texts = [cell for cell in cells if cell.cell_type == "markdown"]
-    if not 0 < len(texts) < len(cells):  # The note needs a text to go into, and code to run.
+    has_code = len(texts) < len(cells)
+    if not texts or not has_code:
         return
-    if lesson.folder:
-        command = f"hasim lab {lesson.get_notebook_name(edition)}.ipynb"
-    else:
-        command = f"hasim lab {lesson.name}"
-        if edition.lang != "en":
-            command += f" --lang {edition.lang}"
-        if edition.tools != CRM:
-            command += f" --tools {edition.tools}"
+    command = _format_lab_command(lesson, edition)
     note = render_code_spans(translate("course.preview", edition.lang, command=command))
-    text = texts[0].source
-    title, _, body = text.partition("\n") if text.startswith("#") else ("", "", text)
+    title = ""
+    body = texts[0].source
+    if body.startswith("#"):
+        title, _, body = body.partition("\n")
     parts = [title, f'<blockquote class="hasim-preview-note">{note}</blockquote>', body.lstrip("\n")]
     texts[0].source = "\n\n".join(part for part in parts if part)
 
 
+def _format_lab_command(lesson: Lesson, edition: Edition) -> str:
+    """Return the command that opens an edition of a lesson."""
+    if lesson.folder:
+        return f"hasim lab {lesson.get_notebook_name(edition)}.ipynb"
+    command = f"hasim lab {lesson.name}"
+    if edition.lang != "en":
+        command += f" --lang {edition.lang}"
+    if edition.tools != CRM:
+        command += f" --tools {edition.tools}"
+    return command
+
+
 def _select_sections(text: str, lang: str) -> str:
     """Return the sections of a documentation page, in one language if the page has both."""
-    paragraphs = re.sub(r"<!--.*?-->", "", text[text.index("\n## ") :]).strip().split("\n\n")
+    sections = text[text.index("\n## ") :]
+    without_comments = re.sub(r"<!--.*?-->", "", sections)
+    paragraphs = without_comments.strip().split("\n\n")
     if lang == "en":  # Keep only the part of each heading before " / ".
         paragraphs = [re.sub(r"^(## .*?) / .*", r"\1", paragraph) for paragraph in paragraphs]
     kept = []
     for paragraph in paragraphs:
         is_heading_or_table = paragraph[:1] in "#|"
         is_japanese = bool(_KANA.search(paragraph))
-        if is_heading_or_table or is_japanese == (lang == "ja"):
+        wants_japanese = lang == "ja"
+        if is_heading_or_table or is_japanese == wants_japanese:
             kept.append(paragraph)
     return "\n\n".join(kept)
 
 
 def _add_navigation(cells: list[Any], lesson: Lesson, course: Sequence[Lesson], lang: str) -> None:
-    """Give the index its table, which then shows without a kernel, and a lesson its header and its closing links."""
+    """Add the table of lessons to the index as a saved output, or the header and the closing links to a lesson."""
     for cell in cells:
         if cell.source.endswith(INDEX_CALL):
             table = render_markdown(format_index(course, lang))

@@ -22,7 +22,7 @@ from hasim.course.goals.named_conditions import CHECKS
 from hasim.course.lessons.registry import expand_id, get_table, list_ids
 from hasim.course.questions.quiz import parse_question
 from hasim.course.solutions import list_items
-from hasim.course.variants import TOOLS, Table, build_variant
+from hasim.course.variants import TOOLS, Table, build_variant, omit_keys
 from hasim.data import load_toml
 from hasim.i18n import LANGUAGES
 from hasim.replay.log import inputs
@@ -57,13 +57,24 @@ def _describe_choice(title: str, choices: Iterable[object]) -> Schema:
     return {"title": title, "enum": list(choices)}
 
 
-def _branch(test: Schema, then: Schema, otherwise: Schema) -> Schema:
+def _if_else(test: Schema, then: Schema, otherwise: Schema) -> Schema:
     """Combine alternatives. Unlike ``anyOf``, this reports only the errors of the one that the author meant."""
     return {"if": test, "then": then, "else": otherwise}
 
 
+def _if_table(then: Schema, otherwise: Schema) -> Schema:
+    """Return a schema that applies `then` to a table, and `otherwise` to any other value."""
+    return _if_else({"type": "object"}, then, otherwise)
+
+
+def _add_keys(table: Schema, keys: Mapping[str, Schema]) -> Schema:
+    """Return the schema of a table with further keys allowed."""
+    return table | {"properties": {**table["properties"], **keys}}
+
+
 def _allow_list(item: Schema) -> Schema:
-    return _branch({"type": "array"}, _describe_list(item), item)
+    """Return a schema that accepts one item or a list of them."""
+    return _if_else({"type": "array"}, _describe_list(item), item)
 
 
 def _require_any(*keys: str) -> Schema:
@@ -71,10 +82,12 @@ def _require_any(*keys: str) -> Schema:
 
 
 def _allow_variants(value: Schema, nested: Schema, keys: Iterable[str] = (*LANGUAGES, *TOOLS)) -> Schema:
-    return _branch({"type": "object"}, describe_table(dict.fromkeys(keys, nested)) | {"minProperties": 1}, value)
+    """Return a schema that accepts `value`, or a table with a `nested` value for each language or tool."""
+    return _if_table(describe_table(dict.fromkeys(keys, nested)) | {"minProperties": 1}, value)
 
 
 def _forbid(test: Schema, reason: str) -> Schema:
+    """Return a schema that rejects what matches `test`, with `reason` as the message. An empty test matches all."""
     return {"not": test, "description": reason}
 
 
@@ -89,7 +102,7 @@ _SCALAR: Final[Schema] = {"type": ["string", "number", "boolean"]}
 _STRINGS: Final = _describe_list(STRING)
 _PATTERN: Final = STRING | {"format": "regex"}
 _RESOURCE, _PRIMITIVE, _NODE = (STRING | {"name": kind} for kind in ("resource", "primitive", "node"))
-_NODES: Final = _branch({"const": "all"}, {}, _allow_list(_NODE))
+_NODES: Final = _if_else({"const": "all"}, {}, _allow_list(_NODE))
 _COMMAND: Final = _allow_variants(STRING, STRING, TOOLS)
 _HEADER_KEYS: Final[dict[str, Schema]] = {
     **dict.fromkeys(("dialect", "os", "start", "timezone", "cib", "configure", "corosync_conf", "system_vg"), STRING),
@@ -151,7 +164,7 @@ def _describe_fault() -> Schema:
         for kinds, keys in faults.items()
     ]
     fault_choice = _describe_choice("fault", (kind for group in faults for kind in group))
-    fault = _branch({"const": "kill"}, _forbid({}, 'to kill a resource, write { kill = "RESOURCE" }'), fault_choice)
+    fault = _if_else({"const": "kill"}, _forbid({}, 'to kill a resource, write { kill = "RESOURCE" }'), fault_choice)
     return describe_table({"fault": fault, **targets}) | {"allOf": required_targets}
 
 
@@ -177,8 +190,8 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
     schema = describe_table({key: {} for key in (*known_keys, *TOOLS)})
     schema |= _forbid({}, f"an input needs one of the keys {', '.join(reversed(actions))}")
     for key, action in actions.items():
-        schema = _branch({"required": [key]}, action | {"properties": action["properties"] | extras}, schema)
-    return _branch({"type": "object"}, schema, STRING)
+        schema = _if_else({"required": [key]}, _add_keys(action, extras), schema)
+    return _if_table(schema, STRING)
 
 
 def _list_parameters(function: Callable[..., object]) -> list[Parameter]:
@@ -198,7 +211,8 @@ def _describe_arguments(function: Callable[..., object], **overrides: Schema) ->
 
 def _describe_method(method: Callable[..., object], **overrides: Schema) -> Schema:
     """Return the schema of a condition's value, which is a table of arguments or only the first argument."""
-    first, table = _list_parameters(method)[0], _describe_arguments(method, **overrides)
+    first = _list_parameters(method)[0]
+    table = _describe_arguments(method, **overrides)
     value: Schema = table["properties"][first.name]
     if first.kind is Parameter.VAR_KEYWORD:
         return _describe_mapping(value)
@@ -206,25 +220,23 @@ def _describe_method(method: Callable[..., object], **overrides: Schema) -> Sche
         return value
     if len(table["required"]) > 1:  # The first argument alone is not enough.
         return table
-    return _branch({"type": "object"}, table, value)
+    return _if_table(table, value)
 
 
 def _describe_tagged(tag: str, title: str, tables: Mapping[str, Schema]) -> Schema:
     """Return the schema of a table whose key `tag` selects one of `tables`. Without arguments, the name is enough."""
     choice = _describe_choice(title, tables)
-    cases = [
-        {
-            "if": {"required": [tag], "properties": {tag: {"const": name}}},
-            "then": table | {"properties": table["properties"] | {tag: {}}},
-        }
-        for name, table in tables.items()
-    ]
+    cases = []
+    for name, table in tables.items():
+        has_name = {"required": [tag], "properties": {tag: {"const": name}}}
+        cases.append({"if": has_name, "then": _add_keys(table, {tag: {}})})
     needs_arguments = {"enum": [name for name, table in tables.items() if table["required"]]}
     name_only = choice | _forbid(needs_arguments, f"expected a table with the {tag} and the arguments")
-    return _branch({"type": "object"}, {"required": [tag], "properties": {tag: choice}, "allOf": cases}, name_only)
+    return _if_table({"required": [tag], "properties": {tag: choice}, "allOf": cases}, name_only)
 
 
 def _iter_events(base: type[EventRecord] = EventRecord) -> Iterator[tuple[str, Schema]]:
+    """Yield the kind and the schema of each event class that derives from `base`."""
     for record in base.__subclasses__():
         if hasattr(record, "kind"):
             names = {"resource": _RESOURCE, "node": _NODE, "target": _NODE}
@@ -249,14 +261,16 @@ def _build_definitions() -> dict[str, Schema]:
     """Build the schemas that are recursive."""
     scenario = _describe_choice("scenario", ("tutorial", "two-servers", "bare", "own"))
     setup = {"scenario": scenario, "inputs": INPUTS, "import": STRING, "alternatives": _describe_list(SETUP)}
-    by_tool, limit = _require_any(*TOOLS), {"type": ["string", "number"]}
+    by_tool = _require_any(*TOOLS)
+    limit = {"type": ["string", "number"]}
     shared = _forbid({}, "these commands define the cluster of every edition, so give only one version")
-    places = _branch({"enum": ["anywhere", "nowhere"]}, {}, _NODES)
+    places = _if_else({"enum": ["anywhere", "nowhere"]}, {}, _NODES)
+    from_signatures = {}
+    for name in _list_conditions():
+        method = getattr(ConditionChecker, f"check_{name}")
+        from_signatures[f"check_{name}"] = _describe_method(method)
     return {
-        # Each condition gets a schema from its signature. The entries below override some of them.
-        **{
-            f"check_{name}": _describe_method(getattr(ConditionChecker, f"check_{name}")) for name in _list_conditions()
-        },
+        **from_signatures,  # The entries below override some of these.
         "check_runs": _describe_method(ConditionChecker.check_runs, on=places),
         "check_resource": _describe_method(
             ConditionChecker.check_resource,
@@ -273,27 +287,30 @@ def _build_definitions() -> dict[str, Schema]:
         "check_event": _describe_tagged("kind", "event", dict(_iter_events())),
         "check_check": _describe_tagged("name", "check", {name: _describe_arguments(CHECKS[name]) for name in CHECKS}),
         "condition": _describe_conditions({}),
-        "expected": _allow_list(_branch({"type": "object"}, describe_table({"min": limit, "max": limit}), _SCALAR)),
+        "expected": _allow_list(_if_table(describe_table({"min": limit, "max": limit}), _SCALAR)),
         "text": _allow_variants(STRING, TEXT),
         "hints": _allow_list(_allow_variants(STRING, _HINTS)),
-        "inputs": _allow_list(_branch(by_tool, shared, _describe_input(STRING))),
-        "solution": _allow_list(_branch(by_tool, _allow_variants({}, SOLUTION, TOOLS), _describe_input(_COMMAND))),
-        "setup": _branch({"type": "object"}, describe_table(setup | _HEADER_KEYS), scenario),
+        "inputs": _allow_list(_if_else(by_tool, shared, _describe_input(STRING))),
+        "solution": _allow_list(_if_else(by_tool, _allow_variants({}, SOLUTION, TOOLS), _describe_input(_COMMAND))),
+        "setup": _if_table(describe_table(setup | _HEADER_KEYS), scenario),
     }
 
 
 def _describe_values() -> Schema:
-    options = _describe_list(_branch({"type": "object"}, _describe_mapping(_SCALAR), _SCALAR)) | {"minItems": 1}
+    """Return the schema of ``values``, in which each entry is a constant, a list of options, or a table."""
+    options = _describe_list(_if_table(_describe_mapping(_SCALAR), _SCALAR)) | {"minItems": 1}
     table = describe_table({"min": _INTEGER, "max": _INTEGER, "from": options, "names": _STRINGS, "draw": STRING})
-    table |= _branch({"required": ["from"]}, {}, {"required": ["min", "max"]})
-    return _describe_mapping(_branch({"type": "object"}, table, _branch({"type": "array"}, options, _SCALAR)))
+    table |= _if_else({"required": ["from"]}, {}, {"required": ["min", "max"]})
+    return _describe_mapping(_if_table(table, _if_else({"type": "array"}, options, _SCALAR)))
 
 
-def _describe_forms(goal_count: int) -> dict[str, Schema]:
-    """Return the schema of each form of activity, after its placeholders have been filled in."""
+def _describe_forms(activity: Table) -> dict[str, Schema]:
+    """Return the schema of each form that an activity can have, after its placeholders have been filled in."""
     goal_texts = {"text": TEXT, "hint": TEXT, "hint_if": _CONDITION, "trial_names": _describe_list(TEXT)}
     goals = _allow_list(_describe_conditions(goal_texts)) | {"minItems": 1}
-    numbers = _describe_list(_describe_choice("goal number", range(1, goal_count + 1)))
+    goal_count = len(list_items(activity.get("goals")))
+    goal_number = _describe_choice("goal number", range(1, goal_count + 1))
+    numbers = _describe_list(goal_number)
     mistake = _describe_conditions(
         {"hint": TEXT, "example": SOLUTION}, "hint", met=numbers, unmet=numbers, problem=_allow_list(STRING)
     )
@@ -302,10 +319,11 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
     points: Schema = _INTEGER | {"minimum": 0}
     graded: dict[str, Schema] = {"title": TEXT, "text": TEXT, "points": points, "values": _describe_values()}
     own_cluster = {"setup": SETUP, "node": _NODE, "exam": BOOLEAN}
-    removes, lesson = _describe_list(_PRIMITIVE), _INTEGER | {"minimum": 1}
+    removes = _describe_list(_PRIMITIVE)
+    lesson = _INTEGER | {"minimum": 1}
     step: dict[str, Schema] = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
-    optional_condition = _branch({"maxProperties": 0}, {}, _CONDITION)
-    step["skip_hint_if"] = _describe_list(_branch({"type": "object"}, optional_condition, numbers["items"]))
+    optional_condition = _if_else({"maxProperties": 0}, {}, _CONDITION)
+    step["skip_hint_if"] = _describe_list(_if_table(optional_condition, goal_number))
     exercise = {
         "goals": goals,
         "live": BOOLEAN,
@@ -354,7 +372,8 @@ def _describe_forms(goal_count: int) -> dict[str, Schema]:
 
 def describe_lesson() -> Schema:
     """Return the schema of a lesson's settings. With ``setup.exercise``, its cluster is graded as that task."""
-    setup, nonempty_set = _build_definitions()["setup"], {"minItems": 1, "uniqueItems": True}
+    setup = _build_definitions()["setup"]
+    nonempty_set = {"minItems": 1, "uniqueItems": True}
     keys: dict[str, Schema] = {
         "languages": _describe_list(_describe_choice("language", LANGUAGES)) | nonempty_set,
         "tools": _describe_list(_describe_choice("tool", TOOLS)) | nonempty_set,
@@ -407,25 +426,30 @@ def validate_table(table: Any, schema: Schema, names: Mapping[str, Collection[st
         schema | {"$defs": _build_definitions()}, format_checker=Draft202012Validator.FORMAT_CHECKER
     )
     # A misspelled key is also a missing key, but only the former error can suggest the correction.
-    if errors := sorted(validator.iter_errors(table), key=lambda error: error.validator != "additionalProperties"):
+    errors = sorted(validator.iter_errors(table), key=lambda error: error.validator != "additionalProperties")
+    if errors:
         raise _explain_error(errors[0], schema.get("properties", ()))
 
 
 def _explain_error(error: Any, top_keys: Iterable[str]) -> TableError:
     """Reword an error of the validator for the author. `top_keys` are those of the outermost table."""
     path = tuple(error.absolute_path)
-    schema, value = error.schema, error.instance
+    schema = error.schema
+    value = error.instance
     reason = error.message
     match error.validator:
         case "additionalProperties":
             key = next(key for key in value if key not in schema["properties"])
-            path, reason = (*path, key), describe_unknown(schema.get("title", "key"), key, schema["properties"])
+            path = (*path, key)
+            reason = describe_unknown(schema.get("title", "key"), key, schema["properties"])
             # 'setup' and 'trigger' select the form, and 'node' is more often a wrong guess at an argument.
             is_nested = len(path) > 1
-            if is_nested and key in {*top_keys, "setup", "trigger"} - {"node"}:
+            top_only_keys = {*top_keys, "setup", "trigger"} - {"node"}
+            if is_nested and key in top_only_keys:
                 reason = f"{key!r} does not belong here; put it above the first line in square brackets"
         case "required":
-            reason = f"missing key {next(key for key in error.validator_value if key not in value)!r}"
+            missing = next(key for key in error.validator_value if key not in value)
+            reason = f"missing key {missing!r}"
         case "enum":
             reason = describe_unknown(schema.get("title", "value"), value, error.validator_value)
         case "type":
@@ -441,7 +465,7 @@ def _explain_error(error: Any, top_keys: Iterable[str]) -> TableError:
 
 def validate_names(variant: Table, names: Mapping[str, Collection[str]]) -> None:
     """Raise TableError if an activity has a name, such as that of a "node" or a "resource", that is not in `names`."""
-    forms = _describe_forms(goal_count=len(list_items(variant.get("goals"))))
+    forms = _describe_forms(variant)
     validate_table(variant, forms[classify_table(variant)], names)
 
 
@@ -450,7 +474,8 @@ def _include_base(table: Table) -> dict[str, Any]:
     shared = load_toml("incident_bases")
     base = shared["bases"][table.get("base", "web")]
     # A base overrides the one that it extends. Likewise, the more specific values take precedence.
-    base = shared["bases"].get(base.get("extends"), {}) | base
+    parent = shared["bases"].get(base.get("extends"), {})
+    base = parent | base
     values = shared["values"] | base.pop("values", {}) | table.get("values", {})
     if "answer" in table:
         values |= shared["question_values"]
@@ -465,8 +490,8 @@ def _validate_keys(table: Table, form: str, forms: Mapping[str, Schema]) -> None
     validate_table(table, describe_table(keys))
     for key in table:
         if key not in forms[form]["properties"]:
-            owners = " or ".join(_FORM_NAMES[other] for other in forms if key in forms[other]["properties"])
-            raise TableError((key,), f"this is {_FORM_NAMES[form]}, but {key!r} belongs to {owners}")
+            owners = [_FORM_NAMES[other] for other, schema in forms.items() if key in schema["properties"]]
+            raise TableError((key,), f"this is {_FORM_NAMES[form]}, but {key!r} belongs to {' or '.join(owners)}")
 
 
 def compile_activity(name: str, table: Table, kind: str = "task") -> dict[str, Any]:
@@ -476,13 +501,13 @@ def compile_activity(name: str, table: Table, kind: str = "task") -> dict[str, A
     Traceback (most recent call last):
     hasim.course.errors.TableError: goals.rnus: unknown condition 'rnus'; did you mean 'runs'?
     """
-    forms = _describe_forms(goal_count=len(list_items(table.get("goals"))))
+    forms = _describe_forms(table)
     if kind == "question":
         form = "quiz"
     elif "one_of" in table:
         form = "one_of"
     else:  # In a task, 'ask' is a misplaced key and must not select the form.
-        form = classify_table({key: value for key, value in table.items() if key != "ask"})
+        form = classify_table(omit_keys(table, "ask"))
     _validate_keys(table, form, forms)
     compiled = _include_base(table) if form == "incident" else dict(table)
     variant = build_variant(name, compiled, 0)

@@ -52,16 +52,26 @@ def verify_activity(
         try:
             _verify_variant(activity, tools, start, thorough=thorough and seed == seeds[0])
         except TableError as error:
-            if "values" not in table:  # The author may have expected a placeholder to be filled in.
-                if braces := re.search(r"(?<![$%])\{\w+\}", error.quote):
-                    note = f"{braces[0]} is not replaced: only incidents and tasks with 'values' have placeholders."
-                    raise TableError(error.path, f"{error.reason}\n{note}", error.quote) from None
+            note = _describe_placeholders(activity, error.quote)
+            if not note:
                 raise
-            # A common cause is a literal name where the variant needs a placeholder.
-            values = activity.variant["values"]
-            keys = ("home", "peer", "group", "vip", "server") if "trigger" in table else values
-            names = ", ".join(f"{{{key}}} is {values[key]!r}" for key in keys)
-            raise TableError(error.path, f"{error.reason}\nIn variant {seed}, {names}.", error.quote) from None
+            raise TableError(error.path, f"{error.reason}\n{note}", error.quote) from None
+
+
+def _describe_placeholders(activity: Activity, faulty_line: str) -> str:
+    """Return a note on how placeholders may have caused an error, or ""."""
+    if "values" not in activity.table:  # The author may have expected a placeholder to be filled in.
+        braces = re.search(r"(?<![$%])\{\w+\}", faulty_line)
+        if not braces:
+            return ""
+        return f"{braces[0]} is not replaced: only incidents and tasks with 'values' have placeholders."
+
+    # A common cause is a literal name where the variant needs a placeholder.
+    values = activity.variant["values"]
+    is_incident = "trigger" in activity.table
+    keys = ("home", "peer", "group", "vip", "server") if is_incident else values
+    names = ", ".join(f"{{{key}}} is {values[key]!r}" for key in keys)
+    return f"In variant {activity.seed}, {names}."
 
 
 def _verify_variant(activity: Activity, tools: Sequence[str], start: Session | None, thorough: bool) -> None:
@@ -123,36 +133,43 @@ def _create_session(activity: Activity) -> Session:
 
 def _verify_answer(incident: Incident) -> None:
     """Require that the answer to an incident's question is in the logs, and that the status does not show its time."""
-    if (answer := incident.answer) is None:
+    answer = incident.answer
+    if answer is None:
         return
     status = Sandbox(incident.start.world).run(answer.node, "crm_mon -1rfA --fence-history=3").stdout
-    if any(is_same_time(time, answer.words[0]) for time in re.findall(r"\d\d:\d\d:\d\d", status)):
+    answer_time = answer.words[0]
+    shown_times = re.findall(r"\d\d:\d\d:\d\d", status)
+    if any(is_same_time(time, answer_time) for time in shown_times):
         raise TableError(("answer",), f"crm_mon also shows the time of this line: {answer.line}")
 
 
 def _find_failures(steps: Iterable[Step]) -> dict[str, str]:
     """Describe each command that has failed, by its line."""
-    return {
-        action.line: f"{action.line!r} fails: {(step.result.stderr or step.result.stdout).strip() or 'no output'}"
-        for step in steps
-        if step.result.exit and isinstance(action := step.input.action, RunAction)
-    }
+    failures = {}
+    for step in steps:
+        action = step.input.action
+        if step.result.exit and isinstance(action, RunAction):
+            output = (step.result.stderr or step.result.stdout).strip()
+            failures[action.line] = f"{action.line!r} fails: {output or 'no output'}"
+    return failures
 
 
 def _require_success(path: KeyPath, steps: Iterable[Step]) -> None:
+    """Raise TableError for the first command that has failed, if any."""
     for line, failure in _find_failures(steps).items():
         raise TableError(path, failure, line)
 
 
 def _collect_names(worlds: Sequence[World]) -> dict[str, set[str]]:
     """Return the names of the nodes, primitives, and resources that exist in any of the worlds, by kind."""
-    primitives = {name for world in worlds for name in find_running(world)}
-    resources = primitives | {name for world in worlds for name in read_resources(world)}
-    return {
-        "node": {name for world in worlds for name in world.machines},
-        "primitive": primitives,
-        "resource": resources,
-    }
+    nodes: set[str] = set()
+    primitives: set[str] = set()
+    resources: set[str] = set()
+    for world in worlds:
+        nodes.update(world.machines)
+        primitives.update(find_running(world))
+        resources.update(read_resources(world))
+    return {"node": nodes, "primitive": primitives, "resource": primitives | resources}
 
 
 def _list_options() -> dict[str, set[str]]:
@@ -164,12 +181,14 @@ def _verify_question(quiz: Question, before: Session) -> None:
     with _prefer_unknown_node(quiz, before):
         after = apply_inputs(before, quiz.inputs, lambda _: ("inputs",))
     _require_success(("inputs",), after.history)
-    question, names = quiz.question, _collect_names([before.world, after.world])
+    question = quiz.question
+    names = _collect_names([before.world, after.world])
     subject = "resource" if question.kind == "downtime" else "primitive"
     for kind, name in ((subject, question.resource), ("node", question.node)):
         if name and name not in names[kind]:
             raise TableError(("ask",), describe_unknown(kind, name, sorted(names[kind])))
-    truth, choices = question.solve(after, before), quiz.list_choices(before)
+    truth = question.solve(after, before)
+    choices = quiz.list_choices(before)
     if not any(is_correct(choice, truth) for choice in choices):
         reason = f"the correct answer {truth!r} is not among the choices: {', '.join(choices)}"
         raise TableError(("choices",), "\n".join([reason, *list_causes(after)]))
@@ -190,10 +209,11 @@ def _verify_task(task: Task, start: Session, tools: Sequence[str]) -> None:
     """Raise TableError unless a task's names exist, doing nothing fails, and the solution for each tool passes."""
     solution = task.variant["solution"]
     # Tools with identical solutions are tested only once.
-    distinct_tools = {repr(task.list_solution(tool, start.nodes)): tool for tool in tools}.values()
+    tool_by_solution = {repr(task.list_solution(tool, start.nodes)): tool for tool in tools}
     solved: list[tuple[KeyPath, Session]] = []
-    for tool in distinct_tools:
-        path = ("solution", tool) if isinstance(solution, dict) and tool in solution else ("solution",)
+    for tool in tool_by_solution.values():
+        has_own_solution = isinstance(solution, dict) and tool in solution
+        path = ("solution", tool) if has_own_solution else ("solution",)
         solved.append((path, _apply_answer(task, start, path, solution, tool)))
     steps = [step for _, session in solved for step in session.history]
     try:
@@ -220,29 +240,33 @@ def _require_action(task: Task, start: Session) -> None:
 
 def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
     """Raise TableError, with what was observed, unless the answer at `path` has solved the task in a session."""
-    if result := task.evaluate(session):
+    result = task.evaluate(session)
+    if result.done:
         return
     validate_names(task.variant, _list_options())  # No solution meets a goal with a misspelled option.
     observed = [replace(goal, is_opaque=False).examine(session, "en").text for goal in task.goals]
     notes = [*observed, result.hint]
-    unmet = [
-        f"* {text.rstrip('.')}. {note}".rstrip()
-        for (text, met), note in zip(result.goals, notes, strict=False)
-        if not met
-    ]
-    failures, causes = _find_failures(session.history), list_causes(session)
+    unmet = []
+    for (text, met), note in zip(result.goals, notes, strict=False):
+        if not met:
+            unmet.append(f"* {text.rstrip('.')}. {note}".rstrip())
+    failures = _find_failures(session.history)
+    causes = list_causes(session)
     lines = ["this solution does not meet these goals:", *unmet, *failures.values(), *causes]
     # If every command has succeeded, the setup may be to blame.
-    if not failures and (line := find_broken_line(task.setup, session)) is not None:
+    line = None if failures else find_broken_line(task.setup, session)
+    if line is not None:
         lines[0] = "a resource never starts in this cluster, so the solution does not meet these goals:"
         raise TableError(("setup", "configure"), "\n".join(lines), line)
-    raise TableError(path, "\n".join(lines), next(iter(failures), ""))
+    first_failed_command = next(iter(failures), "")
+    raise TableError(path, "\n".join(lines), first_failed_command)
 
 
 def _verify_incident(incident: Incident, variant: Table, tools: Sequence[str]) -> None:
     """Raise TableError unless an incident shows its symptom, still needs its repair, and has all its evidence."""
     checker = ConditionChecker(incident.start, "en")
-    if not (symptom := checker.evaluate(variant.get("symptom", {}))).met:
+    symptom = checker.evaluate(variant.get("symptom", {}))
+    if not symptom.met:
         raise TableError(("symptom",), f"the symptom is absent: {symptom.text}")
     if "repaired" in variant and checker.evaluate(variant["repaired"]).met:
         raise TableError(("repaired",), "the condition is met before the repair")
@@ -267,7 +291,8 @@ def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
     for mistake in task.misconceptions:
         if "example" in mistake.table:
             path = ("misconceptions", mistake.name, "example")
-            found = task.evaluate(_apply_answer(task, start, path, mistake.table["example"], tools)).misconception
+            example = _apply_answer(task, start, path, mistake.table["example"], tools)
+            found = task.evaluate(example).misconception
             if found != mistake.name:
                 reason = f"this example is detected as {found!r}" if found else "this example is not detected"
                 raise TableError(path, reason)

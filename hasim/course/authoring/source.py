@@ -49,7 +49,8 @@ class SourceError(Exception):
 
     def __init__(self, line: int, reason: object, file: str = "") -> None:
         super().__init__(str(reason))
-        self.line, self.file = line, file
+        self.line = line
+        self.file = file
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +93,11 @@ class Block:
         try:
             yield
         except (ValueError, CibError, Unsupported) as error:
-            path, quote = (error.path, error.quote) if isinstance(error, TableError) else ((), "")
+            path: KeyPath = ()
+            quote = ""
+            if isinstance(error, TableError):
+                path = error.path
+                quote = error.quote
             quoted_name = _QUOTED_NAME.search(str(error))
             name = quoted_name[1] if quoted_name else ""
             raise SourceError(self.find_line((*prefix, *path), quote, name), error, self.file) from None
@@ -130,9 +135,11 @@ class SourceCell:
 
     def select_version(self, tags: Tags) -> Block:
         """Return the version for a language and a tool. Only text needs a translation."""
-        tools = tags.tools if any(block.tags.tools == tags.tools for block in self.versions) else ""
+        has_tool_version = any(block.tags.tools == tags.tools for block in self.versions)
+        tools = tags.tools if has_tool_version else ""
         by_lang = {block.tags.lang: block for block in self.versions if block.tags.tools == tools}
-        block = by_lang.get(tags.lang) or next(iter(by_lang.values()))
+        first_version = next(iter(by_lang.values()))
+        block = by_lang.get(tags.lang, first_version)
         if block.kind == TEXT and block.tags.lang != tags.lang:
             raise SourceError(block.line, f'this text is not translated; add a "{Tags(tags.lang, tools)}" version')
         return block
@@ -144,7 +151,14 @@ def select_spans(text: str, tools: str) -> str:
     >>> select_spans("Run `crm status`{.crm}`pcs status`{.pcs}[ as root]{.pcs}.", "pcs")
     'Run `pcs status` as root.'
     """
-    return _SPAN.sub(lambda match: (match[1] or match[2]) if match[3] == tools else "", text).strip("\n")
+
+    def replace_span(match: re.Match[str]) -> str:
+        code, prose, span_tools = match.groups()
+        if span_tools != tools:
+            return ""
+        return code or prose
+
+    return _SPAN.sub(replace_span, text).strip("\n")
 
 
 def parse_source(text: str) -> list[SourceCell]:
@@ -153,19 +167,21 @@ def parse_source(text: str) -> list[SourceCell]:
         raise SourceError(1, "put the settings in a ```{lesson} block instead of front matter")
     cells: list[SourceCell] = []
     # The label and the tags that wait for the next block. Empty tags mean that it starts a new cell.
-    label, tags = "", Tags()
+    label = ""
+    tags = Tags()
     # The extra break at the end reveals tags that nothing follows.
     for part in (*_split_parts(text), Tags()):
-        if not isinstance(part, Block) and tags != Tags():
+        has_pending_tags = tags != Tags()
+        if has_pending_tags and not isinstance(part, Block):
             raise SourceError(tags.line, f'"{tags}" must be followed by text or a directive')
         if isinstance(part, str):  # A target, which names the next cell.
             label = part
         elif isinstance(part, Tags):  # A break.
             tags = part
-        elif tags == Tags():  # A block without tags.
+        elif not has_pending_tags:  # A block that starts a new cell.
             cells.append(SourceCell([part], label))
             label = ""
-        elif not cells or _classify_block(part) != _classify_block(cells[-1].original):
+        elif not cells or not _can_share_cell(part, cells[-1].original):
             raise SourceError(tags.line, f'"{tags}" must be between two texts, two code cells, or two activities')
         elif any(block.tags == tags for block in cells[-1].versions):
             raise SourceError(tags.line, f'this cell already has a "{tags}" version; start a new cell with "+++"')
@@ -175,22 +191,27 @@ def parse_source(text: str) -> list[SourceCell]:
     return cells
 
 
-def _classify_block(block: Block) -> object:
-    """Return a value that is equal for blocks that can be versions of one cell."""
-    return next((kinds for kinds in ((TEXT,), CODE_KINDS, ACTIVITY_KINDS) if block.kind in kinds), block.line)
+def _can_share_cell(block: Block, other: Block) -> bool:
+    """Return whether two blocks can be versions of one cell."""
+    for kinds in ((TEXT,), CODE_KINDS, ACTIVITY_KINDS):
+        if block.kind in kinds:
+            return other.kind in kinds
+    return False
 
 
 def _split_parts(text: str) -> Iterator[Block | Tags | str]:
     """Yield the blocks, breaks, and target names of a source in order."""
-    lines, text_start = text.split("\n"), 0
+    lines = text.split("\n")
+    text_start = 0
     # An HTML block would swallow a break on the line below it.
     for token in MarkdownIt().use(myst_block_plugin).disable(["inline", "html_block"]).parse(text):
         if token.map is None:
             continue
         first, end = token.map
         line = first + 1
-        directive = _DIRECTIVE.match(token.info) if token.type == "fence" else None
+        directive = None
         if token.type == "fence":
+            directive = _DIRECTIVE.match(token.info)
             _check_fence(token, line, lines[line:end])
         if directive and token.level:
             raise SourceError(line, "a directive cannot be inside a list or a quotation")
@@ -203,7 +224,8 @@ def _split_parts(text: str) -> Iterator[Block | Tags | str]:
         yield from _parse_text(lines[text_start:first], text_start + 1)
         text_start = end
         if directive:
-            yield from _parse_directive(directive[1], directive[2].strip(), token.content, line)
+            kind, argument = directive.groups()
+            yield from _parse_directive(kind, argument.strip(), token.content, line)
         elif token.type == "myst_block_break":
             yield _parse_tags(token.content, line)
         elif re.fullmatch(r"[\w-]{1,64}", token.content, re.ASCII):  # A target.
@@ -215,7 +237,9 @@ def _split_parts(text: str) -> Iterator[Block | Tags | str]:
 
 def _check_fence(token: Token, line: int, rest: Sequence[str]) -> None:
     """Reject the mistakes that would show a directive, and perhaps its solution, as text."""
-    if not rest or token.markup not in rest[-1] or any(text.startswith(token.markup + "{") for text in rest):
+    is_closed = rest and token.markup in rest[-1]
+    swallows_directive = any(text.startswith(token.markup + "{") for text in rest)
+    if not is_closed or swallows_directive:
         raise SourceError(line, f"this block has no closing {token.markup}")
     name = token.info.strip().partition(" ")[0].strip("{}")
     if name in DIRECTIVES and not _DIRECTIVE.match(token.info):
@@ -229,7 +253,8 @@ def _parse_text(lines: Sequence[str], line: int) -> Iterator[Block]:
             raise SourceError(number, "a directive starts with three backticks")
     filled = [index for index, text in enumerate(lines) if text.strip()]
     if filled:
-        first, last = filled[0], filled[-1]
+        first = filled[0]
+        last = filled[-1]
         yield Block(TEXT, "\n".join(lines[first : last + 1]), line=line + first, body_line=line + first)
 
 
@@ -256,24 +281,13 @@ def _parse_directive(kind: str, argument: str, content: str, line: int) -> Itera
     if not re.fullmatch(pattern, argument, re.ASCII):
         raise SourceError(line, f"expected ```{{{kind}}} {usage}".rstrip())
 
-    # Take the options off the top of the content.
     lines = content.split("\n")
-    body_line = line + 1
-    options = {}
-    while option := _OPTION.fullmatch(lines[0]):
-        name, value = option[1], option[2]
-        if name not in valid_options:
-            raise SourceError(body_line, describe_unknown("option", name, valid_options))
-        if name in options:
-            raise SourceError(body_line, f"the option {name!r} is given twice")
-        options[name] = value.strip()
-        lines, body_line = lines[1:], body_line + 1
-    for number, text in enumerate(lines, body_line):
-        if (option := _OPTION.fullmatch(text.strip())) and option[1] in valid_options:
-            raise SourceError(number, f"put :{option[1]}: directly below the line that opens the block, unindented")
+    options = _parse_options(lines, valid_options, line + 1)
+    option_count = len(options)  # Each option takes one line.
+    body = "\n".join(lines[option_count:])
+    body_line = line + 1 + option_count
 
     # In code, each "+++ TAGS" line starts another version. The split keeps those lines as parts.
-    body = "\n".join(lines)
     parts = [body]
     if kind in CODE_KINDS:
         parts = re.split(r"(?m)^(\+\+\+ [\w ]+\n)", body)
@@ -288,6 +302,26 @@ def _parse_directive(kind: str, argument: str, content: str, line: int) -> Itera
         body_line += part.count("\n")
 
 
+def _parse_options(lines: Sequence[str], valid_options: Sequence[str], line: int) -> dict[str, str]:
+    """Parse the ``:name: value`` lines at the top of a directive's content, which starts at `line`."""
+    options: dict[str, str] = {}
+    while option := _OPTION.fullmatch(lines[0]):
+        name, value = option.groups()
+        if name not in valid_options:
+            raise SourceError(line, describe_unknown("option", name, valid_options))
+        if name in options:
+            raise SourceError(line, f"the option {name!r} is given twice")
+        options[name] = value.strip()
+        lines = lines[1:]
+        line += 1
+
+    for number, text in enumerate(lines, line):
+        misplaced = _OPTION.fullmatch(text.strip())
+        if misplaced and misplaced[1] in valid_options:
+            raise SourceError(number, f"put :{misplaced[1]}: directly below the line that opens the block, unindented")
+    return options
+
+
 def _reject_prompt(commands: str, line: int) -> None:
     """Reject commands that were pasted with their prompt. Later lines may be the text of a here-document."""
     if prompt := _PROMPT.match(commands):
@@ -300,11 +334,7 @@ def format_source(cells: Sequence[SourceCell]) -> str:
     """Return a source that parses to the given cells."""
     paragraphs = []
     for index, cell in enumerate(cells):
-        first, *others = cell.versions
-        # Versions of code that differ only in their bodies share one directive.
-        if first.kind in CODE_KINDS and all(replace(block, body=first.body, tags=Tags()) == first for block in others):
-            body = "\n".join([first.body, *(f"{block.tags}\n{block.body}" for block in others)])
-            first, others = replace(first, body=body), []
+        first, *others = _merge_code_versions(cell.versions)
         follows_text = index > 0 and first.kind == cells[index - 1].original.kind == TEXT
         if cell.label:
             head = f"({cell.label})=\n"
@@ -312,8 +342,22 @@ def format_source(cells: Sequence[SourceCell]) -> str:
             head = "+++\n"
         else:
             head = ""
-        paragraphs += [head + _format_block(first), *(f"{block.tags}\n{_format_block(block)}" for block in others)]
+        paragraphs.append(head + _format_block(first))
+        paragraphs += [f"{block.tags}\n{_format_block(block)}" for block in others]
     return "\n\n".join(paragraphs) + "\n"
+
+
+def _merge_code_versions(versions: list[Block]) -> list[Block]:
+    """Merge the versions of a cell into one directive if they are code and differ only in their bodies."""
+    first, *others = versions
+    if first.kind not in CODE_KINDS:
+        return versions
+    body = first.body
+    for block in others:
+        if replace(block, body=first.body, tags=Tags()) != first:
+            return versions
+        body += f"\n{block.tags}\n{block.body}"
+    return [replace(first, body=body)]
 
 
 def _format_block(block: Block) -> str:

@@ -23,8 +23,9 @@ def check_stamps(cells: Sequence[SourceCell], lang: str) -> None:
         if written not in ("", current):
             lines.append(block.tags.line or block.line)
     if lines:  # Name all of them, because --stamp accepts all of them.
-        others = f" (see also line {', '.join(map(str, lines[1:]))})" if lines[1:] else ""
-        raise SourceError(lines[0], f"the translation is out of date{others}; update it, then build with --stamp")
+        first, *others = lines
+        see_also = f" (see also line {', '.join(map(str, others))})" if others else ""
+        raise SourceError(first, f"the translation is out of date{see_also}; update it, then build with --stamp")
 
 
 def write_stamps(text: str, cells: Sequence[SourceCell], lang: str) -> str:
@@ -35,7 +36,8 @@ def write_stamps(text: str, cells: Sequence[SourceCell], lang: str) -> str:
         if block.kind == TEXT:  # A text has its stamp in its break, and a directive in an option.
             lines[block.tags.line - 1] = str(replace(block.tags, stamp=stamp))
         elif "stamp" in block.options:
-            lines[block.line + list(block.options).index("stamp")] = f":stamp: {stamp}"
+            option_index = list(block.options).index("stamp")
+            lines[block.line + option_index] = f":stamp: {stamp}"
         else:
             lines.insert(block.line, f":stamp: {stamp}")
     return "\n".join(lines)
@@ -51,7 +53,10 @@ def _compute_stamps(cells: Sequence[SourceCell], lang: str) -> Iterator[tuple[Bl
                     yield block, compute_stamp(original.body)
                 continue
             _, _, valid_options = DIRECTIVES[block.kind]
-            if "stamp" in valid_options and (texts := sorted(_list_originals(block.parse_table(), lang))):
+            if "stamp" not in valid_options:
+                continue
+            texts = sorted(_list_originals(block.parse_table(), lang))
+            if texts:
                 yield block, compute_stamp(" ".join(texts))
 
 

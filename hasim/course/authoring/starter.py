@@ -22,7 +22,7 @@ from hasim.course.authoring.source import (
 from hasim.course.authoring.stamps import write_stamps
 from hasim.course.authoring.toml_lines import split_statements
 from hasim.course.lessons.compiled import Edition
-from hasim.course.variants import TOOLS
+from hasim.course.variants import TOOLS, omit_keys
 from hasim.i18n import LANGUAGES
 
 _REPLACED_SETTINGS = {"languages", "tools", "topics", "minutes", "prerequisite", "is_core"}
@@ -74,6 +74,7 @@ def _detach_block(block: Block, source: LessonSource, names: dict[str, str], top
 
 
 def _replace_settings(block: Block, **settings: object) -> Block:
+    """Return the ``{lesson}`` block with new settings, and without those that tie it to the built-in course."""
     lines = [f"{key} = {json.dumps(value)}" for key, value in settings.items() if value != OWN_DEFAULTS[key]]
     lines += [each.text for each in split_statements(block.body) if _REPLACED_SETTINGS.isdisjoint(each.path[:1])]
     return replace(block, body="\n".join(lines))
@@ -85,13 +86,17 @@ def _keep_edition(block: Block, edition: Edition) -> Block:
     if block.kind == TEXT:
         body = select_spans(body, edition.tools)
     elif block.kind not in CODE_KINDS:
-        body = _keep_variant(_keep_variant(body, edition.tools, set(TOOLS)), edition.lang, set(LANGUAGES))
-    options = {key: value for key, value in block.options.items() if key != "stamp"}
+        body = _keep_variant(body, edition.tools, set(TOOLS))
+        body = _keep_variant(body, edition.lang, set(LANGUAGES))
+    options = omit_keys(block.options, "stamp")
     return replace(block, body=body, options=options, tags=Tags())
 
 
 def _keep_variant(document: str, choice: str, variants: set[str]) -> str:
-    """Drop the TOML statements that have a counterpart for `choice`, and remove `choice` from dotted keys."""
+    """Reduce a TOML document to one of several languages or tools.
+
+    With the choice "ja", for example, ``text.ja`` becomes ``text``, and ``text.en`` is dropped.
+    """
     statements = list(split_statements(document))
     # The key paths that have a variant for `choice`. Their other variants are dropped.
     parents = {each.path[: each.path.index(choice)] for each in statements if choice in each.path}

@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from hasim.course.activities.factory import classify_table
 from hasim.course.lessons.compiled import STUDENT_COPY_KEY
-from hasim.course.variants import Table
+from hasim.course.variants import Table, omit_keys
 
 _SOLUTION_KEYS: Final = ("solution", "alternatives", "wrong", "evidence", "symptom", "causes")
 
@@ -25,15 +25,11 @@ def remove_solutions(compiled: Table) -> dict[str, Any]:
 
 def _remove_solution(table: Table) -> dict[str, Any]:
     """Return a task's table without its solutions, its fix hint, and the examples of its misconceptions."""
-    kept = _omit_keys(table, *_SOLUTION_KEYS)
+    kept = omit_keys(table, *_SOLUTION_KEYS)
     if "hints" in kept:
-        kept["hints"] = _omit_keys(kept["hints"], "fix")
+        kept["hints"] = omit_keys(kept["hints"], "fix")
     if "misconceptions" in kept:
-        kept["misconceptions"] = {name: _omit_keys(each, "example") for name, each in kept["misconceptions"].items()}
+        kept["misconceptions"] = {name: omit_keys(each, "example") for name, each in kept["misconceptions"].items()}
     if "one_of" in kept:
         kept["one_of"] = {name: _remove_solution(each) for name, each in kept["one_of"].items()}
     return kept
-
-
-def _omit_keys(table: Table, *keys: str) -> dict[str, Any]:
-    return {key: value for key, value in table.items() if key not in keys}

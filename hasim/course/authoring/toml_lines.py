@@ -47,7 +47,8 @@ def split_statements(document: str) -> Iterator[TomlStatement]:
     >>> [statement.path for statement in split_statements("[[a]]\n[[a]]\nb.c = [\n]")]
     [('a', 0), ('a', 1), ('a', 1, 'b', 'c')]
     """
-    lines, start = document.split("\n"), 0
+    lines = document.split("\n")
+    start = 0
     table: KeyPath = ()
     lengths: Counter[KeyPath] = Counter()  # The number of items so far in each array of tables.
     # Extend the text from `start` line by line until it parses, which makes it one statement.
@@ -59,14 +60,7 @@ def split_statements(document: str) -> Iterator[TomlStatement]:
             continue  # The statement goes on in the next line.
         if text.lstrip().startswith("["):  # A header, which changes the current table.
             is_array_item = text.lstrip().startswith("[[")
-            keys = _list_keys(value)
-            table = ()
-            for depth, key in enumerate(keys, 1):
-                table += (key,)
-                if is_array_item and depth == len(keys):
-                    lengths[table] += 1
-                if lengths[table]:  # The name of an array stands for its latest item.
-                    table += (lengths[table] - 1,)
+            table = _resolve_header(_list_keys(value), is_array_item, lengths)
             yield TomlStatement(start, text, table)
         elif value and (match := _KEY.match(text)):  # An assignment.
             keys = _list_keys(tomllib.loads(f"{match[0]}= 0"))  # A dummy value keeps out the keys of an inline table.
@@ -76,6 +70,19 @@ def split_statements(document: str) -> Iterator[TomlStatement]:
         start = end
 
 
+def _resolve_header(keys: KeyPath, is_array_item: bool, lengths: Counter[KeyPath]) -> KeyPath:
+    """Return the path of a table header, with the index after each array. A new item is counted in `lengths`."""
+    path: KeyPath = ()
+    for depth, key in enumerate(keys, 1):
+        path += (key,)
+        if is_array_item and depth == len(keys):
+            lengths[path] += 1
+        if lengths[path]:  # The name of an array stands for its latest item.
+            latest_index = lengths[path] - 1
+            path += (latest_index,)
+    return path
+
+
 def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple[int, str]:
     """Return the index of the line that makes a document invalid, and the reason."""
     reason, _, position = str(error).rpartition(" (at ")
@@ -83,7 +90,10 @@ def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple
     # The invalid statement starts after the last one that parses.
     start = sum(statement.text.count("\n") + 1 for statement in split_statements(document))
     # The message has a line and a column, except at the end of the document.
-    index, column = [int(number) - 1 for number in re.findall(r"\d+", position)] or (len(lines), 0)
+    index = len(lines)
+    column = 0
+    if numbers := re.findall(r"\d+", position):
+        index, column = (int(number) - 1 for number in numbers)
     # The parser notices a missing end only in a later statement.
     is_at_end = index >= len(lines)
     is_in_next_statement = not is_at_end and _ASSIGNMENT.match(lines[index]) and "Unescaped" not in reason
@@ -98,6 +108,7 @@ def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple
 
 
 def _list_keys(value: Any) -> KeyPath:
+    """Return the keys of nested tables that have one key each, such as ("a", "b") for ``{"a": {"b": 0}}``."""
     if not (value and isinstance(value, dict)):
         return ()
     ((key, item),) = value.items()
@@ -114,9 +125,12 @@ def find_line_index(document: str, path: Sequence[str | int], quote: str = "", n
     """
 
     def count_shared_keys(statement: TomlStatement) -> int:
+        """Return the length of the common prefix of `path` and a statement's path."""
         # A single table can stand for an array of one, so the index 0 is left out.
+        wanted_keys = [key for key in path if key]
+        actual_keys = [key for key in statement.path if key]
         count = 0
-        for wanted, actual in zip(filter(None, path), filter(None, statement.path), strict=False):
+        for wanted, actual in zip(wanted_keys, actual_keys, strict=False):
             if wanted != actual:
                 break
             count += 1
@@ -146,20 +160,27 @@ def _find_item(lines: Sequence[str], path: Sequence[str | int]) -> int:
     """Return the index of the line of an assignment on which the item at `path` in its value begins."""
     depths = []  # How many keys of the path exist after each line.
     for count in range(1, len(lines) + 1):
-        text = _KEY.sub("value ", "\n".join(lines[:count]), count=1)
-        value, depth = _parse_incomplete(text), 0
-        with suppress(LookupError, TypeError):
-            for key in path:
-                if isinstance(value, str):
-                    break
-                value, depth = value[key], depth + 1
-        depths.append(depth)
+        beginning = "\n".join(lines[:count])
+        value = _parse_incomplete(_KEY.sub("value ", beginning, count=1))
+        depths.append(_count_existing_keys(value, path))
     # The item begins on the first line after which the most keys exist.
     return depths.index(max(depths))
 
 
+def _count_existing_keys(value: Any, path: Sequence[str | int]) -> int:
+    """Return how many keys of a path can be followed into nested tables and lists."""
+    count = 0
+    with suppress(LookupError, TypeError):
+        for key in path:
+            if isinstance(value, str):
+                break
+            value = value[key]
+            count += 1
+    return count
+
+
 def _parse_incomplete(text: str) -> Any:
-    """Return the value of an assignment whose strings and brackets may still be open, or None."""
+    """Parse the beginning of ``value = ...`` by trying each way to close its quotes and brackets, or return None."""
     for count in range(_MAX_OPEN_BRACKETS + 1):
         for quote, brackets in product(("", '"""', "'''"), product("]}", repeat=count)):
             closing = quote + "".join(brackets)

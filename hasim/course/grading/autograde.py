@@ -15,6 +15,7 @@ from hasim.course.activities.revisions import read_revisions
 from hasim.course.activities.task import Task
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseResult
+from hasim.course.goals.queries import fork_at_start
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions
 from hasim.course.questions.quiz import Question
@@ -223,7 +224,8 @@ def grade_session(
     try:
         text = drop_partial_line(text)
         grade = _identify_attempt(grade, text)
-        if revisions := read_revisions(lesson, grade.exercise) or find_revisions(grade.exercise):
+        revisions = read_revisions(lesson, grade.exercise) or find_revisions(grade.exercise)
+        if revisions:
             return _grade_attempt(grade, text, revisions, exam, lang)
         problem = translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang)
     except SessionError as error:
@@ -238,9 +240,13 @@ def grade_session(
 
 
 def _identify_attempt(grade: SessionGrade, text: str) -> SessionGrade:
-    """Add what a session claims to be. This also works for a newer file format, which cannot be loaded."""
+    """Return `grade` with the exercise, version, and revision that a session file names.
+
+    This also works for a newer file format, which cannot be loaded.
+    """
     lines = text.strip().split("\n")
-    header, last_input = _parse_object(lines[0]), _parse_object(lines[-1])
+    header = _parse_object(lines[0])
+    last_input = _parse_object(lines[-1])
     if "exercise" not in header:
         parse_session_file(text)  # Report a damaged file as such.
     checksum_version, _, _ = str(last_input.get(CHECKSUM_KEY, "")).rpartition(" ")
@@ -271,16 +277,16 @@ def _mark_other_version(grade: SessionGrade, lang: str, problem: str = "") -> Se
 
 
 def _grade_attempt(
-    claim: SessionGrade, text: str, revisions: Mapping[str, Table], exam: int, lang: str
+    grade: SessionGrade, text: str, revisions: Mapping[str, Table], exam: int, lang: str
 ) -> SessionGrade:
     """Grade a session by the trusted `revisions`. Its header only selects among them and their variants."""
     header, _ = parse_session_file(text)
     seed = header.get("seed", 0)
     if not isinstance(seed, int) or seed.bit_length() > MAX_SEED_BITS:
         raise SessionError("seed must be a 64-bit integer")
-    tables = _select_tables(revisions, claim.revision)
+    tables = _select_tables(revisions, grade.revision)
     if tables[0].get("exam") and header.get("exam") != exam:
-        return mark_ungraded(claim, translate("grade.other-exam", lang, number=exam), GradeStatus.REJECTED)
+        return mark_ungraded(grade, translate("grade.other-exam", lang, number=exam), GradeStatus.REJECTED)
 
     # Replay the inputs under a header with the grader's language.
     _, _, input_lines = text.lstrip().partition("\n")
@@ -289,13 +295,13 @@ def _grade_attempt(
     activities = []
     for table in tables:
         variant = exam if table.get("exam") else seed
-        activities.append(build_activity(claim.exercise, table, variant, tools))
+        activities.append(build_activity(grade.exercise, table, variant, tools))
     if not activities[0].setup.is_origin_of(session):
         # With a known revision and the same version of hasim, nothing excuses a different initial state.
-        if claim.revision in revisions and not _has_other_version(claim):
-            return mark_ungraded(claim, translate("grade.wrong-initial-state", lang), GradeStatus.REJECTED)
-        return _mark_other_version(claim, lang)
-    return _grade_replay(claim, session, activities, revisions, lang)
+        if grade.revision in revisions and not _has_other_version(grade):
+            return mark_ungraded(grade, translate("grade.wrong-initial-state", lang), GradeStatus.REJECTED)
+        return _mark_other_version(grade, lang)
+    return _grade_replay(grade, session, activities, revisions, lang)
 
 
 def _select_tables(revisions: Mapping[str, Table], claimed: str) -> list[Table]:
@@ -307,28 +313,28 @@ def _select_tables(revisions: Mapping[str, Table], claimed: str) -> list[Table]:
 
 
 def _grade_replay(
-    claim: SessionGrade, session: Session, activities: Sequence[Activity], revisions: Mapping[str, Table], lang: str
+    grade: SessionGrade, session: Session, activities: Sequence[Activity], revisions: Mapping[str, Table], lang: str
 ) -> SessionGrade:
     """Grade a session that has started from the first of `activities`. The others are its later revisions."""
     origin, *later = activities
     current = list(revisions)[-1]
-    is_known = claim.revision in revisions
-    # A session that names no revision is neither known nor foreign.
-    is_foreign = bool(claim.revision) and not is_known
-    if isinstance(origin, Question) and is_foreign:
-        return _mark_other_version(claim, lang)
+    is_known = grade.revision in revisions
+    names_unknown_revision = bool(grade.revision) and not is_known
+    if isinstance(origin, Question) and names_unknown_revision:
+        return _mark_other_version(grade, lang)
 
     # The later goals of a task with the same setup may be corrections, so the best result counts.
     candidates = [origin]
     if isinstance(origin, Task):
         candidates += [each for each in later if each.setup == origin.setup]
-    claim = replace(claim, max_points=get_max_points(revisions[current]))
-    grades = [_evaluate_session(claim, each, session, lang) for each in candidates]
+    grade = replace(grade, max_points=get_max_points(revisions[current]))
+    grades = [_evaluate_session(grade, each, session, lang) for each in candidates]
     best = max(reversed(grades), key=lambda each: (each.points, each.done))  # Of equal grades, the newest counts.
     # A failure is not graded if another revision or another version of hasim may have caused it.
-    if not best.done and (is_foreign or (_has_other_version(claim) and _has_diverged(session, best))):
-        return _mark_other_version(claim, lang)
-    if claim.revision == current:
+    if not best.done:
+        if names_unknown_revision or (_has_other_version(grade) and _has_diverged(session, best)):
+            return _mark_other_version(grade, lang)
+    if grade.revision == current:
         return best
 
     # The session is not from the current revision, so add a remark that says how it was graded.
@@ -339,7 +345,7 @@ def _grade_replay(
         key = "compared"
     else:
         key = "earlier"
-    remark = translate(f"grade.revision.{key}", lang, revision=claim.revision, points=f"{newest.points:g}")
+    remark = translate(f"grade.revision.{key}", lang, revision=grade.revision, points=f"{newest.points:g}")
     return replace(best, is_superseded=is_known, revision_remark=remark)
 
 
@@ -360,9 +366,9 @@ def _has_diverged(session: Session, grade: SessionGrade) -> bool:
 
 def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session, lang: str) -> SessionGrade:
     """Return a copy of `grade` with the result of one revision of the exercise."""
-    first_answer = session.replay.header.get(FIRST_ANSWER_KEY)
-    help_used = session.replay.header.get(ATTEMPT_KEY, {})
-    answer = str(first_answer or session.replay.header.get("answer", ""))
+    header = session.replay.header
+    help_used = header.get(ATTEMPT_KEY, {})
+    answer = str(header.get(FIRST_ANSWER_KEY) or header.get("answer", ""))
     result = exercise.evaluate(session, answer, lang)
     grade = replace(
         grade,
@@ -381,19 +387,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
         seed=exercise.setup.metadata.get("seed"),
     )
     if isinstance(exercise, Question):
-        grade = replace(grade, is_quiz=True, is_first_answer=bool(first_answer))
-        if not answer:
-            return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)
-        if not first_answer and RESULT_KEY in session.replay.header:
-            # The answer was checked, but the first one is not recorded.
-            return mark_ungraded(grade, translate("grade.no-first-answer", lang), GradeStatus.REJECTED)
-        return replace(
-            grade,
-            question=exercise.text.render(lang),
-            answer=shorten(answer),
-            answer_label=shorten(exercise.format_choice(answer, lang)),
-            correct_answer="" if result.done else exercise.format_choice(exercise.solve(), lang),
-        )
+        return _add_answer(grade, exercise, answer, header, lang)
     # The rest applies to tasks, which can earn partial points.
     if not result.done and session.history:
         grade = replace(grade, points=_compute_partial_points(exercise, session, result, grade.max_points))
@@ -404,20 +398,39 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
     )
 
 
+def _add_answer(grade: SessionGrade, quiz: Question, answer: str, header: Table, lang: str) -> SessionGrade:
+    """Return a copy of `grade` with the answer to a question, or with the reason why that answer does not count."""
+    grade = replace(grade, is_quiz=True, is_first_answer=bool(header.get(FIRST_ANSWER_KEY)))
+    if not answer:
+        return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)
+    was_checked = RESULT_KEY in header
+    if was_checked and not grade.is_first_answer:
+        return mark_ungraded(grade, translate("grade.no-first-answer", lang), GradeStatus.REJECTED)
+    return replace(
+        grade,
+        question=quiz.text.render(lang),
+        answer=shorten(answer),
+        answer_label=shorten(quiz.format_choice(answer, lang)),
+        correct_answer="" if grade.done else quiz.format_choice(quiz.solve(), lang),
+    )
+
+
 def _list_advice(exercise: Activity, session: Session, result: ExerciseResult, lang: str) -> tuple[str, ...]:
     """Return what Check says, followed by the hints that stop short of the solution."""
     texts = [result.hint]
-    if isinstance(exercise, Task) and (incident := exercise.incident):
-        texts += [incident.format_hint(stage, lang) for stage in incident.hint_stages[:-1] if not exercise.is_exam]
-    elif isinstance(exercise, Task):
-        texts += [goal.explain(session, lang) for goal in exercise.goals if not goal.examine(session, lang).met]
+    if isinstance(exercise, Task):
+        incident = exercise.incident
+        if not incident:
+            texts += [goal.explain(session, lang) for goal in exercise.goals if not goal.examine(session, lang).met]
+        elif not exercise.is_exam:
+            stages_before_fix = incident.hint_stages[:-1]
+            texts += [incident.format_hint(stage, lang) for stage in stages_before_fix]
     return tuple(shorten(text, MAX_ADVICE_CHARACTERS) for text in dict.fromkeys(texts) if text)
 
 
 def _compute_partial_points(task: Task, session: Session, result: ExerciseResult, max_points: int) -> float:
     """Return the points for an unsolved task, as described in `SessionGrade`. A whole number is an int."""
-    start = session.fork()
-    start.reset()
+    start = fork_at_start(session)
     pairs = zip(task.evaluate(start).goals, result.goals, strict=False)
     # Only the goals that were unmet at the start earn points.
     outcomes = [is_met for (_, was_met), (_, is_met) in pairs if not was_met]
@@ -428,13 +441,15 @@ def _compute_partial_points(task: Task, session: Session, result: ExerciseResult
         earned -= 50
     percentage = earned // len(outcomes)
     hundredths = max_points * percentage
-    return hundredths / 100 if hundredths % 100 else hundredths // 100
+    has_fraction = hundredths % 100
+    return hundredths / 100 if has_fraction else hundredths // 100
 
 
 def _describe_actions(steps: Iterable[Step]) -> Iterator[str]:
     """Yield a short line for each input, except for waiting and settling."""
     for step in steps:
-        match action := step.input.action:
+        action = step.input.action
+        match action:
             case WaitAction() | SettleAction():
                 continue
             case RunAction(node, line, typed):

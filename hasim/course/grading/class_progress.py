@@ -64,10 +64,15 @@ def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_t
         for result in grades
         if not result.done
     ]
-    notebook = newest_first[0].name.partition(".")[0]
-    solved = sum(result.done for result in grades)
+    newest = newest_first[0]
+    notebook, _, _ = newest.name.partition(".")
     return LearnerProgress(
-        learner, newest_first[0].age / 60, notebook, solved, tuple(unsolved), _find_last_action(newest_text)
+        learner,
+        idle_minutes=newest.age / 60,
+        notebook=notebook,
+        solved=sum(result.done for result in grades),
+        unsolved=tuple(unsolved),
+        last_action=_find_last_action(newest_text),
     )
 
 
@@ -85,8 +90,10 @@ def _find_last_action(text: str) -> str:
         return ""
     if journal is None:
         return ""
-    descriptions = map(_describe_input, reversed(journal.done))
-    return next(filter(None, descriptions), "")
+    for data in reversed(journal.done):
+        if description := _describe_input(data):
+            return description
+    return ""
 
 
 def _describe_input(data: Any) -> str:
@@ -97,11 +104,18 @@ def _describe_input(data: Any) -> str:
 
 def format_progress_table(rows: Iterable[LearnerProgress], lang: str) -> str:
     """Format the progress table. Learners without sessions come first, then those idle the longest."""
-    ordered = sorted(rows, key=lambda row: (row.idle_minutes is not None, -(row.idle_minutes or 0), row.learner))
+
+    def rank(row: LearnerProgress) -> tuple[bool, float, str]:
+        has_sessions = row.idle_minutes is not None
+        idle_minutes = row.idle_minutes or 0
+        return has_sessions, -idle_minutes, row.learner
+
+    ordered = sorted(rows, key=rank)
     headings = [translate(f"class.{name}", lang) for name in _COLUMNS]
     table = [headings, *(_format_row(row, lang) for row in ordered)]
     notes = ["", *(_format_problems(row, lang) for row in ordered)]
-    widths = [max(map(measure_width, column)) for column in zip(*table, strict=True)]
+    columns = zip(*table, strict=True)
+    widths = [max(map(measure_width, column)) for column in columns]
     lines = []
     for cells, note in zip(table, notes, strict=True):
         padded = map(_pad, cells, widths)

@@ -7,7 +7,6 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import count
 from statistics import mode
 from unicodedata import normalize
 
@@ -57,7 +56,9 @@ def translate_grades(
         grades = grade_class(list(group.values()), replace(options, lang=lang), tasks, progress)
         for index, learner in zip(group, grades, strict=True):
             # Either replay can time out, and the feedback must agree with the gradebook.
-            if [each.status for each in learner.grades] == [each.status for each in learners[index].grades]:
+            statuses = [grade.status for grade in learner.grades]
+            gradebook_statuses = [grade.status for grade in learners[index].grades]
+            if statuses == gradebook_statuses:
                 translated[index] = learner, lang
     return translated
 
@@ -82,8 +83,12 @@ def name_pages(learners: Iterable[str]) -> Iterator[str]:
     """Yield a distinct file name for each untrusted name, even on a file system that ignores case."""
     used: set[str] = set()
     for learner in learners:
-        stem = re.sub(r"[^\w.@-]+", "_", normalize("NFC", learner))[:MAX_NAME_CHARACTERS].strip("._-") or "_"
-        candidates = (f"{stem}-{number}.html" if number > 1 else f"{stem}.html" for number in count(1))
-        name = next(each for each in candidates if each.casefold() not in used)
+        safe_name = re.sub(r"[^\w.@-]+", "_", normalize("NFC", learner))
+        stem = safe_name[:MAX_NAME_CHARACTERS].strip("._-") or "_"
+        name = f"{stem}.html"
+        number = 1
+        while name.casefold() in used:
+            number += 1
+            name = f"{stem}-{number}.html"
         used.add(name.casefold())
         yield name

@@ -13,7 +13,7 @@ from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.progress import Progress
-from hasim.course.lessons.selections import PHASES, build_test
+from hasim.course.lessons.selections import AFTER, BEFORE, build_test
 from hasim.i18n import format_list, translate
 
 BOM = "\ufeff"
@@ -41,9 +41,8 @@ def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str,
     out = StringIO()
     writer = csv.writer(out, lineterminator="\n")
     trailing_columns = ("total", "maximum", "misconceptions", "same", "remarks")
-    writer.writerow(
-        [translate("grade.learner", lang), *names, *(translate(f"grade.{column}", lang) for column in trailing_columns)]
-    )
+    trailing_headings = [translate(f"grade.{column}", lang) for column in trailing_columns]
+    writer.writerow([translate("grade.learner", lang), *names, *trailing_headings])
     rows = [list_counted_grades(learner, names) for learner in learners]
     similar = defaultdict(list)
     for pair in find_similar_work(grade for row in rows for grade in row.values()):
@@ -84,7 +83,8 @@ def is_total_known(learner: LearnerGrades) -> bool:
     """Return whether all the work that could change a learner's total was graded."""
     statuses = {grade.status for grade in learner.grades}
     # If everything was rejected, the instructor may have given the wrong exam number.
-    if learner.has_unread_work or (GradeStatus.REJECTED in statuses and GradeStatus.GRADED not in statuses):
+    is_all_rejected = GradeStatus.REJECTED in statuses and GradeStatus.GRADED not in statuses
+    if learner.has_unread_work or is_all_rejected:
         return False
     return all(select_grade(learner, grade.exercise) for grade in learner.grades if grade.status.is_inconclusive)
 
@@ -120,8 +120,12 @@ def list_remarks(learner: LearnerGrades, counted: Mapping[str, SessionGrade], la
 
 def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en") -> str:
     """Summarize the mean pre- and post-test scores of learners who took both, or return ""."""
-    scores = [[_score_test(learner, phase) for phase in PHASES] for learner in learners]
-    paired = [(before, after) for before, after in scores if before is not None and after is not None]
+    paired = []
+    for learner in learners:
+        before_score = _score_test(learner, BEFORE)
+        after_score = _score_test(learner, AFTER)
+        if before_score is not None and after_score is not None:
+            paired.append((before_score, after_score))
     if not paired:
         return ""
     before_scores, after_scores = zip(*paired, strict=True)
@@ -150,9 +154,11 @@ def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
 
     Return None if there is no graded attempt, or if work that could not be graded may be better.
     """
-    if answers := _list_quiz_answers(learner, task):
+    answers = _list_quiz_answers(learner, task)
+    attempts = _list_graded_attempts(learner, task)
+    if answers:
         selected = min(answers, key=lambda grade: grade.done)
-    elif attempts := [grade for grade in learner.grades if grade.exercise == task and not grade.remark]:
+    elif attempts:
         # Of attempts with equal points, prefer a solved one, then one with actions, then one without Show me.
         selected = max(attempts, key=lambda each: (each.points, each.done, bool(each.actions), not each.uses_solution))
     else:
@@ -161,9 +167,13 @@ def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
     return selected if is_final else None
 
 
+def _list_graded_attempts(learner: LearnerGrades, task: str) -> list[SessionGrade]:
+    return [grade for grade in learner.grades if grade.exercise == task and not grade.remark]
+
+
 def _list_quiz_answers(learner: LearnerGrades, task: str) -> list[SessionGrade]:
     """Return the first answers to a quiz or, if there are none, the unchecked ones."""
-    grades = [grade for grade in learner.grades if grade.exercise == task and grade.is_quiz and not grade.remark]
+    grades = [grade for grade in _list_graded_attempts(learner, task) if grade.is_quiz]
     return [grade for grade in grades if grade.is_first_answer] or grades
 
 
@@ -173,4 +183,5 @@ def _sanitize_cell(text: str) -> str:
     NFKC normalization catches full-width signs, which Japanese spreadsheets also accept.
     """
     line = "".join(char if char.isprintable() or category(char) == "Zs" else "\ufffd" for char in text)
-    return f"'{line}" if normalize("NFKC", line).lstrip().startswith(("=", "+", "-", "@")) else line
+    is_formula = normalize("NFKC", line).lstrip().startswith(("=", "+", "-", "@"))
+    return f"'{line}" if is_formula else line

@@ -78,11 +78,12 @@ class ClassReport:
             One row per learner and one Float64 column per task. A value is missing if there is no graded attempt,
             or if work that could not be graded may be better.
         """
-        rows = [
-            (learner.name, *(row[task].points if task in row else None for task in self.tasks))
-            for learner, row in zip(self._learners, self._rows, strict=True)
-        ]
-        return build_frame(rows, {"learner": str} | dict.fromkeys(self.tasks, "Float64")).set_index("learner")
+        rows = []
+        for learner, grades in zip(self._learners, self._rows, strict=True):
+            points = [grades[task].points if task in grades else None for task in self.tasks]
+            rows.append((learner.name, *points))
+        dtypes = {"learner": str} | dict.fromkeys(self.tasks, "Float64")
+        return build_frame(rows, dtypes).set_index("learner")
 
     def remarks(self) -> pd.DataFrame:
         """Return the remarks of the gradebook, such as files that could not be graded and earlier revisions.
@@ -114,10 +115,14 @@ class ClassReport:
         for grade in worked:
             for number, text in grade.unmet_goals:  # The text depends on the variant.
                 groups[grade.exercise, grade.revision, number].append((text, grade.misconception))
+
+        def rank(key: tuple[str, str, int]) -> tuple[int, int]:
+            # Of equally frequent goals, the one whose task had fewer attempts comes first.
+            task, _, _ = key
+            return -len(groups[key]), attempted[task]
+
         rows = []
-        # Of equally frequent goals, the one whose task had fewer attempts comes first.
-        ranked = sorted(groups, key=lambda key: (-len(groups[key]), attempted[key[0]]))
-        for task, revision, number in ranked:
+        for task, revision, number in sorted(groups, key=rank):
             group = groups[task, revision, number]
             texts, mistakes = zip(*group, strict=True)
             commonest = mode(mistakes)
@@ -155,10 +160,11 @@ class ClassReport:
         for answer in answers:
             if not answer.is_correct:
                 groups[answer.key, answer.value].append(answer)
+        # Of equally frequent answers, the one whose question had fewer answers comes first.
         ranked = sorted(groups.values(), key=lambda group: (-len(group), answered[group[0].key]))
         rows = []
         for group in ranked:
-            # The texts depend on the learner's language.
+            # The texts depend on the learner's language, so use the most common ones.
             texts = mode((each.context, each.question, each.label, each.correct_label) for each in group)
             rows.append((*texts, len(group), answered[group[0].key]))
         dtypes = dict.fromkeys(("context", "question", "answer", "correct_answer"), str)
@@ -284,7 +290,8 @@ def grade_submissions(
     0  the website runs on node1         1
     """
     options = GradingOptions(exam or PRACTICE_EXAM, lang, exercise_file=fspath(exercises))
-    tasks = list_exam_tasks(exam, list_graded_ids(load_exercise_file(exercises)) if exercises else ())
+    own_ids = list_graded_ids(load_exercise_file(exercises)) if exercises else []
+    tasks = list_exam_tasks(exam, own_ids)
     submissions = find_submissions([fspath(path)], lang, exclude=options.exercise_file)
     learners = grade_class(submissions, options, tasks, lambda done, total: None)
     for message in list_warnings(learners, lang):

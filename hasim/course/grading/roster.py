@@ -61,9 +61,11 @@ def _read_entries(lines: list[str]) -> list[RosterEntry]:
 
 def _split_table(lines: list[str]) -> list[list[str]]:
     """Return at least one row of cells, split at the delimiter that gives the most known column headings."""
+    if not lines:
+        return [[]]
     try:
         # csv.Sniffer is misled by the commas in names such as "Lee, Ann".
-        tables = [list(csv.reader(lines, delimiter=each, skipinitialspace=True)) or [[]] for each in _DELIMITERS]
+        tables = [list(csv.reader(lines, delimiter=delimiter, skipinitialspace=True)) for delimiter in _DELIMITERS]
     except csv.Error as error:
         raise ValueError(str(error)) from None
     return max(tables, key=lambda table: _count_known_columns(table[0]))
@@ -87,10 +89,10 @@ def _parse_name(line: str) -> str:
 def apply_roster(submissions: Iterable[LearnerSubmission], roster: Sequence[RosterEntry]) -> list[LearnerSubmission]:
     """Return one submission per roster entry, in order, followed by the submissions that match no single entry."""
     counts = Counter(entry.name for entry in roster)
-    by_entry = {
-        entry: LearnerSubmission(entry.name if counts[entry.name] == 1 else f"{entry.name} ({entry.id})")
-        for entry in roster
-    }
+    by_entry = {}
+    for entry in roster:
+        has_unique_name = counts[entry.name] == 1
+        by_entry[entry] = LearnerSubmission(entry.name if has_unique_name else f"{entry.name} ({entry.id})")
     unmatched = []
     for submission in submissions:
         name = _normalize(submission.learner)

@@ -121,6 +121,7 @@ class SessionGrader:
         return grades
 
     def _grade_text(self, text: str, *, is_retry: bool) -> SessionGrade:
+        """Return the grade of a session file. It is cached, unless it was aborted and is still to be retried."""
         data = text.encode(errors="surrogatepass")
         key = sha256(data).digest()
         grade = self._cache.get(key) or _grade_in_subprocess(data, self._options)
@@ -177,6 +178,7 @@ def _format_file_names(names: Sequence[str]) -> str:
 
 
 def _limit_remarks(remarks: Sequence[str], lang: str) -> tuple[str, ...]:
+    """Shorten remarks and drop duplicates. Those beyond `MAX_REMARKS` are replaced with their number."""
     unique = tuple(dict.fromkeys(shorten(remark, MAX_REMARK_CHARACTERS) for remark in remarks))
     omitted = len(unique) - MAX_REMARKS
     if omitted <= 0:
@@ -189,9 +191,11 @@ def _create_aborted_grade(remark: str) -> SessionGrade:
 
 
 def _parse_grade(output: bytes) -> SessionGrade:
+    """Parse the JSON output of the subprocess, restoring the tuples and the enum."""
     grade = SessionGrade(**json.loads(output))
     unmet_goals = tuple((number, text) for number, text in grade.unmet_goals)
-    actions, advice = tuple(grade.actions), tuple(grade.advice)
+    actions = tuple(grade.actions)
+    advice = tuple(grade.advice)
     return replace(grade, status=GradeStatus(grade.status), unmet_goals=unmet_goals, actions=actions, advice=advice)
 
 
@@ -247,6 +251,7 @@ def main(options_json: str) -> None:
 
 
 def _set_resource_limits(seconds: int) -> None:
+    """Limit the CPU time and the memory of this process, and disable core dumps, where the system allows it."""
     if resource is None:
         return
     limits = {
@@ -256,4 +261,5 @@ def _set_resource_limits(seconds: int) -> None:
     }
     for kind, limit in limits.items():
         with suppress(ValueError, OSError):  # The limit may be unsupported or already lower.
-            resource.setrlimit(kind, (limit, resource.getrlimit(kind)[1]))
+            _, hard_limit = resource.getrlimit(kind)
+            resource.setrlimit(kind, (limit, hard_limit))

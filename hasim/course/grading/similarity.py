@@ -44,7 +44,8 @@ def _compare_attempts(attempts: list[SessionGrade]) -> Iterator[SimilarPair]:
         same_seed = first.seed == second.seed and first.seed not in (*DEFAULT_SEEDS, *assigned_seeds)
         both_saw_solution = first.uses_solution and second.uses_solution
         if not same_seed:  # The actions are the only evidence, so they must be unusual and not from Show me.
-            if both_saw_solution or len(rare.intersection(first.actions, second.actions)) < MIN_RARE_ACTIONS:
+            shared_rare = rare.intersection(first.actions, second.actions)
+            if both_saw_solution or len(shared_rare) < MIN_RARE_ACTIONS:
                 continue
         blocks = SequenceMatcher(None, first.actions, second.actions).get_matching_blocks()
         shared = sum(block.size for block in blocks)

@@ -43,14 +43,17 @@ class _ClassReader:
 
     def get_reader(self, name: str) -> SubmissionReader:
         """Return the reader for the learner who owns the top-level file or folder with this name."""
-        # The key is the learner's name and their id in the learning management system, if any.
         if match := _match_lms_name(name):
-            key = match["name"] or match["id"], match["id"]
+            lms_id = match["id"]  # The learner's number in the learning management system.
+            learner = match["name"] or lms_id
         else:
-            kind = get_file_kind(name)
-            stem = re.split(re.escape(kind), name, flags=re.IGNORECASE)[0] if kind else name
-            key = stem.removesuffix(".hasim"), ""
-        return self._readers.setdefault(key, SubmissionReader(LearnerSubmission(*key), self._lang))
+            lms_id = ""
+            stem = name
+            if suffix := get_file_kind(name):
+                stem, *_ = re.split(re.escape(suffix), name, flags=re.IGNORECASE)
+            learner = stem.removesuffix(".hasim")
+        new_reader = SubmissionReader(LearnerSubmission(learner, lms_id), self._lang)
+        return self._readers.setdefault((learner, lms_id), new_reader)
 
     def list_submissions(self) -> list[LearnerSubmission]:
         """Return the submissions. Learners who have the same name are told apart by their numbers."""
@@ -93,6 +96,7 @@ def _read_paths(paths: Sequence[Path], lang: str, exclude: str) -> list[LearnerS
 
 
 def _read_class_folder(folder: Path, lang: str, exclude: str) -> list[LearnerSubmission]:
+    """Return one submission for each learner who has a file or a subfolder in a folder."""
     learners = _ClassReader(lang)
     for path in sorted(folder.iterdir()):
         is_folder = os.path.isdir(path) or os.path.islink(path)
@@ -106,7 +110,8 @@ def _read_learner_paths(paths: Sequence[Path], lang: str) -> list[LearnerSubmiss
     prefix, suffix = _split_common_parts(paths)
     by_name = {}
     for path in paths:
-        own_parts = path.parts[len(prefix.parts) : len(path.parts) - len(suffix.parts)]
+        suffix_start = len(path.parts) - len(suffix.parts)
+        own_parts = path.parts[len(prefix.parts) : suffix_start]
         by_name["/".join(own_parts)] = path
     learners = _ClassReader(lang)
     for name, path in by_name.items():
@@ -128,6 +133,10 @@ def _is_learner_entry(name: str, is_folder: bool) -> bool:
 
 
 def _is_class_archive(path: Path, *, is_only: bool) -> bool:
+    """Return whether a path is a zip archive of a whole class, rather than of one learner.
+
+    The only path given is assumed to be one. Any other must have entries that Moodle or Canvas has named.
+    """
     if get_file_kind(path.name) != ARCHIVE_SUFFIX or not path.is_file() or _match_lms_name(path.name):
         return False
     if not is_only and not path.is_symlink():
@@ -185,7 +194,8 @@ def _split_common_parts(paths: Sequence[Path]) -> tuple[Path, Path]:
     parts = [path.parts for path in paths]
     max_length = min(map(len, parts)) - 1  # At least one part remains for the name.
     prefix = _find_common_prefix(parts, max_length)
-    reversed_suffix = _find_common_prefix([path_parts[::-1] for path_parts in parts], max_length - len(prefix))
+    reversed_parts = [path_parts[::-1] for path_parts in parts]
+    reversed_suffix = _find_common_prefix(reversed_parts, max_length - len(prefix))
     return Path(*prefix), Path(*reversed(reversed_suffix))
 
 

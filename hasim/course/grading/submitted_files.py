@@ -114,7 +114,8 @@ def open_archive(file: Path | IO[bytes], lang: str) -> ZipFile:
         reason = getattr(error, "strerror", None) or translate("grade.damaged-archive", lang)
         raise OSError(errno.EINVAL, reason, str(file)) from None
     entries = archive.infolist()
-    if len(entries) > MAX_ARCHIVE_ENTRIES or sum(entry.compress_size for entry in entries) > size:
+    has_overlaps = sum(entry.compress_size for entry in entries) > size
+    if len(entries) > MAX_ARCHIVE_ENTRIES or has_overlaps:
         archive.close()
         raise OSError(errno.EFBIG, translate("grade.bomb", lang), str(file))
     return archive
@@ -145,7 +146,8 @@ class SubmissionReader:
     """A reader that collects one learner's sessions in `submission`, with a remark for each unusable file."""
 
     def __init__(self, submission: LearnerSubmission, lang: str) -> None:
-        self.submission, self._lang = submission, lang
+        self.submission = submission
+        self._lang = lang
         self._file_count = self._byte_count = 0
 
     def read_path(self, path: Path) -> None:
@@ -186,20 +188,21 @@ class SubmissionReader:
             status = path.lstat()
             if stat.S_ISLNK(status.st_mode):
                 self._report(path.name, "grade.link")
-            elif self._admit(path.name, status.st_size):
+            elif self._reserve_quota(path.name, status.st_size):
                 self.submission.files.append(path)
                 data = read_bytes(str(path), regular_only=True)
                 # Decompression can make the data larger than the file, and then the limits apply again.
-                if len(data) <= status.st_size or self._admit(path.name, len(data)):
+                if len(data) <= status.st_size or self._reserve_quota(path.name, len(data)):
                     self._parse(path.name, data, status.st_mtime, depth=0)
         except OSError as error:
             self._report(path.name, "grade.unreadable", reason=error.strerror or error)
 
     def _read_entry(self, archive: ZipFile, entry: ZipInfo, name: str, depth: int) -> None:
         """Read a file in an archive within the size limits, or report why it cannot be read."""
-        if get_file_kind(name) and entry.file_size > max(2**20, MAX_COMPRESSION_RATIO * entry.compress_size):
+        max_plausible_bytes = max(2**20, MAX_COMPRESSION_RATIO * entry.compress_size)
+        if get_file_kind(name) and entry.file_size > max_plausible_bytes:
             self._report(name, "grade.bomb")
-        elif self._admit(name, entry.file_size):
+        elif self._reserve_quota(name, entry.file_size):
             try:
                 if entry.compress_type not in (ZIP_STORED, ZIP_DEFLATED):  # zipfile does not limit the other methods.
                     raise NotImplementedError("unsupported compression method")
@@ -210,7 +213,7 @@ class SubmissionReader:
             else:
                 self._parse(name, data, modified=0.0, depth=depth)
 
-    def _admit(self, name: str, size: int) -> bool:
+    def _reserve_quota(self, name: str, size: int) -> bool:
         """Return whether to read a file of `size` bytes, and count it toward the learner's limits."""
         kind = get_file_kind(name)
         if not kind:
@@ -235,7 +238,8 @@ class SubmissionReader:
                 record = _extract_record(kind, data)
                 self._add_sessions(name, [*record.attempts.values(), *record.sessions.values()], modified)
                 self._add_predictions(record)
-                self.submission.done_keys.update(list(record.select(DONE_PREFIX).answers)[:MAX_FILES])
+                done_keys = list(record.select(DONE_PREFIX).answers)
+                self.submission.done_keys.update(done_keys[:MAX_FILES])
             elif depth >= MAX_ARCHIVE_DEPTH:
                 self._report(name, "grade.bomb")
             else:
@@ -247,6 +251,7 @@ class SubmissionReader:
             self._report(name, "grade.unreadable", reason=getattr(error, "strerror", None) or error)
 
     def _add_sessions(self, name: str, texts: list[str], modified: float) -> None:
+        """Add the sessions from the file `name`, up to a limit. A notebook without an exercise is noted as unused."""
         room = MAX_FILES - len(self.submission.sessions)
         self.submission.sessions += [SubmittedSession(name, text, modified) for text in texts[:room]]
         if len(texts) > room:
@@ -277,6 +282,7 @@ class SubmissionReader:
         self._report("", "grade.unreadable", reason=f"{error.strerror} ({Path(str(error.filename)).name})")
 
     def _report(self, name: str, key: str, **fields: object) -> None:
+        """Add the message `key` as a remark on the file `name`, or with "" on the whole submission."""
         remark = (f"{name}: " if name else "") + translate(key, self._lang, **fields)
         if len(self.submission.remarks) < MAX_FILES and remark not in self.submission.remarks:
             self.submission.remarks.append(remark)
