@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from hasim.core.breakdown import ScoreIndex
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.value_parsing import is_true
+from hasim.core.constraints import NodeScore
 from hasim.core.node import Node
 from hasim.core.properties import find_effective_name
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
@@ -16,9 +17,9 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.changes import RemedyChange
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.transition_prediction import resolve_primitives, select_instances
 
-_EXPRESSIONS = {"ne": "value", "not_defined": "any"}
+_NEGATED_OPERATIONS = ("ne", "not_defined")
 """The rule expression operations that become false when the attribute is set to the expression's value."""
 _STATELESS_AGENTS = frozenset({"Dummy", "IPaddr", "IPaddr2", "apache", "haproxy", "httpd", "nginx", "ping"})
 """The agent types that are known to write no shared data. Disabling fencing is suggested only for them."""
@@ -26,7 +27,8 @@ _STATELESS_AGENTS = frozenset({"Dummy", "IPaddr", "IPaddr2", "apache", "haproxy"
 
 def list_candidates(cluster: WorkingSet, resource: str, node: Node) -> list[RemedyChange]:
     """Return the distinct changes that may place a primitive on a node."""
-    generator, leaves = CandidateGenerator(cluster), list_instances(cluster, resource)
+    generator = CandidateGenerator(cluster)
+    leaves = list_instances(cluster, resource)
     return list(dict.fromkeys(change for leaf in leaves for change in generator.suggest_for_resource(leaf, node)))
 
 
@@ -37,7 +39,7 @@ def list_instances(cluster: WorkingSet, resource: str) -> list[Primitive]:
         return [leaf for leaf in leaves if leaf.is_container]
     if not leaves:
         return []
-    return [leaf for leaf in cluster.leaves() if leaf.configured_id == leaves[-1].configured_id]
+    return select_instances(cluster, leaves[-1].configured_id)
 
 
 class CandidateGenerator:
@@ -140,8 +142,8 @@ class CandidateGenerator:
 
     def _fix_opt_in(self, leaf: Primitive, node: Node) -> Iterator[RemedyChange]:
         if not self.cluster.options.symmetric:
-            yield self._prefer(leaf, node, self._get_best_score(leaf) + 1)
-            yield self._prefer(leaf, node, INFINITY)
+            yield self.suggest_preference(leaf, node, self._get_best_score(leaf) + 1)
+            yield self.suggest_preference(leaf, node, INFINITY)
             yield changes.set_property("symmetric-cluster", "true")
 
     def _fix_negative_scores(self, causes: Iterable[ScoreCause], owner: Resource, node: Node) -> Iterator[RemedyChange]:
@@ -149,10 +151,10 @@ class CandidateGenerator:
         for cause in causes:
             if cause.score >= 0:
                 continue
-            inner = self.find_term_resource(cause, owner)
-            yield from self._fix_score_cause(cause, owner, inner, node)
+            source = self.find_term_resource(cause, owner)
+            yield from self._fix_score_cause(cause, owner, source, node)
             if cause.kind is CauseKind.DEPENDENT:
-                yield from self._fix_negative_scores(cause.because, inner, node)
+                yield from self._fix_negative_scores(cause.because, source, node)
 
     def find_term_resource(self, cause: ScoreCause, owner: Resource) -> Resource:
         """Return the resource that a term of a score names, or else the owner of the score."""
@@ -161,21 +163,21 @@ class CandidateGenerator:
         return self.cluster.resource(cause.resource) or owner
 
     def _fix_score_cause(
-        self, cause: ScoreCause, owner: Resource, inner: Resource, node: Node
+        self, cause: ScoreCause, owner: Resource, source: Resource, node: Node
     ) -> Iterator[RemedyChange]:
-        """Yield the changes against one negative term of the score of `owner`. `inner` is the resource it names."""
+        """Yield the changes against one negative term of the score of `owner`. The term comes from `source`."""
         match cause.kind:
             case CauseKind.LOCATION:
                 yield from self._remove_constraint(cause.id)
                 yield from self._satisfy_rule(cause.rule, node)
             case CauseKind.THRESHOLD:
-                yield self.suggest_cleanup(inner, node)
-                yield from self._raise_threshold(inner, node)
+                yield self.suggest_cleanup(source, node)
+                yield from self._raise_threshold(source, node)
             case CauseKind.FAILURE | CauseKind.MULTIPLE_ACTIVE:
-                yield self.suggest_cleanup(inner, node)
+                yield self.suggest_cleanup(source, node)
             case CauseKind.COLOCATION:
                 yield from self._remove_constraint(cause.id)
-                yield from self._relocate(inner, node)
+                yield from self._relocate(source, node)
             case CauseKind.DEPENDENT:
                 yield from self._remove_constraint(cause.id)
             case CauseKind.TICKET:
@@ -191,17 +193,16 @@ class CandidateGenerator:
             case CauseKind.DISCOVERY:
                 yield from self.suggest_discovery_fixes(owner)
             case CauseKind.TARGET_ROLE:
-                for leaf in inner.leaves():
+                for leaf in source.leaves():
                     yield from self._fix_meta_attributes(leaf)
 
     def _remove_constraint(self, id: str) -> Iterator[RemedyChange]:
         """Yield a change that removes the constraint that has or contains the given id."""
-        for constraint in self.cib.constraints.children:
-            if constraint.id == id or any(element.id == id for element in constraint.walk()):
-                clear = changes.unmove(constraint, self.cib)
-                removes_only_this = clear.fields["id"] == constraint.id
-                yield clear if removes_only_this else changes.remove_constraint(constraint)
-                return
+        constraint = find_constraint(self.cib, id)
+        if constraint is not None:
+            clear = changes.unmove(constraint, self.cib)
+            removes_only_this = clear.fields["id"] == constraint.id
+            yield clear if removes_only_this else changes.remove_constraint(constraint)
 
     def _satisfy_rule(self, rule: str, node: Node) -> Iterator[RemedyChange]:
         """Yield changes that set the permanent node attributes that a rule tests."""
@@ -209,15 +210,17 @@ class CandidateGenerator:
         if element is None:
             return
         for expression in element.all("expression"):
-            name, operation = expression.get("attribute") or "", expression.get("operation") or ""
+            name = expression.get("attribute") or ""
+            operation = expression.get("operation") or ""
             # Built-in attributes start with "#" and cannot be set. Transient ones are left to whatever sets them.
             is_transient = any(name in other.transient for other in self.cluster.nodes)
-            if operation in _EXPRESSIONS and name and not name.startswith("#") and not is_transient:
+            is_settable = name and not name.startswith("#") and not is_transient
+            if operation in _NEGATED_OPERATIONS and is_settable:
                 yield changes.set_node_attribute(node.name, name, expression.get("value") or "1")
 
     def suggest_cleanup(self, resource: Resource, node: Node) -> RemedyChange:
         """Return a change that cleans up a resource and the rest of its group or clone on a node."""
-        # Whether the resource behind each name that the status may use is active on the node.
+        # The status may record a member under any of these names. Map each to whether the member runs on the node.
         active: dict[str, bool] = {}
         for leaf in resource.top.leaves():
             for name in {leaf.attribute_name, leaf.configured_id, leaf.id}:
@@ -241,20 +244,26 @@ class CandidateGenerator:
         leaf = next(other.leaves(), None)
         if leaf is None:
             return
-        instances = {child.id for child in other.walk()}
-        # Remove the constraints that promote another node's instance instead: negative here, or not negative elsewhere.
+        yield from self._remove_promotion_constraints(other, node)
+        if leaf.assigned is node:
+            yield changes.ban(leaf.top.configured_id, node.name)
+        else:
+            yield from self.suggest_for_resource(leaf, node)
+
+    def _remove_promotion_constraints(self, resource: Resource, node: Node) -> Iterator[RemedyChange]:
+        """Yield changes that remove the location constraints that favor promoting a resource on another node."""
+        instances = {child.id for child in resource.walk()}
         for record in self.cluster.records:
             is_promotion_score = not record.function
             if not is_promotion_score or record.resource not in instances:
                 continue
             for cause in record.causes:
-                opposes_node = cause.score < 0 if record.node == node.name else cause.score >= 0
-                if cause.kind is CauseKind.LOCATION and opposes_node:
+                if record.node == node.name:
+                    favors_other_node = cause.score < 0
+                else:
+                    favors_other_node = cause.score >= 0
+                if cause.kind is CauseKind.LOCATION and favors_other_node:
                     yield from self._remove_constraint(cause.id)
-        if leaf.assigned is node:
-            yield changes.ban(leaf.top.configured_id, node.name)
-        else:
-            yield from self.suggest_for_resource(leaf, node)
 
     def _fix_ticket(self, id: str) -> Iterator[RemedyChange]:
         constraint = self.cib.by_id(id)
@@ -316,7 +325,7 @@ class CandidateGenerator:
         best_score = best.score or 0
         # With finite scores, the smallest preference that wins is enough.
         if -INFINITY < score < INFINITY and best_score < INFINITY:
-            yield self._prefer(leaf, node, best_score - score + 1)
+            yield self.suggest_preference(leaf, node, best_score - score + 1)
         yield changes.move(top.configured_id, node.name)
         if leaf.in_clone is None and leaf.active_on:  # Forcing bans only a node that runs the resource.
             yield changes.move(top.configured_id, node.name, winner.name)
@@ -329,7 +338,7 @@ class CandidateGenerator:
         for cause in causes:
             if cause.score <= 0:
                 continue
-            inner = self.find_term_resource(cause, owner)
+            source = self.find_term_resource(cause, owner)
             match cause.kind:
                 case CauseKind.LOCATION | CauseKind.COLOCATION:
                     yield from self._remove_constraint(cause.id)
@@ -337,9 +346,10 @@ class CandidateGenerator:
                     yield self._set_meta_attribute(owner, "resource-stickiness", "0")
                 case CauseKind.DEPENDENT:
                     yield from self._remove_constraint(cause.id)
-                    yield from self._remove_preferences(cause.because, inner)
+                    yield from self._remove_preferences(cause.because, source)
 
-    def _prefer(self, leaf: Primitive, node: Node, score: int) -> RemedyChange:
+    def suggest_preference(self, leaf: Primitive, node: Node, score: int) -> RemedyChange:
+        """Return a change that adds a location constraint for a primitive, or for its group or clone."""
         value = "INFINITY" if score >= INFINITY else str(score)
         return changes.prefer_node(leaf.top.configured_id, node.name, value, lambda id: self.cib.by_id(id) is not None)
 
@@ -353,7 +363,7 @@ class CandidateGenerator:
         """Yield changes for an assigned resource that is ordered after resources that cannot start."""
         parts = [part for other in blocking for part in other.leaves()]
         blocking_ids = {ancestor.id for part in parts for ancestor in iter_lineage(part)}
-        own_ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
+        own_ids = list_lineage_ids(leaf)
         # Either let the blocking resources run on some node, or remove the orderings that wait for them.
         for part in parts:
             if part.assigned is None or part.effective_next_role is Role.STOPPED:
@@ -371,6 +381,25 @@ def iter_lineage(resource: Resource | None) -> Iterator[Resource]:
     while resource is not None:
         yield resource
         resource = resource.parent
+
+
+def list_lineage_ids(resource: Resource) -> set[str]:
+    """Return the configured ids of a resource and its ancestors, by any of which a constraint may refer to it."""
+    return {item.configured_id for item in iter_lineage(resource)}
+
+
+def list_location_entries(top: Resource) -> list[NodeScore]:
+    """Return the node scores from the location constraints of a resource and its descendants."""
+    locations = [location for item in top.walk() for location in item.locations]
+    return [entry for location in locations for entry in location.entries]
+
+
+def find_constraint(cib: Cib, id: str) -> Element | None:
+    """Return the constraint that has the given id or contains an element with that id."""
+    for constraint in cib.constraints.children:
+        if constraint.id == id or any(element.id == id for element in constraint.walk()):
+            return constraint
+    return None
 
 
 def list_referenced_ids(constraint: Element) -> set[str | None]:

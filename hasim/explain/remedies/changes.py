@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from itertools import count
 from shlex import quote
 
 from hasim.core import moves
@@ -14,7 +13,7 @@ from hasim.core.cib.dialect import infer_dialect
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import INFINITY, parse_score
 from hasim.explain.remedies import cib_edits
-from hasim.explain.scheduling.what_if import CibEdit, compose_edits
+from hasim.explain.scheduling.what_if import CibEdit, compose_edits, keep_cib
 from hasim.i18n import has_message, translate
 from hasim.simulator.stack.agents.node_attributes import BUILT_IN_ATTRIBUTES
 from hasim.simulator.tools.equivalents.pcs_limits import adapt_pcs_line
@@ -67,6 +66,7 @@ RANKS = (
 
 PREFERENCES = frozenset({"ban", "move", "prefer", "allow", "move-force"})
 """The changes that only influence placement, not whether a resource can run."""
+_REMOVALS = frozenset({"remove-constraint", "remove-cli-constraint"})
 DESTRUCTIVE = frozenset({"confirm-off", "power-off", "join.packaged", "join.sbd-header", "ticket"})
 """The changes that cut the power, erase something, or can corrupt data."""
 
@@ -140,9 +140,19 @@ class RemedyChange:
         return not self.crm and self.key != "power-on"
 
     @property
+    def category(self) -> str:
+        """The key without its variant, such as "timeout" for "timeout.default"."""
+        return self.key.partition(".")[0]
+
+    @property
     def rank(self) -> int:
         """The sort key that breaks ties between changes. A lower rank is less invasive."""
-        return RANKS.index(self.key.partition(".")[0])
+        return RANKS.index(self.category)
+
+
+def list_started_nodes(changes: Iterable[RemedyChange]) -> list[str]:
+    """Return the nodes that the changes power on, or on which they start the cluster services."""
+    return [change.fields["node"] for change in changes if change.key in ("start-node", "power-on")]
 
 
 def combine_edits(changes: Iterable[RemedyChange]) -> CibEdit:
@@ -152,7 +162,7 @@ def combine_edits(changes: Iterable[RemedyChange]) -> CibEdit:
 
 def has_described_locations(changes: Iterable[RemedyChange], before: Cib, after: Cib) -> bool:
     """Return whether the commands of a move, ban, or preference have left the constraints that the changes describe."""
-    relevant = [change for change in changes if change.key in PREFERENCES or change.key.startswith("remove-")]
+    relevant = [change for change in changes if change.key in PREFERENCES | _REMOVALS]
     if not any(change.key in PREFERENCES for change in relevant):
         return True
     expected = combine_edits(relevant)(before)
@@ -279,7 +289,7 @@ def start_node(node: str) -> RemedyChange:
 
 def disable_at_boot(node: str) -> RemedyChange:
     """Keep the cluster software on a node from starting at boot."""
-    return replace(_build("disable-at-boot", "remedy.disable-at-boot", lambda cib: cib, {"node": node}), node=node)
+    return replace(_build("disable-at-boot", "remedy.disable-at-boot", keep_cib, {"node": node}), node=node)
 
 
 def power_on(node: str) -> RemedyChange:
@@ -301,7 +311,7 @@ def clean_up(resource: str, node: str, active: Mapping[str, bool], failed: tuple
 
 def clean_up_everywhere(resource: str) -> RemedyChange:
     """Clear the failures of a resource on all nodes. Only a trial can test this change, so it has no edit."""
-    return _build("cleanup.all", "resource.cleanup", _keep, {"resource": resource}, target=resource, node="")
+    return _build("cleanup.all", "resource.cleanup", keep_cib, {"resource": resource}, target=resource, node="")
 
 
 def stop_manually(resource: str, node: str, histories: frozenset[str]) -> RemedyChange:
@@ -374,14 +384,18 @@ def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
     if element is None:
         return None
     pairs = {pair.get("name"): pair.get("value") for pair in element.walk()}
-    if host_map := pairs.get("pcmk_host_map"):
+    host_map = pairs.get("pcmk_host_map")
+    host_list = pairs.get("pcmk_host_list")
+    if host_map:
         entries = host_map.replace(";", " ").split()
         plugs = dict(entry.split(":", 1) for entry in entries if ":" in entry)
         short_name, _, _ = node.partition(".")
         plug = plugs.get(short_name, "PLUG")
-        name, value = "pcmk_host_map", f"{host_map.rstrip(';')};{node}:{plug}"
-    elif host_list := pairs.get("pcmk_host_list"):
-        name, value = "pcmk_host_list", f"{host_list} {node}"
+        name = "pcmk_host_map"
+        value = f"{host_map.rstrip(';')};{node}:{plug}"
+    elif host_list:
+        name = "pcmk_host_list"
+        value = f"{host_list} {node}"
     else:
         return None
 
@@ -412,9 +426,11 @@ def add_colocation(cib: Cib, resource: str, other: str, *, promoted: bool = Fals
     edit = partial(cib_edits.put_constraint, constraint=element)
     fields = {"resource": resource, "other": other}
     if promoted:
-        key, verb = "colocate.promoted", "colocation-promoted"
+        key = "colocate.promoted"
+        verb = "colocation-promoted"
     else:
-        key, verb = "colocate.only", "colocation"
+        key = "colocate.only"
+        verb = "colocation"
     return _build(key, f"remedy.{verb}", edit, fields, target=resource, id=id_, role=role, xml=write_xml_line(element))
 
 
@@ -438,7 +454,8 @@ def _join_steps(key: str, steps: list[RemedyChange], fields: Mapping[str, str]) 
 
 def add_to_group(resource: str, group: str) -> RemedyChange:
     """Append a primitive that is in no group to an existing group."""
-    crm, pcs = f"crm configure modgroup {group} add {resource}", f"pcs resource group add {group} {resource}"
+    crm = f"crm configure modgroup {group} add {resource}"
+    pcs = f"pcs resource group add {group} {resource}"
     edit = partial(cib_edits.move_element, id=resource, parent=group)
     return RemedyChange("colocate.group", crm, crm, edit, {"resource": resource, "group": group}, pcs=pcs)
 
@@ -446,7 +463,7 @@ def add_to_group(resource: str, group: str) -> RemedyChange:
 def move_before(group: str, resource: str, other: str) -> RemedyChange:
     """Move a member of a group in front of another. Only a trial can test this change, so it has no edit."""
     fields = {"group": group, "resource": resource, "other": other}
-    return _build("colocate.reorder", "remedy.reorder", _keep, fields, target=group)
+    return _build("colocate.reorder", "remedy.reorder", keep_cib, fields, target=group)
 
 
 def make_promotable(cib: Cib, resource: str, clone: str) -> RemedyChange:
@@ -454,15 +471,11 @@ def make_promotable(cib: Cib, resource: str, clone: str) -> RemedyChange:
     fields = {"resource": resource}
     if clone:
         names = ("promotable", "notify")
-        steps = [_build("option", "remedy.meta", _keep, {}, target=clone, name=name, value="true") for name in names]
+        steps = [_build("option", "remedy.meta", keep_cib, {}, target=clone, name=name, value="true") for name in names]
         return _join_steps("option.promotable", steps, fields)
     verb = "remedy.master" if infer_dialect(cib).has_master_role_names else "remedy.promotable"
     id_ = cib_edits.find_free_id(cib, f"{resource}-clone")
-    return _build("option.promotable", verb, _keep, fields, target=resource, id=id_)
-
-
-def _keep(cib: Cib) -> Cib:
-    return cib
+    return _build("option.promotable", verb, keep_cib, fields, target=resource, id=id_)
 
 
 def add_dependency(
@@ -487,7 +500,8 @@ def add_dependency(
 
 def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyChange:
     """Set the timeout of an operation."""
-    value, interval = f"{seconds}s", operation.get("interval") or "0"
+    value = f"{seconds}s"
+    interval = operation.get("interval") or "0"
 
     def edit(cib: Cib) -> Cib:
         element = cib.by_id(operation.id)
@@ -500,43 +514,48 @@ def extend_timeout(resource: str, operation: Element, seconds: int) -> RemedyCha
 
 def add_timeout(cib: Cib, resource: str, operation: str, seconds: int) -> RemedyChange:
     """Add an operation that only sets a timeout. Only a trial can test this change, so it has no edit."""
-    value, id_ = f"{seconds}s", cib_edits.find_free_id(cib, f"{resource}-{operation}-0")
+    value = f"{seconds}s"
+    id_ = cib_edits.find_free_id(cib, f"{resource}-{operation}-0")
     element = Element("op", {"id": id_, "name": operation, "interval": "0", "timeout": value})
-    xml = write_xml_line(Element("primitive", {"id": resource}, (Element("operations", {}, (element,)),)))
+    operations = Element("operations", {}, (element,))
+    xml = write_xml_line(Element("primitive", {"id": resource}, (operations,)))
     fields = {"resource": resource, "operation": operation, "value": value}
-    return _build("timeout", "remedy.add-timeout", _keep, fields, target=resource, xml=xml)
+    return _build("timeout", "remedy.add-timeout", keep_cib, fields, target=resource, xml=xml)
 
 
 def extend_default_timeout(seconds: int) -> RemedyChange:
     """Set the timeout in the operation defaults. Only a trial can test this change, so it has no edit."""
     value = f"{seconds}s"
-    crm, pcs = f"crm configure op_defaults timeout={value}", f"pcs resource op defaults update timeout={value}"
+    crm = f"crm configure op_defaults timeout={value}"
+    pcs = f"pcs resource op defaults update timeout={value}"
     low = f"crm_attribute --type op_defaults --name timeout --update {value}"
-    return RemedyChange("timeout.default", crm, low, _keep, {"value": value}, pcs=pcs)
+    return RemedyChange("timeout.default", crm, low, keep_cib, {"value": value}, pcs=pcs)
 
 
 def add_monitor(cib: Cib, resource: str, *, promoted: bool) -> RemedyChange:
     """Add a frequent monitor. Pacemaker needs a distinct interval for each role."""
     primitive = cib.by_id(resource)
     elements = primitive.walk() if primitive is not None else ()
-    used = {parse_duration(element.get("interval")) for element in elements if element.tag == "op"}
-    seconds = next(seconds for seconds in count(10) if seconds * 1000 not in used)
+    used_intervals_ms = {parse_duration(element.get("interval")) for element in elements if element.tag == "op"}
+    seconds = 10
+    while seconds * 1000 in used_intervals_ms:
+        seconds += 1
     role = _name_promoted_role(cib) if promoted else ""
     arguments = {"target": resource, "interval": f"{seconds}s", "role": role}
-    return _build("prevent.monitor", "remedy.monitor", _keep, {"resource": resource}, **arguments)
+    return _build("prevent.monitor", "remedy.monitor", keep_cib, {"resource": resource}, **arguments)
 
 
 def add_ping(gateway: str, services: Sequence[str]) -> RemedyChange:
     """Keep top-level resources off the nodes that cannot ping the gateway."""
-    steps = [_build("prevent.ping", "remedy.ping", _keep, {}, host=gateway)]
-    steps += [_build("prevent.ping", "remedy.ping-rule", _keep, {}, target=name) for name in services]
+    steps = [_build("prevent.ping", "remedy.ping", keep_cib, {}, host=gateway)]
+    steps += [_build("prevent.ping", "remedy.ping-rule", keep_cib, {}, target=name) for name in services]
     return _join_steps("prevent.ping", steps, {})
 
 
 def delay_fencing(device: str, name: str, value: str) -> RemedyChange:
     """Set a parameter that delays a fence device."""
     fields = {"resource": device, "name": name, "value": value}
-    return _build("prevent.race", "remedy.device-parameter", _keep, fields, target=device, pair=f"{name}={value}")
+    return _build("prevent.race", "remedy.device-parameter", keep_cib, fields, target=device, pair=f"{name}={value}")
 
 
 UNSAFE_PROPERTIES = {
@@ -553,18 +572,23 @@ UNSAFE_PROPERTIES = {
 
 def assess_risk(cib: Cib, changes: Iterable[RemedyChange]) -> str:
     """Return "data" or "protection" if the changes disable a safeguard, otherwise "". The message is ``risk.<key>``."""
-    risks = set()
-    for change in changes:
-        if change.key == "property":
-            risks.add(UNSAFE_PROPERTIES.get((change.fields["name"], change.fields["value"])))
-        if change.key == "remove-constraint":
-            constraint = next((child for child in cib.constraints.children if child.id == change.fields["id"]), None)
-            if constraint is not None and _is_protective(constraint):
-                guards_data = constraint.tag == "rsc_ticket" or _pins_promotion(constraint)
-                risks.add("data" if guards_data else "protection")
+    risks = {_assess_change_risk(cib, change) for change in changes}
     if "data" in risks:  # The more serious risk wins.
         return "data"
     return "protection" if "protection" in risks else ""
+
+
+def _assess_change_risk(cib: Cib, change: RemedyChange) -> str:
+    """Return the risk of setting an unsafe property or of removing a protective constraint, or ""."""
+    if change.key == "property":
+        return UNSAFE_PROPERTIES.get((change.fields["name"], change.fields["value"]), "")
+    if change.key != "remove-constraint":
+        return ""
+    constraint = next((child for child in cib.constraints.children if child.id == change.fields["id"]), None)
+    if constraint is None or not _is_protective(constraint):
+        return ""
+    guards_data = constraint.tag == "rsc_ticket" or _pins_promotion(constraint)
+    return "data" if guards_data else "protection"
 
 
 def assess_command_risk(command: str) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from functools import partial
 
 from hasim.core.cib import Cib, Element
 from hasim.core.failcount import FAILURE_PREFIXES
@@ -22,7 +23,8 @@ def remove_element(cib: Cib, id: str) -> Cib:
 
 def move_element(cib: Cib, id: str, parent: str) -> Cib:
     """Make an element the last child of another; return the same CIB if either does not exist."""
-    element, rest = cib.by_id(id), remove_element(cib, id)
+    element = cib.by_id(id)
+    rest = remove_element(cib, id)
     target = rest.by_id(parent)
     return cib if element is None or target is None else rest.edit(target, target.with_child(element))
 
@@ -148,29 +150,38 @@ def clear_failures(cib: Cib, node: str, active: Mapping[str, bool], failed: Iter
     A running resource keeps the rest of its history, because a probe would find it running. The histories of stopped
     resources are deleted.
     """
-    failed_calls = {_identify_call(entry) for entry in failed}
-    names = "|".join(map(re.escape, active))
-    # The name of an attribute may end in an instance number and an operation: fail-count-web:0#start_0.
-    counts = re.compile(rf"(?:{'|'.join(FAILURE_PREFIXES)})(?:{names})(?::\d+)?(?:#.+)?")
-
-    def clear_counts(block: Element) -> Element:
-        return block.with_children(child for child in block.children if not counts.fullmatch(child.get("name") or ""))
-
-    def clear_histories(histories: Element) -> Element:
-        kept = []
-        for child in histories.children:
-            remaining = [entry for entry in child.children if _identify_call(entry) not in failed_calls]
-            if child.id not in active or len(remaining) == len(child.children):  # There is nothing to clear.
-                kept.append(child)
-            elif active[child.id]:
-                # An empty history would make the resource look stopped, so record a probe instead.
-                kept.append(child.with_children(remaining or [_build_probe_entry(child.children[0], child.id)]))
-        return histories.with_children(kept)
+    clear_counts = partial(_remove_fail_counts, resources=active)
+    clear_histories = partial(_remove_failed_calls, active=active, failed=tuple(failed))
 
     for state in _select_nodes(cib.status, "node_state", node):
         without_counts = _map_descendants(state, "instance_attributes", clear_counts)
         cib = cib.edit(state, _map_descendants(without_counts, "lrm_resources", clear_histories))
     return cib
+
+
+def _remove_fail_counts(block: Element, resources: Iterable[str]) -> Element:
+    """Return a set of node attributes without those that record the failures of the resources."""
+    prefixes = "|".join(FAILURE_PREFIXES)
+    names = "|".join(map(re.escape, resources))
+    # The name of an attribute may end in an instance number and an operation: fail-count-web:0#start_0.
+    pattern = re.compile(rf"(?:{prefixes})(?:{names})(?::\d+)?(?:#.+)?")
+    return block.with_children(pair for pair in block.children if not pattern.fullmatch(pair.get("name") or ""))
+
+
+def _remove_failed_calls(histories: Element, active: Mapping[str, bool], failed: Iterable[Element]) -> Element:
+    """Return a node's histories without the `failed` entries. A stopped resource loses its whole history."""
+    failed_calls = {_identify_call(entry) for entry in failed}
+    kept = []
+    for history in histories.children:
+        remaining = [entry for entry in history.children if _identify_call(entry) not in failed_calls]
+        has_failure = history.id in active and len(remaining) < len(history.children)
+        if not has_failure:
+            kept.append(history)
+        elif active[history.id]:
+            if not remaining:  # An empty history would make the resource look stopped.
+                remaining = [_build_probe_entry(history.children[0], history.id)]
+            kept.append(history.with_children(remaining))
+    return histories.with_children(kept)
 
 
 def _identify_call(entry: Element) -> tuple[str | None, str | None]:
@@ -207,14 +218,13 @@ def add_expected_attributes(cib: Cib, node: str) -> Cib:
     healthy node.
     """
     for state in _select_nodes(cib.status, "node_state", node):
-        blocks = [
-            attributes for block in state.all("transient_attributes") for attributes in block.all("instance_attributes")
-        ]
+        blocks = _list_transient_sets(state)
         existing = {pair.get("name") for attributes in blocks for pair in attributes.children}
         expected = {name: value for name, value in _predict_attributes(cib, node).items() if name not in existing}
         if blocks and expected:
             first = blocks[0]
-            return cib.edit(first, first.with_children([*first.children, *_build_nvpairs(state.id, expected)]))
+            new_pairs = _build_nvpairs(state.id, expected)
+            return cib.edit(first, first.with_children([*first.children, *new_pairs]))
     return cib
 
 
@@ -242,62 +252,67 @@ def _build_nvpairs(node_id: str, values: Mapping[str, str]) -> tuple[Element, ..
 
 def mark_online(cib: Cib, node: str) -> Cib:
     """Give a node the status of a newly joined member, with the attributes that its agents will set."""
-    peers = _list_online_peers(cib, node)
-    expected = _predict_attributes(cib, node)
-    configured = next(_select_nodes(cib.nodes, "node", node), None)
-    id_ = configured.id if configured is not None else node
-    pairs = _build_nvpairs(id_, expected)
+    id_ = _find_node_id(cib, node)
+    pairs = _build_nvpairs(id_, _predict_attributes(cib, node))
     blocks = (Element("instance_attributes", {"id": f"status-{id_}"}, pairs),) if pairs else ()
-    state = Element(
-        "node_state",
-        {"id": id_, "uname": node, **_UP},
-        (
-            Element("transient_attributes", {"id": id_}, blocks),
-            Element("lrm", {"id": id_}, (Element("lrm_resources"),)),
-        ),
-    )
-    kept = [child for child in cib.status.children if child.tag != "node_state" or child.get("uname") != node]
+    attributes = Element("transient_attributes", {"id": id_}, blocks)
+    empty_history = Element("lrm", {"id": id_}, (Element("lrm_resources"),))
+    state = Element("node_state", {"id": id_, "uname": node, **_UP}, (attributes, empty_history))
 
     # The partition gains quorum if it has a majority with this node.
-    online_count = len(peers) + 1
+    online_count = len(_list_online_peers(cib, node)) + 1
     voters = [element for element in cib.nodes.all("node") if element.get("type") in (None, "member")]
     quorum = {"have-quorum": "1"} if 2 * online_count > len(voters) else {}
-    return cib.with_section(cib.status.with_children([*kept, state])).with_root_attributes(quorum)
+    return _replace_node_state(cib, node, state).with_root_attributes(quorum)
 
 
 def mark_fenced(cib: Cib, node: str) -> Cib:
     """Give a node the status that it has after fencing."""
-    configured = next(_select_nodes(cib.nodes, "node", node), None)
-    id_ = configured.id if configured is not None else node
     offline = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"}
+    state = Element("node_state", {"id": _find_node_id(cib, node), "uname": node, **offline})
+    return _replace_node_state(cib, node, state)
+
+
+def _find_node_id(cib: Cib, node: str) -> str:
+    """Return the id of a node, or its name if the ``nodes`` section does not list it."""
+    configured = next(_select_nodes(cib.nodes, "node", node), None)
+    return configured.id if configured is not None else node
+
+
+def _replace_node_state(cib: Cib, node: str, state: Element) -> Cib:
     kept = [child for child in cib.status.children if child.tag != "node_state" or child.get("uname") != node]
-    return cib.with_section(
-        cib.status.with_children([*kept, Element("node_state", {"id": id_, "uname": node, **offline})])
-    )
+    return cib.with_section(cib.status.with_children([*kept, state]))
 
 
 def _is_online(state: Element) -> bool:
     return state.get("crmd") not in (None, "offline", "0") and state.get("in_ccm") not in (None, "false", "0")
 
 
+def _list_transient_sets(state: Element) -> list[Element]:
+    """Return the sets of transient attributes in a ``node_state``."""
+    return [block for section in state.all("transient_attributes") for block in section.all("instance_attributes")]
+
+
 def _read_transient_attributes(state: Element) -> dict[str, str]:
-    return {
-        pair.get("name") or "": pair.get("value") or ""
-        for block in state.all("transient_attributes")
-        for attributes in block.all("instance_attributes")
-        for pair in attributes.all("nvpair")
-    }
+    values = {}
+    for block in _list_transient_sets(state):
+        for pair in block.all("nvpair"):
+            name = pair.get("name") or ""
+            values[name] = pair.get("value") or ""
+    return values
 
 
 def _find_common_attributes(states: list[Element]) -> dict[str, str]:
     """Return the transient attributes that have the same value on all these nodes, except node-specific ones."""
-    attributes = [_read_transient_attributes(state) for state in states]
-    first = attributes[0] if attributes else {}
-    return {
-        name: value
-        for name, value in first.items()
-        if not name.startswith(_NODE_SPECIFIC_PREFIXES) and all(values.get(name) == value for values in attributes)
-    }
+    if not states:
+        return {}
+    first, *others = [_read_transient_attributes(state) for state in states]
+    common = {}
+    for name, value in first.items():
+        is_shared = all(other.get(name) == value for other in others)
+        if is_shared and not name.startswith(_NODE_SPECIFIC_PREFIXES):
+            common[name] = value
+    return common
 
 
 def grant_ticket(cib: Cib, ticket: str) -> Cib:

@@ -128,7 +128,7 @@ def find_remedies(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo 
 class _TrialState:
     """A search state: the changes applied, the edited CIB without idle histories, and the resulting assignment."""
 
-    lean: Cib
+    cib: Cib
     cluster: WorkingSet
     changes: tuple[RemedyChange, ...] = ()
     decision: Decision | None = None
@@ -140,9 +140,11 @@ class _TrialState:
 
 class _RemedySearch:
     def __init__(self, scheduler: WhatIfScheduler, resource: str, node: str) -> None:
-        self._scheduler, self._resource, self._node = scheduler, resource, node
-        lean = cib_edits.remove_idle_histories(scheduler.cib)
-        self._start = _TrialState(lean, self._place(lean))
+        self._scheduler = scheduler
+        self._resource = resource
+        self._node = node
+        cib = cib_edits.remove_idle_histories(scheduler.cib)
+        self._start = _TrialState(cib, self._run_assignment(cib))
         if not list_instances(self._start.cluster, resource):
             raise KeyError(f"no such resource: {resource}")
         if self._start.cluster.node(node) is None:
@@ -157,7 +159,7 @@ class _RemedySearch:
         """Try ever larger sets of changes, until one is a safe remedy or no trials are left."""
         # The resource may need no change at all.
         if self._is_assigned(self._start):
-            self._decide(self._start)
+            self._run_scheduler(self._start)
         if self._start.decision is not None and self._can_start(self._start):
             return RemedySearchResult(self._resource, self._node, is_satisfied=True)
         cleared = self._remove_leftovers()
@@ -183,12 +185,14 @@ class _RemedySearch:
         All remedies start with these removals, because overriding such a constraint would leave a second one behind.
         """
         state = self._start
-        while leftovers := [change for change in self._iter_candidates(state) if change.key == "remove-cli-constraint"]:
+        while True:
+            leftovers = [change for change in self._iter_candidates(state) if change.key == "remove-cli-constraint"]
+            if not leftovers:
+                return state
             successor = self._try_change(state, leftovers[0])
             if successor is None:  # The removal has either solved the problem or had no effect.
                 return None if self._remedies else state
             state = successor
-        return state
 
     def _expand(self, frontier: Iterable[_TrialState], seen: set[frozenset[RemedyChange]]) -> list[_TrialState]:
         """Extend each state by one change. Return the new states that are not yet solutions, most promising first."""
@@ -214,15 +218,15 @@ class _RemedySearch:
         self._trials_left -= 1
         self._trial_count += 1
         try:
-            lean = change.edit(state.lean)
-            if lean is state.lean:
+            cib = change.edit(state.cib)
+            if cib is state.cib:
                 return None
-            successor = _TrialState(lean, self._place(lean), (*state.changes, change))
+            successor = _TrialState(cib, self._run_assignment(cib), (*state.changes, change))
         except EDIT_ERRORS:
             return None
         if self._is_assigned(successor):
             self._trials_left -= self._schedule_cost
-            self._decide(successor)
+            self._run_scheduler(successor)
             if self._can_start(successor):
                 self._remedies.append(self._build_remedy(successor))
                 return None
@@ -239,18 +243,18 @@ class _RemedySearch:
             for leaf in list_instances(state.cluster, self._resource):
                 # The decision has its own copies of the resources.
                 blockers = _find_blocking_resources(state.decision, leaf.id)
-                twins = [state.cluster.resource(blocker.id) for blocker in blockers]
-                blocking = [twin for twin in twins if twin is not None]
+                counterparts = [state.cluster.resource(blocker.id) for blocker in blockers]
+                blocking = [resource for resource in counterparts if resource is not None]
                 yield from generator.suggest_for_orderings(leaf, blocking)
 
-    def _place(self, cib: Cib) -> WorkingSet:
+    def _run_assignment(self, cib: Cib) -> WorkingSet:
         """Run only the scheduler's assignment phase."""
         cluster = unpack_cluster(cib, self._scheduler.now, explain=True, zone=self._scheduler.zone)
         prepare(cluster)
         assign_all(cluster)
         return cluster
 
-    def _decide(self, state: _TrialState) -> None:
+    def _run_scheduler(self, state: _TrialState) -> None:
         """Run the full scheduler with a state's changes, and store its decision in the state."""
         state.decision = self._scheduler.schedule(combine_edits(self._order_changes(state.changes)), explain=True)
 
@@ -299,7 +303,8 @@ class _RemedySearch:
 
     def _build_remedy(self, state: _TrialState) -> Remedy:
         """Return the changes of a solved state as a remedy, with their effects on other resources."""
-        before, after = _read_placement(self._start.cluster), _read_placement(state.cluster)
+        before = _read_placement(self._start.cluster)
+        after = _read_placement(state.cluster)
         leaves = (*list_instances(state.cluster, self._resource), *resolve_primitives(state.cluster, self._resource))
         own = {leaf.name for leaf in leaves}
         cib = self._scheduler.cib
@@ -359,7 +364,8 @@ def find_side_effects(
     """Yield the moves, starts and stops of other resources, ignoring instances that only swap nodes."""
     for name in dict.fromkeys([*before, *after]):
         if name not in ignored:
-            old, new = before.get(name, ()), after.get(name, ())
+            old = before.get(name, ())
+            new = after.get(name, ())
             sources = [node for node in old if node not in new]
             destinations = [node for node in new if node not in old]
             for source, destination in zip_longest(sources, destinations):

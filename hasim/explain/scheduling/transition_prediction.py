@@ -41,12 +41,32 @@ class PredictedResourceRoles:
         return [node for node in self.current if node not in self.planned]
 
 
+def strip_instance(name: str) -> str:
+    """Return a resource's name without its clone instance number, such as ``ping`` for ``ping:0``."""
+    return name.partition(":")[0]
+
+
+def select_instances(cluster: WorkingSet, configured_id: str) -> list[Primitive]:
+    """Return the primitives with a configured id. Only a cloned primitive has several."""
+    return [leaf for leaf in cluster.leaves() if leaf.configured_id == configured_id]
+
+
+def is_active_on(leaves: Iterable[Primitive], node: str) -> bool:
+    """Return whether the cluster reports one of the primitives as active on a node."""
+    return any(host.name == node for leaf in leaves for host in leaf.active_on)
+
+
+def select_configured(cluster: WorkingSet, configured_id: str) -> list[Resource]:
+    """Return the resources of any kind with a configured id, such as the instances of a cloned group."""
+    return [item for top in cluster.resources for item in top.walk() if item.configured_id == configured_id]
+
+
 def resolve_primitives(cluster: WorkingSet, resource: str) -> list[Primitive]:
     """Return the primitives that a resource or instance name refers to, or an empty list if it is unknown."""
     match = cluster.resource(resource)
     if match is not None:
         return list(match.leaves())
-    instances = [each for top in cluster.resources for each in top.walk() if each.configured_id == resource]
+    instances = select_configured(cluster, resource)
     return [leaf for instance in instances for leaf in instance.leaves()]
 
 
@@ -62,17 +82,18 @@ class TransitionPrediction:
     """The states that result from executing the runnable actions of a transition."""
 
     def __init__(self, decision: Decision) -> None:
-        self.cluster, self._graph = decision.cluster, decision.graph
+        self.cluster = decision.cluster
+        self._graph = decision.graph
         # For each primitive, the ids of its executable actions by (operation, node).
-        self._done: dict[str, dict[tuple[str, str], int]] = {}
+        self._action_ids: dict[str, dict[tuple[str, str], int]] = {}
         for action in self._graph.list_executable_actions():
             if action.primitive is not None:
                 name = action.primitive.long_id or action.primitive.id
-                self._done.setdefault(name, {})[action.operation, action.node] = action.id
+                self._action_ids.setdefault(name, {})[action.operation, action.node] = action.id
 
     def get_state(self, name: str) -> PredictedResourceRoles:
         """Return the state of a primitive by its configured id."""
-        leaves = [leaf for leaf in self.cluster.leaves() if leaf.configured_id == name]
+        leaves = select_instances(self.cluster, name)
         current: list[tuple[str, Role]] = []
         planned: list[tuple[str, Role]] = []
         actions: dict[tuple[str, str], int] = {}
@@ -80,7 +101,7 @@ class TransitionPrediction:
             if leaf.role > Role.STOPPED:
                 current += [(node.name, leaf.role) for node in leaf.active_on]
             planned += self._predict_roles(leaf).items()
-            actions |= self._get_tasks(leaf)
+            actions |= self._get_action_ids(leaf)
         tasks = {task for task, _ in actions} - {"monitor", "notify", "cancel"}
         starts = [action_id for (task, _), action_id in actions.items() if task in ("start", "promote")]
         return PredictedResourceRoles(
@@ -103,12 +124,12 @@ class TransitionPrediction:
 
     def _list_remaining_nodes(self, leaf: Primitive) -> list[str]:
         """Return the nodes on which an instance is active and is not going to be stopped."""
-        actions = self._get_tasks(leaf)
+        actions = self._get_action_ids(leaf)
         return [node.name for node in leaf.active_on if ("stop", node.name) not in actions]
 
-    def _get_tasks(self, leaf: Primitive) -> dict[tuple[str, str], int]:
+    def _get_action_ids(self, leaf: Primitive) -> dict[tuple[str, str], int]:
         """Return the ids of an instance's executable actions, by operation and node."""
-        return self._done.get(leaf.id, {}) | self._done.get(leaf.attribute_name, {})
+        return self._action_ids.get(leaf.id, {}) | self._action_ids.get(leaf.attribute_name, {})
 
     def _predict_roles(self, leaf: Primitive) -> dict[str, Role]:
         """Return the planned role of one instance, by node.
@@ -122,7 +143,7 @@ class TransitionPrediction:
             return dict.fromkeys(self._list_remaining_nodes(leaf), leaf.role)  # An unmanaged resource stays as it is.
         if leaf.next_role <= Role.STOPPED:
             return {}
-        tasks = {task for task, name in self._get_tasks(leaf) if name == node.name}
+        tasks = {task for task, name in self._get_action_ids(leaf) if name == node.name}
         stays = node in leaf.active_on and "stop" not in tasks
         arrives = "start" in tasks or "migrate_from" in tasks
         if not stays and not arrives:
@@ -141,7 +162,8 @@ class TransitionPrediction:
             return ()
         # Collect all actions that the starts wait for, directly or indirectly.
         inputs = {action.id: synapse.inputs for synapse in self._graph.synapses for action in synapse.actions}
-        seen, stack = set(starts), list(starts)
+        seen = set(starts)
+        stack = list(starts)
         while stack:
             for predecessor in inputs.get(stack.pop(), ()):
                 if predecessor not in seen:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, tzinfo
-from functools import reduce
 
 from hasim.core.cib import Cib, CibError
 from hasim.core.scheduler import Decision, schedule
@@ -18,9 +17,20 @@ EDIT_ERRORS = (CibError, KeyError)
 """The exceptions raised when an edit does not apply or makes the CIB invalid."""
 
 
+def keep_cib(cib: Cib) -> Cib:
+    """Return a CIB unchanged. This is the edit of a cause or a change that the scheduler cannot test."""
+    return cib
+
+
 def compose_edits(*edits: CibEdit) -> CibEdit:
     """Return an edit that applies these edits in order."""
-    return lambda cib: reduce(lambda edited, edit: edit(edited), edits, cib)
+
+    def apply_all(cib: Cib) -> Cib:
+        for edit in edits:
+            cib = edit(cib)
+        return cib
+
+    return apply_all
 
 
 def count_affordable_runs(cluster: WorkingSet, work: int, minimum: int, maximum: int) -> int:
