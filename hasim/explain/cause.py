@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum
+from itertools import product
 
 from hasim.explain import categories
 from hasim.explain.remedies.changes import RemedyChange
@@ -47,6 +48,11 @@ class ResourceDependency:
     id: str = ""
     """The id of the constraint; "" for the members of a group."""
 
+    @property
+    def is_implicit(self) -> bool:
+        """Whether the scheduler has created the dependency itself, as it does between the members of a group."""
+        return self.id.startswith("#")
+
     def describe(self, lang: str) -> str:
         """Describe the dependency as a clause."""
         return translate(f"dependency.{self.key}", lang, resource=self.resource, other=self.other)
@@ -81,6 +87,10 @@ class Cause:
         """Whether the cause depends on a value that hasim does not know."""
         return self.key in categories.UNCERTAIN
 
+    def applies_to(self, node: str) -> bool:
+        """Return whether the cause concerns a node, either by name or because it concerns all nodes."""
+        return not self.nodes or node in self.nodes
+
     def describe(self, lang: str, *, brief: bool = False) -> str:
         """Describe the cause as a clause. With `brief`, use the message ``brief.<key>`` if there is one."""
         key = f"brief.{_SHARED_BRIEF_KEYS.get(self.key, self.key)}"
@@ -91,12 +101,39 @@ class Cause:
 
     def with_link(self, link: ResourceDependency) -> Cause:
         """Return a copy with `link` prepended to the dependency chain. Consecutive links within a group are merged."""
-        is_within_group = link.id.startswith("#")
-        if self.links and is_within_group:
+        if self.links and link.is_implicit:
             first, *rest = self.links
             if (link.key, link.id) == (first.key, first.id):
                 return replace(self, links=(replace(link, other=first.other), *rest))
         return replace(self, links=(link, *self.links))
+
+
+def select_causes(causes: Iterable[Cause], *keys: str) -> list[Cause]:
+    """Return the causes that have one of the keys."""
+    return [cause for cause in causes if cause.key in keys]
+
+
+def list_cause_nodes(causes: Iterable[Cause]) -> list[str]:
+    """Return the nodes that the causes name, in order and with repetitions."""
+    return [node for cause in causes for node in cause.nodes]
+
+
+def list_cause_changes(causes: Iterable[Cause]) -> list[RemedyChange]:
+    """Return the changes that the causes suggest, in order and with repetitions."""
+    return [change for cause in causes for change in cause.remedies]
+
+
+def find_cited_elements(causes: Iterable[Cause]) -> set[tuple[str, str]]:
+    """Return each (element id, node) that the causes give as evidence. Such a pair identifies an operation."""
+    cited: set[tuple[str, str]] = set()
+    for cause in causes:
+        cited.update(product(cause.elements, cause.nodes))
+    return cited
+
+
+def join_clauses(clauses: Iterable[str], lang: str) -> str:
+    """Join the clauses of a sentence with the separator of a language."""
+    return translate("why.separator", lang).join(clauses)
 
 
 def format_names(names: Sequence[str], lang: str) -> str:

@@ -14,6 +14,7 @@ from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain.cause import Cause
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.scheduling.reason_text import describe_result
+from hasim.explain.scheduling.transition_prediction import strip_instance
 from hasim.i18n import translate
 from hasim.simulator.tools.crm.language.formatter.configuration import ConfigFormatter, sort_for_display
 from hasim.simulator.tools.crm.language.object_index import CibObject
@@ -97,7 +98,7 @@ class StatementIndex:
     def _find_item(self, name: str) -> CibObject | None:
         """Return a resource or node by name; an instance such as ``ping:0`` resolves to its resource."""
         inventory = self._presenter.inventory
-        return inventory.find(name) or inventory.find(name.partition(":")[0])
+        return inventory.find(name) or inventory.find(strip_instance(name))
 
     def _find_parent(self, name: str) -> CibObject | None:
         item = self._find_item(name)
@@ -106,7 +107,8 @@ class StatementIndex:
     def _find_container(self, id_: str) -> CibObject | None:
         """Return the object with this id, or the innermost object that contains it."""
         inventory = self._presenter.inventory
-        if resource := inventory.find_resource(id_):
+        resource = inventory.find_resource(id_)
+        if resource:
             return resource
         holders = [item for item in inventory.items if any(element.id == id_ for element in item.element.walk())]
         return holders[-1] if holders else None
@@ -123,9 +125,11 @@ def _has_option(element: Element, name: str) -> bool:
 
 def find_agent_error(journal: str, resource: str, exit_reason: str) -> list[str]:
     """Return the error that an agent logged just before its exit reason, which is often too vague by itself."""
-    prefix = rf"\({re.escape(resource)}\)(?:\[\d+\])?: ERROR: "
+    error_start = rf".*\({re.escape(resource)}\)(?:\[\d+\])?: ERROR: "
+    any_error = f"{error_start}.*"
+    exit_error = error_start + re.escape(exit_reason)
     # Match each line with the exit reason, and capture the line before it if that is an error of the same agent.
-    preceding = re.findall(rf"^(?:(.*{prefix}.*)\n)?.*{prefix}{re.escape(exit_reason)}$", journal, re.MULTILINE)
+    preceding = re.findall(rf"^(?:({any_error})\n)?{exit_error}$", journal, re.MULTILINE)
     line = preceding[-1] if preceding else ""
     if not line or line.endswith(exit_reason):
         return []
@@ -136,18 +140,20 @@ class EvidenceFinder:
     """A finder of evidence for the causes in one cluster. It renders the configuration only on demand."""
 
     def __init__(self, cluster: WorkingSet, zone: tzinfo, facts: RuntimeFacts = NO_FACTS) -> None:
-        self._cluster, self._zone, self._facts = cluster, zone, facts
+        self._cluster = cluster
+        self._zone = zone
+        self._facts = facts
         self._statements: StatementIndex | None = None
 
     def find_lines(self, causes: Iterable[Cause], lang: str) -> tuple[str, ...]:
         """Return the distinct lines of evidence."""
-        lines: dict[str, None] = {}
+        lines: list[str] = []
         for cause in causes:
             resource = cause.fields.get("resource", "")
-            for id_ in (*cause.settings, *cause.elements, *(link.id for link in cause.links)):
-                for line in self._find_by_id(id_, resource, cause.nodes, lang):
-                    lines.setdefault(line)
-        return tuple(lines)
+            constraint_ids = [link.id for link in cause.links]
+            for id_ in (*cause.settings, *cause.elements, *constraint_ids):
+                lines += self._find_by_id(id_, resource, cause.nodes, lang)
+        return tuple(dict.fromkeys(lines))
 
     def _find_by_id(self, id_: str, resource: str, nodes: Sequence[str], lang: str) -> Iterator[str]:
         """Yield the evidence for the id of a failed operation or of an element, or for the name of an option."""
@@ -181,5 +187,6 @@ class EvidenceFinder:
         name = failure.resource.configured_id
         journal = self._facts.journals.get(failure.node.name, "")
         yield from find_agent_error(str(journal), name, operation.exit_reason)
-        if failure.resource.is_fence_device and (seen := self._facts.find_observation(failure)):
+        seen = self._facts.find_observation(failure)
+        if seen and failure.resource.is_fence_device:
             yield translate("evidence.fence-device", lang, resource=name, error=seen.text)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from hasim.explain import categories
-from hasim.explain.cause import Cause
+from hasim.explain.cause import Cause, join_clauses
 from hasim.explain.remedies import Remedy
 from hasim.explain.statement import (
     ACTUAL_STATE,
@@ -35,11 +35,21 @@ MAX_CAUSES = 3
 MAX_CAUSE_WORDS = 34
 """The room for causes in the sentence about a situation."""
 MAX_REPR_LENGTH = 240
+RUNNING_SITUATIONS = {"running", "running.assumed", "running.brief", "running.reported"}
+RESTART_SITUATIONS = {"restarts", "restarts.multiple-active", "restarts.stop-unexpected"}
+_START_SITUATIONS = {"starts", "starts.unconfirmed"}
+_MOVE_SITUATIONS = {"moves", "moves.instance", "instance.leaves", "instance.leaves.unclean"}
+_AVAILABLE_NODE_SITUATIONS = {"node-busy", "node-idle", "node-fencing", "node-unknown"}
+NODE_SITUATIONS = _AVAILABLE_NODE_SITUATIONS | {"node", "missing"}
 EXPECTED_SITUATIONS = (
-    *("running", "moves", "starts", "restarts", "reloads", "promotes", "demotes"),
-    *("instance.leaves", "node-", "removed"),
+    RUNNING_SITUATIONS
+    | RESTART_SITUATIONS
+    | _START_SITUATIONS
+    | _MOVE_SITUATIONS
+    | _AVAILABLE_NODE_SITUATIONS
+    | {"reloads", "promotes", "demotes", "removed"}
 )
-"""The prefixes of the situations that are not problems."""
+"""The situations that are not problems."""
 _ROUTINE_OPERATIONS = re.compile(r"(?: op (?!monitor )\S+ interval=0s? timeout=\S+(?= op | meta |$)){2,}")
 _OUTDATED_MESSAGES = {
     "running": "running.reported",
@@ -200,7 +210,7 @@ class Explanation:
     @property
     def is_problem(self) -> bool:
         """Whether the resource or node is not in its expected state."""
-        return not self.situation.startswith(EXPECTED_SITUATIONS)
+        return self.situation not in EXPECTED_SITUATIONS
 
     @property
     def cause_keys(self) -> set[str]:
@@ -224,25 +234,35 @@ class Explanation:
 
     @property
     def headline(self) -> list[Statement]:
-        """The statements of `cause`."""
+        """The statements of `cause`: the symptoms and faults, then the cluster's reaction, then the present state."""
         statements = select_statements(self, SYMPTOM, GROUP_STATE, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
-        # In these situations, the mistake is all that there is to say.
-        is_told = bool(self.mistake) and self.situation in ("config-error", "hazard", "unpromoted.unknown")
         if self.reaction:
-            text = join_sentences([self.reaction.event, self.reaction.decider], self.lang)
-            faults = [self.hidden_cause, self.agent_error, self.mistake]
-            if any(faults) and count_words(" ".join([*faults, text]), self.lang) > MAX_REACTION_WORDS:
-                # The fault is the reason, so only its consequence follows: what is still wrong, or else the event.
-                is_wrong = self.is_problem or self.actual_state
-                text = self.reaction.decider if is_wrong and self.reaction.decider else self.reaction.event
-            statements.append(Statement(SITUATION, "reaction.text", {"text": text}))
-            is_told = self.situation == "running" or bool(self.primitive and self.reaction.decider)
-        if not is_told:
+            statements.append(Statement(SITUATION, "reaction.text", {"text": self._describe_reaction(self.reaction)}))
+        if not self._is_situation_redundant:
             statements += [self._state_situation(), *select_statements(self, ACTUAL_STATE)]
-        if self.situation.startswith("running") and not (self.mistake or self.reaction):
-            # Without a mistake or an event to tell, a warning is the likeliest reason for the question.
+        if self.situation in RUNNING_SITUATIONS and not self.mistake and not self.reaction:
+            # Without a mistake or an event, a warning is the likeliest reason for the question.
             statements += select_statements(self, WARNING)[:1]
         return statements
+
+    @property
+    def _is_situation_redundant(self) -> bool:
+        """Whether the reaction or the mistake already describes the present state."""
+        if self.reaction:
+            return self.situation == "running" or bool(self.primitive and self.reaction.decider)
+        return bool(self.mistake) and self.situation in ("config-error", "hazard", "unpromoted.unknown")
+
+    def _describe_reaction(self, reaction: Reaction) -> str:
+        """Return both sentences of a reaction, or only one if the faults before them leave too little room."""
+        both = join_sentences([reaction.event, reaction.decider], self.lang)
+        faults = [self.hidden_cause, self.agent_error, self.mistake]
+        paragraph = " ".join([*faults, both])
+        if not any(faults) or count_words(paragraph, self.lang) <= MAX_REACTION_WORDS:
+            return both
+        is_still_wrong = self.is_problem or self.actual_state
+        if is_still_wrong and reaction.decider:
+            return reaction.decider
+        return reaction.event
 
     @property
     def cause(self) -> str:
@@ -255,7 +275,7 @@ class Explanation:
         return join_sentences(self._list_summary_texts(), self.lang)
 
     def _list_summary_texts(self) -> list[str]:
-        """Describe the root of the problem, and those of its consequences for which there is room."""
+        """Return the sentences of the headline up to the first reason, and the later ones that fit the word limit."""
         texts: list[str] = []
         room = MAX_SUMMARY_WORDS
         has_reason = False
@@ -273,26 +293,37 @@ class Explanation:
     def details(self) -> list[str]:
         """The further faults, the warnings, and the notes."""
         statements = [*self.headline, *select_statements(self, ACTUAL_STATE, WARNING, NOTE)]
-        told = self._list_summary_texts()
+        described = self._list_summary_texts()
         texts = dict.fromkeys(item.describe(self.lang) for item in statements)
-        return [text for text in texts if text not in told]
+        return [text for text in texts if text not in described]
 
     def _state_situation(self) -> Statement:
-        """Return the sentence for the situation. A cause is worded briefly if it resembles another or lacks room."""
+        """Return the sentence that gives the situation and its causes."""
+        key = self.situation
+        if self.is_outdated:
+            key = _OUTDATED_MESSAGES.get(key, key)
+        fields = {"subject": self.subject, "causes": self._describe_causes(), **self.fields}
+        return Statement(SITUATION, f"situation.{key}", fields)
+
+    def _describe_causes(self) -> str:
+        """Join the first causes and their dependencies. A later cause is shortened if it is similar or too long."""
         lang = self.lang
         links = describe_links(self.causes, lang)
-        parts: list[str] = []
+        clauses: list[str] = []
         previous_key = ""
         for cause in self.causes[:MAX_CAUSES]:
-            is_long = count_words(" ".join([*parts, cause.describe(lang), *links]), lang) > MAX_CAUSE_WORDS
-            parts.append(cause.describe(lang, brief=bool(parts) and (is_long or cause.key == previous_key)))
+            clause = cause.describe(lang)
+            word_count = count_words(" ".join([*clauses, clause, *links]), lang)
+            should_shorten = word_count > MAX_CAUSE_WORDS or cause.key == previous_key
+            if clauses and should_shorten:
+                clause = cause.describe(lang, brief=True)
+            clauses.append(clause)
             previous_key = cause.key
-        parts += links
-        if omitted := self.causes[MAX_CAUSES:]:
-            parts.append(translate("explanation.more-causes", lang, count=len(omitted)))
-        causes = translate("why.separator", lang).join(parts)
-        key = _OUTDATED_MESSAGES.get(self.situation, self.situation) if self.is_outdated else self.situation
-        return Statement(SITUATION, f"situation.{key}", {"subject": self.subject, "causes": causes, **self.fields})
+        clauses += links
+        omitted = self.causes[MAX_CAUSES:]
+        if omitted:
+            clauses.append(translate("explanation.more-causes", lang, count=len(omitted)))
+        return join_clauses(clauses, lang)
 
     def format_lines(self) -> list[str]:
         """Format the cause, the notes, the evidence, and the remedies.
@@ -303,7 +334,8 @@ class Explanation:
             The lines of ``str()``.
         """
         lang = self.lang
-        lines, details = [self.summary], self.details
+        lines = [self.summary]
+        details = self.details
         if not self.is_proven:
             details.append(translate("explanation.unproven", lang))
         if details:
@@ -313,7 +345,8 @@ class Explanation:
             lines += [f"  {_abbreviate(line)}" for line in self.evidence]
         if self.remedies:
             lines += ["", translate("explanation.remedies", lang)]
-            lines += [f"  {line}" for remedy in self.remedies for line in remedy.format_lines(lang)]
+            for remedy in self.remedies:
+                lines += [f"  {line}" for line in remedy.format_lines(lang)]
         return lines
 
     def __str__(self) -> str:
@@ -341,9 +374,9 @@ def add_statements(
 
 def note_omitted(explanation: Explanation, causes: Iterable[Cause]) -> list[Statement]:
     """Return a note for each of the causes that an explanation does not describe yet."""
-    told = [value for item in explanation.statements for value in item.fields.values()]
-    told += explanation.causes[:MAX_CAUSES]
-    return [Statement(NOTE, "explanation.also", {"cause": cause}) for cause in causes if cause not in told]
+    described = [value for item in explanation.statements for value in item.fields.values()]
+    described += explanation.causes[:MAX_CAUSES]
+    return [Statement(NOTE, "explanation.also", {"cause": cause}) for cause in causes if cause not in described]
 
 
 def _abbreviate(statement: str) -> str:

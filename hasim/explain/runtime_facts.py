@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from hasim.core.cib import Cib
-from hasim.core.scheduler.working_set import FailedOperation
+from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
+from hasim.explain.scheduling.transition_prediction import strip_instance
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.filesystem import FileContent
 from hasim.simulator.linux.network.reachability import can_ping, resolve
@@ -31,7 +32,7 @@ from hasim.simulator.stack.fencing.state import list_fencers
 from hasim.simulator.stack.observation import Observation
 from hasim.simulator.stack.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
-from hasim.simulator.stack.status.cluster_status import find_running, read_cib_status
+from hasim.simulator.stack.status.cluster_status import find_running, read_cib_status, unpack_cached
 from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.support.agent_notices import AgentNotice, find_agent_notices
@@ -97,22 +98,35 @@ class RuntimeFacts:
 NO_FACTS = RuntimeFacts()
 
 
+def unpack_now(cib: Cib, world: World) -> WorkingSet:
+    """Return a CIB unpacked at a world's current time. The result is cached and must not be modified."""
+    return unpack_cached(cib, int(world.now), world.timezone)
+
+
+def is_running(world: World, primitive: str) -> bool:
+    """Return whether a primitive actually runs on any machine, whatever the cluster reports."""
+    return bool(find_running(world).get(primitive))
+
+
 def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[EventRecord] = ()) -> RuntimeFacts:
     """Collect the facts as seen from a node, or from the default viewpoint. `records` provide the observations."""
-    if (viewpoint := find_viewpoint(world, seen_from)) is None:
+    viewpoint = find_viewpoint(world, seen_from)
+    if viewpoint is None:
         return RuntimeFacts()
-    node, cib = viewpoint.node, viewpoint.cib
+    node = viewpoint.node
+    cib = viewpoint.cib
     sim = Simulation(world)
     status = read_cib_status(cib, int(world.now), world.timezone)
     fencing = {}
     for name, state in status.nodes.items():
-        if state == "unclean" and (problem := _diagnose_fencing(sim, node, name)):
+        problem = _diagnose_fencing(sim, node, name) if state == "unclean" else None
+        if problem:
             fencing[name] = problem
     # A later failure of the same operation replaces an earlier one.
     observations = {}
     for record in (*world.setup_transitions, *records):
         if isinstance(record, OperationResultRecord) and record.failed:
-            resource, _, _ = record.resource.partition(":")
+            resource = strip_instance(record.resource)
             observations[record.node, resource, record.operation, record.interval] = record.observation
     has_stubs = list_resource_stubs(world.stub_agents)
     missing = dict(_diagnose_missing_nodes(world, node))
@@ -133,7 +147,8 @@ def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[E
 
 def _is_ignored(sim: Simulation, node: str, peer: str) -> bool:
     """Return whether Corosync's own state or settings separate two nodes that the network connects."""
-    own, other = sim.stacks[node].corosync, sim.stacks[peer].corosync
+    own = sim.stacks[node].corosync
+    other = sim.stacks[peer].corosync
     if own is None or other is None or not sim.network.is_connected(node, peer):
         return False
     is_frozen = any("corosync" in sim.stacks[name].frozen for name in (node, peer))
@@ -142,7 +157,8 @@ def _is_ignored(sim: Simulation, node: str, peer: str) -> bool:
 
 def has_conflicting_settings(sim: Simulation, node: str, peer: str) -> bool:
     """Return whether two nodes run Corosync with settings that keep them from forming one cluster."""
-    own, other = sim.stacks[node].corosync, sim.stacks[peer].corosync
+    own = sim.stacks[node].corosync
+    other = sim.stacks[peer].corosync
     if own is None or other is None:
         return False
     know_each_other = is_listed(sim, node, peer) and is_listed(sim, peer, node)
@@ -188,6 +204,7 @@ def _diagnose_running_machine(world: World, corosync: CorosyncState, name: str) 
 
 
 def _count_votes(world: World, node: str) -> QuorumVotes | None:
+    """Return the votes of a node's partition, or None if the node does not run Corosync."""
     corosync = world.stacks[node].corosync
     if corosync is None:
         return None
@@ -252,24 +269,27 @@ def _diagnose_executors(sim: Simulation, peers: Sequence[str], devices: Sequence
 
 
 def _diagnose_unmatched(sim: Simulation, node: str, devices: Sequence[FenceDevice]) -> FencingProblem:
-    """Return why no device claims a target. One that has no fixed list must be able to answer first."""
-    if missing := tuple(device.id for device in devices if device.agent is None):
+    """Return why no device lists a target: a missing agent, a device that does not answer, or an unknown target."""
+    missing = tuple(device.id for device in devices if device.agent is None)
+    if missing:
         return FencingProblem("no-agent", missing)
     for device in devices:
         if device.check == "static-list" or device.agent is None:
             continue
-        if reason := device.agent.find_problem(build_call(sim, node, device)):
+        reason = device.agent.find_problem(build_call(sim, node, device))
+        if reason:
             return FencingProblem("unanswered", (device.id,), reason)
     return FencingProblem("unknown", tuple(device.id for device in devices))
 
 
 def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
     """Diagnose why a target has not been fenced: no device can be tried, none works, or the last attempt failed."""
-    if problem := find_fencing_obstacle(sim, node, target):
-        if problem.key == "disabled":
-            # Name the disabled devices that could fence the target.
-            usable = (device for device in list_disabled_devices(sim, node) if can_fence(sim, node, device, target))
-            return FencingProblem("disabled", tuple(device.id for device in usable))
+    problem = find_fencing_obstacle(sim, node, target)
+    if problem and problem.key == "disabled":
+        disabled = list_disabled_devices(sim, node)
+        capable_ids = tuple(device.id for device in disabled if can_fence(sim, node, device, target))
+        return FencingProblem("disabled", capable_ids)
+    if problem:
         return problem
     stack = sim.stacks[node]
     if stack.fencer is None:

@@ -24,10 +24,12 @@ def split_lead(text: str, lang: str) -> tuple[str, str]:
     sentences = split_sentences(text)
     first, second, *_ = [*sentences, "", ""]
     announcement = translate("summary.announcement", lang)
-    if measure_width(first) + measure_width(second) <= MAX_LEAD_WIDTH:
-        count = 1 if announcement in second else 2  # Both fit, but the second may belong with the third.
+    do_both_fit = measure_width(first) + measure_width(second) <= MAX_LEAD_WIDTH
+    if do_both_fit:
+        includes_second = announcement not in second  # Otherwise, it belongs with the third.
     else:
-        count = 2 if announcement in first else 1  # Only one fits, but it may need the second.
+        includes_second = announcement in first
+    count = 2 if includes_second else 1
     return join_sentences(sentences[:count], lang), join_sentences(sentences[count:], lang)
 
 

@@ -6,6 +6,7 @@ from importlib.resources import files
 import pytest
 
 from hasim.explain import categories
+from hasim.explain.explanation import EXPECTED_SITUATIONS
 
 CATALOG = files("hasim.i18n").joinpath("locale/en/LC_MESSAGES/hasim.po").read_text(encoding="utf-8")
 KEYS = set(re.findall(r'msgid "explain\.(.+)"', CATALOG))
@@ -21,3 +22,8 @@ def test_every_declared_key_is_a_cause() -> None:
 def test_no_variant_is_left_out(name: str) -> None:
     variants = getattr(categories, name)
     assert {key for key in KEYS if key.startswith(min(variants))} == variants
+
+
+def test_expected_situations_include_their_variants() -> None:
+    situations = re.findall(r'msgid "situation\.(.+)"', CATALOG)
+    assert {key for key in situations if key.startswith(tuple(EXPECTED_SITUATIONS))} == EXPECTED_SITUATIONS
