@@ -13,7 +13,7 @@ from hasim.core.scheduler import Decision
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.summary import FencingRow
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.explain.cause import Cause, format_names
+from hasim.explain.cause import Cause, find_cited_elements, format_names
 from hasim.explain.scheduling.reason_text import describe_reason, describe_result
 from hasim.explain.statement import NOTE, Statement
 from hasim.i18n import translate
@@ -43,7 +43,7 @@ def rank_activity(decision: Decision) -> dict[Primitive, Activity]:
 
 def note_operations(decision: Decision, leaves: Collection[Primitive], causes: Iterable[Cause]) -> list[Statement]:
     """Return notes on the failed and unfinished operations of primitives, omitting any already named in `causes`."""
-    mentioned = {(id_, node) for cause in causes for id_ in cause.elements for node in cause.nodes}
+    mentioned = find_cited_elements(causes)
     cluster = decision.cluster
     failures = [failure for failure in cluster.failures if failure.resource in leaves]
     notes = []
@@ -69,7 +69,8 @@ def _note_fail_counts(
         for leaf in leaves:
             if (get_failure_name(leaf), node) in explained:
                 continue
-            if count := get_fail_count(leaf, node).count:
+            count = get_fail_count(leaf, node).count
+            if count:
                 fields = {"resource": leaf.name, "node": node.name, "value": format_score(count)}
                 yield Statement(NOTE, "explanation.fail-count", fields)
 

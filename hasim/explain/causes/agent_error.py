@@ -16,11 +16,12 @@ from hasim.simulator.stack.world import World
 
 def state_agent_error(context: Context, failure: FailedOperation) -> Statement | None:
     """Describe what the agent observed or logged when an operation failed, or return None."""
-    name, node = failure.resource.configured_id, failure.node.name
-    logged = read_logged_error(
-        context.world, failure.resource, node, failure.operation.operation, failure.operation.exit_reason
-    )
-    kind, text = context.facts.find_observation(failure) or ("error", logged)
+    name = failure.resource.configured_id
+    node = failure.node.name
+    entry = failure.operation
+    logged = read_logged_error(context.world, failure.resource, node, entry.operation, entry.exit_reason)
+    observation = context.facts.find_observation(failure)
+    kind, text = observation or ("error", logged)
     if not text:
         return None
     return Statement(AGENT_ERROR, f"hidden_cause.{kind}", {"resource": name, "node": node, "text": text})

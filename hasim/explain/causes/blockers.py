@@ -11,7 +11,7 @@ from hasim.core.constraints import Colocation
 from hasim.core.moves import is_from_move
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Group, Primitive, Resource
-from hasim.core.roles import Requires, Role
+from hasim.core.roles import OnFail, Requires, Role
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.history.mark_active import is_multiply_active
@@ -21,8 +21,15 @@ from hasim.explain.causes.failed_operation import FailureCauseBuilder
 from hasim.explain.causes.location_rule import blame_attribute, blame_unknown_attribute, find_unknown_attribute
 from hasim.explain.causes.lost_node import LostNodeCauseBuilder
 from hasim.explain.remedies import changes, cib_edits
-from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
+from hasim.explain.remedies.candidates import (
+    CandidateGenerator,
+    find_constraint,
+    iter_lineage,
+    list_lineage_ids,
+    list_referenced_ids,
+)
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.simulator.stack.agents.stub import can_promote
 
 
@@ -30,7 +37,9 @@ class BlockerSearch:
     """A search for candidate causes in a decision that was computed with ``explain=True``."""
 
     def __init__(self, decision: Decision, facts: RuntimeFacts = NO_FACTS) -> None:
-        self.decision, self.cluster, self.facts = decision, decision.cluster, facts
+        self.decision = decision
+        self.cluster = decision.cluster
+        self.facts = facts
         self.cib: Cib = decision.cluster.cib
         self.candidates = CandidateGenerator(self.cluster)
         self.lost_nodes = LostNodeCauseBuilder(self.cluster, self.cib, facts)
@@ -82,7 +91,7 @@ class BlockerSearch:
             yield from self._find_block_causes(leaf, "blocked-other")
 
     def find_unmanaged_parent(self, leaf: Primitive) -> Iterator[Cause]:
-        """Yield the settings that unmanage a group or clone, for which even a member that overrides them waits."""
+        """Yield the settings that unmanage the group or clone of a managed primitive, which must then wait for it."""
         parent = next((item for item in iter_lineage(leaf) if not item.managed), leaf)
         if leaf.managed and not parent.managed:
             yield from (cause for cause in self._find_disabling_settings(parent) if cause.key != "target-role")
@@ -152,10 +161,10 @@ class BlockerSearch:
     def _has_meta_attribute(self, resource: Resource, name: str, value: str | None) -> bool:
         """Return whether a meta-attribute is set to `value` directly on the resource's element."""
         element = self.cib.by_id(resource.configured_id)
-        blocks = element.all("meta_attributes") if element is not None else []
-        return any(
-            pair.get("name") == name and pair.get("value") == value for block in blocks for pair in block.children
-        )
+        if element is None:
+            return False
+        pairs = (pair for block in element.all("meta_attributes") for pair in block.children)
+        return any(pair.get("name") == name and pair.get("value") == value for pair in pairs)
 
     def _find_block_causes(self, leaf: Primitive, key: str = "blocked") -> Iterator[Cause]:
         """Yield the causes that block a resource: a failure, a multiple-active state or a lost ticket.
@@ -178,17 +187,16 @@ class BlockerSearch:
         members = [member for member in (group or leaf).leaves() if is_multiply_active(member)]
         if not members:
             return
-        first = leaf if leaf in members else members[0]
-        # The status may record a history under any of these names.
-        names = frozenset(
-            name for member in members for name in (member.id, member.configured_id, member.attribute_name)
-        )
-        target = first.configured_id
+        reported = leaf if leaf in members else members[0]
+        nodes = tuple(node.name for node in reported.active_on)
+        history_names: set[str] = set()
+        for member in members:  # The status may record a history under any of these names.
+            history_names |= {member.id, member.configured_id, member.attribute_name}
+        target = reported.configured_id
         if group is not None and len(members) > 1:
             target = group.configured_id
-        fixes = tuple(changes.stop_manually(target, node.name, names) for node in first.active_on)
-        nodes = tuple(node.name for node in first.active_on)
-        fields = {"resource": first.name, "value": first.multiple_active.value}
+        fixes = tuple(changes.stop_manually(target, node, frozenset(history_names)) for node in nodes)
+        fields = {"resource": reported.name, "value": reported.multiple_active.value}
         edit = changes.combine_edits(fixes[1:])  # Leave it running on the first node.
         yield Cause("multiple-active", fields, edit, nodes, fixes, settings=("multiple-active",))
 
@@ -205,7 +213,8 @@ class BlockerSearch:
 
     def find_blockers_on_node(self, leaf: Primitive, node: Node, *, promoted: bool = False) -> Iterator[Cause]:
         """Yield the causes that keep a primitive off a node or, if `promoted`, keep its instance there unpromoted."""
-        if instance := self.find_instance(leaf, node):  # Nothing keeps the clone off this node.
+        instance = self.find_instance(leaf, node)
+        if instance:  # Nothing keeps the clone off this node.
             if promoted:
                 yield from self._find_promotion_blockers(instance)
             return
@@ -226,7 +235,8 @@ class BlockerSearch:
         Of the states remote, unclean, offline, shutting down, pending and standby, only the first that applies is
         reported. Maintenance is reported in addition.
         """
-        start, nodes = changes.start_node(node.name), (node.name,)
+        start = changes.start_node(node.name)
+        nodes = (node.name,)
         if node.is_remote and not node.available and node.connection is not None:
             if not node.online:
                 link = ResourceDependency("remote", node.name, node.connection.id)
@@ -264,7 +274,7 @@ class BlockerSearch:
             yield Cause("standby", {}, fix.edit, (node.name,), (fix,), elements=("standby",))
             return
         for failure in self.cluster.failures:
-            if failure.node is node and failure.on_fail.name == "STANDBY":
+            if failure.node is node and failure.on_fail is OnFail.STANDBY:
                 yield self.failures.blame_operation(failure, "standby-on-fail")
 
     def _blame_opt_in(self, leaf: Primitive, node: Node) -> Iterator[Cause]:
@@ -272,24 +282,28 @@ class BlockerSearch:
         if self.cluster.options.symmetric:
             return
         top = leaf.top.configured_id
-        allow = changes.prefer_node(top, node.name, "0", lambda id: self.cib.by_id(id) is not None)
-        if unknown := find_unknown_attribute(self.cluster, leaf, node, self.facts):
+        allow = self.candidates.suggest_preference(leaf, node, 0)
+        unknown = find_unknown_attribute(self.cluster, leaf, node, self.facts)
+        if unknown:
             attribute, constraint_id = unknown
             yield blame_unknown_attribute(attribute, constraint_id, node, allow.edit, self.facts)
             return
         # A rule for one role can match without allowing the resource. Any other rule must have failed to match.
         allowing, unmatched = self._list_opt_in_rules(top)
         if unmatched:
-            key, fields = "opt-in.rule", {"id": unmatched[0], "resource": top}
+            key = "opt-in.rule"
+            fields = {"id": unmatched[0], "resource": top}
         else:
-            key, fields = "opt-in", {"resource": top}
+            key = "opt-in"
+            fields = {"resource": top}
         fixes = (allow, changes.set_property("symmetric-cluster", "true"))
         settings = ("symmetric-cluster",)
         yield Cause(key, fields, allow.edit, (node.name,), fixes, elements=tuple(allowing), settings=settings)
 
     def _list_opt_in_rules(self, resource: str) -> tuple[list[str], list[str]]:
         """Return the constraint id of each rule that could allow a resource, and of those that apply to all roles."""
-        allowing, for_all_roles = [], []
+        allowing = []
+        for_all_roles = []
         for location in self.cib.constraints.all("rsc_location"):
             if location.get("rsc") != resource:
                 continue
@@ -311,21 +325,21 @@ class BlockerSearch:
 
     def _trace_score_cause(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the causes behind one negative term of the score of `owner`."""
-        inner = self.candidates.find_term_resource(cause, owner)
+        source = self.candidates.find_term_resource(cause, owner)
         match cause.kind:
             case CauseKind.LOCATION:
                 yield from self._blame_location(cause, owner, node)
             case CauseKind.THRESHOLD:
-                yield self.failures.blame_threshold(inner, node)
+                yield self.failures.blame_threshold(source, node)
             case CauseKind.MULTIPLE_ACTIVE:
-                yield from self.find_multiple_active(next(inner.leaves()))
+                yield from self.find_multiple_active(next(source.leaves()))
             case CauseKind.FAILURE:
-                yield from self.failures.find_banning_failures(cause, inner, node)
+                yield from self.failures.find_banning_failures(cause, source, node)
             case CauseKind.COLOCATION:
-                yield from self._trace_colocation(cause.id, owner, inner, node)
+                yield from self._trace_colocation(cause.id, owner, source, node)
             case CauseKind.DEPENDENT:
-                link = ResourceDependency("dependent", owner.name, inner.name, cause.id)
-                for blocker in self._trace_negative_scores(cause.because, inner, node):
+                link = ResourceDependency("dependent", owner.name, source.name, cause.id)
+                for blocker in self._trace_negative_scores(cause.because, source, node):
                     yield blocker.with_link(link)
             case CauseKind.TICKET:
                 yield from self._blame_ticket(cause.id)
@@ -336,42 +350,37 @@ class BlockerSearch:
             case CauseKind.LIMIT if _is_limit_reached(owner, node):
                 yield from self.blame_clone_limit(owner)
             case CauseKind.DISCOVERY:
-                yield from self._blame_constraints(
-                    "exclusive", owner, node, self.candidates.suggest_discovery_fixes(owner)
-                )
+                yield from self._blame_exclusive_discovery(owner, node)
             case CauseKind.SHUTDOWN_LOCK:
                 yield self._blame_shutdown_lock(owner)
-            case CauseKind.TARGET_ROLE if isinstance(inner, Primitive):
-                yield from self._find_disabling_settings(inner)
+            case CauseKind.TARGET_ROLE if isinstance(source, Primitive):
+                yield from self._find_disabling_settings(source)
             case CauseKind.PROMOTION:
-                yield self._blame_promotion_score(owner, node, cause.score)
+                yield self._blame_promotion_score(owner, node)
 
     def _blame_shutdown_lock(self, owner: Resource) -> Cause:
         """Return the cause for a resource that is locked to a node that was shut down."""
         lock = owner.lock_node.name if owner.lock_node is not None else ""
         unlock = changes.set_property("shutdown-lock", "false")
         fix = changes.start_node(lock) if lock else unlock
-        return Cause("shutdown-lock", {"resource": owner.name, "other": lock}, unlock.edit, (), (fix,))
+        return Cause("shutdown-lock", {"resource": owner.name, "other": lock}, unlock.edit, remedies=(fix,))
 
-    def _blame_constraints(
-        self, key: str, owner: Resource, node: Node, candidates: Iterable[changes.RemedyChange]
-    ) -> Iterator[Cause]:
-        """Yield one cause that the candidate changes remove together, or nothing if there are no candidates."""
-        fixes = tuple(candidates)
+    def _blame_exclusive_discovery(self, owner: Resource, node: Node) -> Iterator[Cause]:
+        """Yield one cause for all of a resource's constraints with ``resource-discovery=exclusive``, if it has any."""
+        fixes = tuple(self.candidates.suggest_discovery_fixes(owner))
         if fixes:
-            name = owner.top.configured_id
-            yield Cause(
-                key, {"resource": name}, changes.combine_edits(fixes), (node.name,), fixes, depth=CauseDepth.RULE
-            )
+            fields = {"resource": owner.top.configured_id}
+            yield Cause("exclusive", fields, changes.combine_edits(fixes), (node.name,), fixes, depth=CauseDepth.RULE)
 
     def _blame_location(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the location constraint behind a negative term, or the node attribute that makes its rule match."""
-        constraint = self.find_constraint(cause.id)
+        constraint = find_constraint(self.cib, cause.id)
         if constraint is None:
             return
         removal = changes.remove_constraint(constraint)
         rule = self.cib.by_id(cause.rule) if cause.rule else None
-        if attribute := blame_attribute(self.cluster, constraint, rule, node, self.facts):
+        attribute = blame_attribute(self.cluster, constraint, rule, node, self.facts)
+        if attribute:
             yield attribute
             return
         bans_promotion = any(
@@ -390,28 +399,22 @@ class BlockerSearch:
         fixes = (changes.unmove(constraint, self.cib),)
         yield Cause(key, fields, removal.edit, (node.name,), fixes, elements=(constraint.id,), depth=CauseDepth.RULE)
 
-    def find_constraint(self, id: str) -> Element | None:
-        """Return the constraint that has the given id or contains an element with that id."""
-        for constraint in self.cib.constraints.children:
-            if constraint.id == id or any(element.id == id for element in constraint.walk()):
-                return constraint
-        return None
-
     def _blame_ticket(self, id: str) -> Iterator[Cause]:
         """Yield the ticket that the constraint with this id requires."""
-        constraint = self.find_constraint(id)
+        constraint = find_constraint(self.cib, id)
         if constraint is not None:
             name = constraint.get("ticket") or ""
             fix = changes.grant_ticket(name)
             is_recorded = any(state.tag == "ticket_state" and state.id == name for state in self.cib.status.walk())
             # Without a real status, an unrecorded ticket may well be granted.
             key = "unknown-ticket" if self.facts.is_status_assumed and not is_recorded else "ticket"
-            yield Cause(key, {"ticket": name, "id": constraint.id}, fix.edit, (), (fix,), elements=(id,))
+            yield Cause(key, {"ticket": name, "id": constraint.id}, fix.edit, remedies=(fix,), elements=(id,))
 
     def _blame_health(self, node: Node) -> Iterator[Cause]:
         """Yield a cause for each health attribute of a node that is neither green nor 0."""
         for name, value in node.attributes.items():
-            if name.startswith("#health") and value.lower() != "green" and value not in ("0", ""):
+            is_healthy = value.lower() in ("green", "0", "")
+            if name.startswith("#health") and not is_healthy:
                 edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value="green")
                 *fixes, _disable_checks = self.candidates.suggest_health_fixes(node)
                 fields = {"name": name, "value": value}
@@ -420,13 +423,11 @@ class BlockerSearch:
     def _blame_capacity(self, owner: Resource, node: Node) -> Cause:
         """Return the cause for a node that has too little capacity left for a resource."""
         *fixes, disable_checks = self.candidates.suggest_capacity(owner, node)
-        exhausted = [
-            name
-            for leaf in owner.leaves()
-            for name in leaf.utilization
-            if node.capacity.get(name, 0) < leaf.utilization[name]
-        ]
-        fields = {"resource": owner.name, "name": ", ".join(dict.fromkeys(exhausted)) or "utilization"}
+        exhausted: list[str] = []
+        for leaf in owner.leaves():
+            exhausted += [name for name, needed in leaf.utilization.items() if node.capacity.get(name, 0) < needed]
+        names = ", ".join(dict.fromkeys(exhausted))
+        fields = {"resource": owner.name, "name": names or "utilization"}
         edit = changes.combine_edits([*fixes, disable_checks])
         return Cause("capacity", fields, edit, (node.name,), tuple(fixes), elements=("utilization",))
 
@@ -437,14 +438,14 @@ class BlockerSearch:
             fixes = tuple(self.candidates.suggest_clone_limits(owner))
             fields = {"resource": clone.configured_id, "most": str(clone.clone_max), "here": str(clone.clone_node_max)}
             edit = changes.combine_edits(fixes)
-            yield Cause("limit", fields, edit, (), fixes, settings=("clone-max",), depth=CauseDepth.RULE)
+            yield Cause("limit", fields, edit, remedies=fixes, settings=("clone-max",), depth=CauseDepth.RULE)
 
     # -- causes in other resources --
 
     def _trace_colocation(self, id: str, owner: Resource, other: Resource, node: Node) -> Iterator[Cause]:
         """Yield what keeps the primary `other` off a node, then the colocation through which that affects `owner`."""
         colocation = self._find_colocation(id, owner)
-        constraint = self.find_constraint(id)
+        constraint = find_constraint(self.cib, id)
         fields = {"resource": owner.name, "other": other.name}
 
         # With a negative score, the constraint itself is the cause, so there is nothing to trace.
@@ -454,12 +455,11 @@ class BlockerSearch:
             return
 
         primary_role = colocation.primary_role if colocation is not None else None
-        yield from self._trace_primary(
-            id, owner, other, node, promoted=primary_role is Role.PROMOTED, is_implicit=constraint is None
-        )
+        promoted = primary_role is Role.PROMOTED
+        yield from self._trace_primary(id, owner, other, node, promoted=promoted, is_implicit=constraint is None)
 
         if constraint is None:  # An implicit colocation, as in a group, cannot be removed.
-            yield Cause("colocation-elsewhere", fields, lambda cib: cib, (node.name,), depth=CauseDepth.RELATION)
+            yield Cause("colocation-elsewhere", fields, keep_cib, (node.name,), depth=CauseDepth.RELATION)
         else:
             key = "colocation-unpromoted" if primary_role is Role.UNPROMOTED else "colocation"
             yield _blame_colocation(key, fields, constraint, element=id, nodes=(), depth=CauseDepth.RELATION)
@@ -469,7 +469,7 @@ class BlockerSearch:
     ) -> Iterator[Cause]:
         """Yield what keeps the primary of the colocation `id` off a node, linked to its dependent `owner`."""
         link = ResourceDependency("with-promoted" if promoted else "with", owner.name, primary.name, id)
-        own_ids = {ancestor.configured_id for ancestor in iter_lineage(owner)}
+        own_ids = list_lineage_ids(owner)
         for blocker in self._trace_absence(primary, node, promoted=promoted):
             if is_implicit and blocker.fields.get("resource") in own_ids:
                 yield blocker  # It affects the resource directly, for example through its group.
@@ -480,18 +480,18 @@ class BlockerSearch:
         """Return the running primitive that keeps `leaf` off a node through a mandatory colocation, and the link."""
         for term in self.scores.get_breakdown(leaf.id, node.name).causes:
             other = self.cluster.resource(term.resource)
-            if term.kind is not CauseKind.COLOCATION or term.score > -INFINITY or other is None:
+            is_colocation_ban = term.kind is CauseKind.COLOCATION and term.score <= -INFINITY
+            if not is_colocation_ban or other is None:
                 continue
             colocation = self._find_colocation(term.id, leaf)
             promoted = colocation is not None and colocation.primary_role is Role.PROMOTED
-            running = [one for one in other.leaves() if one.assigned]
+            running = [instance for instance in other.leaves() if instance.assigned]
             if promoted:
-                running = [one for one in running if one.next_role is Role.PROMOTED]
+                running = [instance for instance in running if instance.next_role is Role.PROMOTED]
             if running:
                 link = ResourceDependency("with-promoted" if promoted else "with", leaf.name, other.name, term.id)
-                # Of several instances, prefer the one on the node of `leaf`.
-                primary = next((one for one in running if one.assigned is leaf.assigned), running[0])
-                return primary, link
+                on_same_node = (instance for instance in running if instance.assigned is leaf.assigned)
+                return next(on_same_node, running[0]), link
         return None
 
     def _find_colocation(self, id: str, owner: Resource) -> Colocation | None:
@@ -535,10 +535,11 @@ class BlockerSearch:
         if record.score < 0:
             yield from self._trace_negative_scores(record.causes, instance, leaf.assigned)
 
-    def _blame_promotion_score(self, owner: Resource, node: Node, score: int) -> Cause:
+    def _blame_promotion_score(self, owner: Resource, node: Node) -> Cause:
         """Return the cause for an instance whose agent has set a negative promotion score, or none."""
         leaf = next(owner.leaves())
-        name = f"master-{leaf.attribute_name if leaf.unique else leaf.configured_id}"
+        scored_name = leaf.attribute_name if leaf.unique else leaf.configured_id
+        name = f"master-{scored_name}"
         value = node.attributes.get(name)
         fields = {"resource": leaf.configured_id, "name": f"master-{leaf.configured_id}"}
         edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value="1")
@@ -564,7 +565,7 @@ class BlockerSearch:
             return
         for action in _find_root_actions(blocked):
             yield from self._trace_awaited_action(leaf, action)
-        ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
+        ids = list_lineage_ids(leaf)
         for ordering in self.cib.constraints.all("rsc_order"):
             if list_referenced_ids(ordering) & ids:
                 yield self._blame_ordering(leaf, ordering)
@@ -599,7 +600,7 @@ class BlockerSearch:
         shortage = _find_instance_shortage(first) if first is not leaf.top else {}
         key = "order-min" if shortage else "order"
         fields = {"id": ordering.id, "resource": leaf.name, **shortage}
-        return Cause(key, fields, removal.edit, (), (removal,), elements=(ordering.id,), depth=CauseDepth.RELATION)
+        return Cause(key, fields, removal.edit, remedies=(removal,), elements=(ordering.id,), depth=CauseDepth.RELATION)
 
 
 def _blame_colocation(
@@ -637,7 +638,8 @@ def _find_instance_shortage(clone: Resource | None) -> dict[str, str]:
 
 def _is_limit_reached(owner: Resource, node: Node) -> bool:
     """Return whether a clone has all of its instances assigned, in total or on a node."""
-    if not isinstance(clone := owner.in_clone, Clone):
+    clone = owner.in_clone
+    if not isinstance(clone, Clone):
         return False
     name = next(owner.leaves()).configured_id
     hosts = [leaf.assigned for leaf in clone.leaves() if leaf.configured_id == name and leaf.assigned]

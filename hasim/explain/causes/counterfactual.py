@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, list_cause_nodes, merge_causes
 from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles, TransitionPrediction
 from hasim.explain.scheduling.what_if import WhatIfScheduler, count_affordable_runs
 
@@ -25,7 +25,8 @@ class CounterfactualRunner:
     """
 
     def __init__(self, scheduler: WhatIfScheduler, baseline: TransitionPrediction, resource: str) -> None:
-        self._scheduler, self._resource = scheduler, resource
+        self._scheduler = scheduler
+        self._resource = resource
         self._cache: dict[frozenset[object], PredictedResourceRoles | None] = {
             frozenset(): baseline.get_state(resource)
         }
@@ -76,15 +77,17 @@ def _select_necessary(
     """Reduce the cluster-wide causes to a minimal set, then do the same for each group of node-specific causes."""
     # Every group suffices together with the cluster-wide causes, so the first one stands for all.
     needed = _minimize(cluster_wide, lambda kept: suffices([*kept, *groups[0]]))
-    local = [_minimize(group, lambda kept: suffices([*needed, *kept])) for group in groups]
-    distinct = {cause.identity: cause for group in (needed, *local) for cause in group}
-    return list(distinct.values())
+    necessary = {cause.identity: cause for cause in needed}
+    for group in groups:
+        for cause in _minimize(group, lambda kept: suffices([*needed, *kept])):
+            necessary[cause.identity] = cause
+    return list(necessary.values())
 
 
 def _group_by_nodes(causes: Iterable[Cause]) -> list[list[Cause]]:
     """Group the node-specific causes by node, and return the distinct groups."""
     local = [cause for cause in causes if cause.nodes]
-    nodes = dict.fromkeys(node for cause in local for node in cause.nodes)
+    nodes = dict.fromkeys(list_cause_nodes(local))
     groups: dict[tuple[int, ...], list[Cause]] = {}
     for node in nodes:
         # Nodes with the same causes get the same key, and so share a group.
@@ -103,7 +106,8 @@ def _minimize(causes: Sequence[Cause], suffices: SufficiencyTest) -> list[Cause]
         if len(candidates) == 1:  # The background alone does not suffice, so this one is needed.
             return candidates
         half = (len(candidates) + 1) // 2
-        first, second = candidates[:half], candidates[half:]
+        first = candidates[:half]
+        second = candidates[half:]
         # Assume the whole first half, and find what the second half must add.
         from_second = select_needed([*background, *first], second, has_grown=True)
         # Then assume only that, and find what the first half must add.

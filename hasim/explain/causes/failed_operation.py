@@ -17,7 +17,7 @@ from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.core.scores import ScoreCause
 from hasim.explain.cause import Cause
 from hasim.explain.remedies import changes
-from hasim.explain.remedies.candidates import CandidateGenerator, iter_lineage, list_referenced_ids
+from hasim.explain.remedies.candidates import CandidateGenerator, list_lineage_ids, list_referenced_ids
 from hasim.explain.scheduling.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
 from hasim.simulator.stack.agents.storage_prerequisites import read_prerequisites
 
@@ -47,7 +47,9 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
     Return None if the failure had another cause, the prerequisite may have been running, or a different constraint
     relates the two resources.
     """
-    leaf, node, operation = failure.resource, failure.node.name, failure.operation
+    leaf = failure.resource
+    node = failure.node.name
+    operation = failure.operation
     prerequisites = read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ())
     if operation.operation != "start" or any(prerequisite.promoted for prerequisite in prerequisites):
         return None
@@ -60,7 +62,7 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
             continue  # A group needs no constraints between its members.
         if any(_has_started_before(cluster.cib, node, provider.attribute_name, operation) for provider in providers):
             continue
-        presence = {tag: _check_constraint(cluster.cib, tag, leaf, providers[0]) for tag in _ENDPOINT_ATTRIBUTES}
+        presence = _check_constraints(cluster.cib, leaf, providers[0])
         missing = tuple(tag for tag, state in presence.items() if state is ConstraintPresence.MISSING)
         if missing and ConstraintPresence.CONFLICTING not in presence.values():
             return providers[0].top, missing
@@ -69,14 +71,19 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
 
 def list_missing_constraints(cib: Cib, dependent: Resource, primary: Resource) -> list[str]:
     """Return the tags of the mandatory constraints that `dependent` lacks to start after `primary` on the same node."""
-    presence = {tag: _check_constraint(cib, tag, dependent, primary) for tag in _ENDPOINT_ATTRIBUTES}
+    presence = _check_constraints(cib, dependent, primary)
     return [tag for tag, state in presence.items() if state is not ConstraintPresence.PRESENT]
+
+
+def _check_constraints(cib: Cib, dependent: Resource, primary: Resource) -> dict[str, ConstraintPresence]:
+    """Return the presence of the colocation and of the ordering between two resources, by constraint tag."""
+    return {tag: _check_constraint(cib, tag, dependent, primary) for tag in _ENDPOINT_ATTRIBUTES}
 
 
 def _check_constraint(cib: Cib, tag: str, dependent: Resource, primary: Resource) -> ConstraintPresence:
     """Return whether a mandatory constraint with this tag makes `dependent` depend on `primary`."""
-    dependent_ids = {ancestor.configured_id for ancestor in iter_lineage(dependent)}
-    primary_ids = {ancestor.configured_id for ancestor in iter_lineage(primary)}
+    dependent_ids = list_lineage_ids(dependent)
+    primary_ids = list_lineage_ids(primary)
     dependent_attribute, primary_attribute = _ENDPOINT_ATTRIBUTES[tag]
     presence = ConstraintPresence.MISSING
     for constraint in cib.constraints.all(tag):
@@ -146,7 +153,8 @@ class FailureCauseBuilder:
         Each step below may replace the key, so a missing constraint overrides a missing agent and the ``on-fail``
         policy.
         """
-        operation, node = failure.operation, failure.node
+        operation = failure.operation
+        node = failure.node
         result = describe_result(operation.rc, operation.status, operation.exit_reason)
         fixes = self._suggest_repairs(failure, result)
         fields = {"resource": failure.resource.name, "operation": operation.operation, "result": result, **extra_fields}
@@ -165,19 +173,15 @@ class FailureCauseBuilder:
             key = "failed-policy"
             fields["policy"] = "fence (stonith-enabled=false)"
 
-        if dependency := find_missing_constraints(self.cluster, failure):
+        dependency = find_missing_constraints(self.cluster, failure)
+        if dependency:
             other, missing = dependency
             fixes = (self._suggest_constraints(failure.resource, other, missing), *fixes)
             kinds = "/".join(tag.removeprefix("rsc_") for tag in missing)
             key = "missing-constraint"
             fields |= {"other": other.configured_id, "missing": kinds}
 
-        # Name the option that chose the response to the failure.
-        settings: tuple[str, ...] = ()
-        if key in _OPTION_BY_KEY:
-            settings = (_OPTION_BY_KEY[key],)
-        elif policy not in (None, "restart") and policy == failure.on_fail.name.lower():
-            settings = ("on-fail",)
+        settings = _name_deciding_options(key, failure, policy)
         return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,), settings=settings)
 
     def _suggest_constraints(self, leaf: Primitive, other: Resource, missing: tuple[str, ...]) -> changes.RemedyChange:
@@ -191,7 +195,8 @@ class FailureCauseBuilder:
 
     def _suggest_repairs(self, failure: FailedOperation, result: str) -> tuple[changes.RemedyChange, ...]:
         """Suggest a manual repair followed by a cleanup. If the operation timed out, suggest a longer timeout first."""
-        operation, leaf = failure.operation, failure.resource
+        operation = failure.operation
+        leaf = failure.resource
         cleanup = self.candidates.suggest_cleanup(leaf, failure.node)
         fixes = [changes.repair(cleanup, result)]
         configured = leaf.operation_by_key.get((operation.operation, operation.interval_ms))
@@ -210,28 +215,28 @@ class FailureCauseBuilder:
         leaf = _find_failed_member(owner, node)
         count = format_score(count_failures(leaf, node))
         threshold = format_score(leaf.migration_threshold)
-        key = "failures"
-        fields = {"resource": leaf.name, "count": count, "threshold": threshold}
-        limit = "migration-threshold"
-        fix = self.candidates.suggest_cleanup(leaf, node)
-
         local = [failure for failure in self.cluster.failures if failure.node is node]
         recorded = [failure.operation for failure in local if failure.resource.name == leaf.name]
+        starts = [entry for entry in recorded if entry.operation == "start"]
+
+        fix = self.candidates.suggest_cleanup(leaf, node)
+        result = ""
         if recorded:
-            failed = next((entry for entry in recorded if entry.operation == "start"), recorded[0])
+            failed = starts[0] if starts else recorded[0]
             result = describe_result(failed.rc, failed.status, failed.exit_reason)
             fix = changes.repair(fix, result)
-            if failed.operation == "start":
-                if self.cluster.options.start_failure_is_fatal and count == "INFINITY":
-                    limit = "start-failure-is-fatal"
-                    setting = "start-failure-is-fatal=true"
-                else:
-                    setting = f"migration-threshold={threshold}"
-                key = "start-failed"
-                fields = {"resource": leaf.name, "result": result, "setting": setting}
 
+        is_fatal_start = starts and self.cluster.options.start_failure_is_fatal and count == "INFINITY"
+        option = "start-failure-is-fatal" if is_fatal_start else "migration-threshold"
+        if starts:
+            key = "start-failed"
+            value = "true" if is_fatal_start else threshold
+            fields = {"resource": leaf.name, "result": result, "setting": f"{option}={value}"}
+        else:
+            key = "failures"
+            fields = {"resource": leaf.name, "count": count, "threshold": threshold}
         ids = tuple(entry.id for entry in recorded)
-        return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=ids, settings=(limit, "failure-timeout"))
+        return Cause(key, fields, fix.edit, (node.name,), (fix,), elements=ids, settings=(option, "failure-timeout"))
 
     def find_banning_failures(self, cause: ScoreCause, owner: Resource, node: Node) -> Iterator[Cause]:
         """Yield the failures that ban a resource from a node regardless of its threshold."""
@@ -244,6 +249,15 @@ class FailureCauseBuilder:
         for failure in banning:
             key = "not-installed" if failure.operation.rc == NOT_INSTALLED else "failed"
             yield self.blame_operation(failure, key)
+
+
+def _name_deciding_options(key: str, failure: FailedOperation, policy: str | None) -> tuple[str, ...]:
+    """Return the option that chose the response to a failure, if any. `policy` is the configured ``on-fail``."""
+    if key in _OPTION_BY_KEY:
+        return (_OPTION_BY_KEY[key],)
+    is_default = policy in (None, "restart")
+    is_applied = policy == failure.on_fail.name.lower()
+    return ("on-fail",) if is_applied and not is_default else ()
 
 
 def _find_failed_member(owner: Resource, node: Node) -> Primitive:

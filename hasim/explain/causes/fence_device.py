@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from hasim.core.cib import Cib
 from hasim.explain.categories import DEVICE_FAILURE, LOST_CONTACT, OFFLINE
+from hasim.explain.cause import list_cause_nodes, select_causes
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
@@ -29,20 +30,21 @@ def add_device_fault(
         or _find_silent_device(explanation, world, cib, members)
         or _find_delay(explanation, world)
     )
-    return add_statements(explanation, _find_wrong_victim(explanation, world, records, cib), fault, first=True)
+    wrong_victim = _find_wrong_victim(explanation, world, records, cib)
+    return add_statements(explanation, wrong_victim, fault, first=True)
 
 
 def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
     """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
-    failed = (cause for cause in explanation.causes if cause.key in DEVICE_FAILURE)
-    named = {name for cause in failed for name in cause.elements}
+    failed = select_causes(explanation.causes, *DEVICE_FAILURE)
+    suspect_ids = {name for cause in failed for name in cause.elements}
     if "start-failed" in explanation.cause_keys:
-        named.add(explanation.primitive)
+        suspect_ids.add(explanation.primitive)
     node = next((name for name in world.nodes if world.machines[name].on), "")
-    if not named or not node:
+    if not suspect_ids or not node:
         return None
     for device in read_devices(cib, int(world.now)):
-        if device.id in named:
+        if device.id in suspect_ids:
             notice = find_missing_hardware(device.id, device.type, build_call(Simulation(world), node, device))
             if notice is not None:
                 return Statement(HIDDEN_CAUSE, f"agent-notice.{notice.key}", notice.fields)
@@ -50,35 +52,43 @@ def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Sta
 
 
 def _find_wrong_login(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
-    """Name a device that works once its login is no longer checked. Its agent reports a wrong address alike."""
-    named = {explanation.primitive, *(name for cause in explanation.causes for name in cause.elements)}
-    node = next((name for name in world.nodes if world.machines[name].on and name not in world.network.unplugged), "")
-    if not node or not world.network.power_switch_login:
+    """Name a device whose login is wrong, which its agent reports in the same words as a wrong address."""
+    suspect_ids = {name for cause in explanation.causes for name in cause.elements} | {explanation.primitive}
+    connected = [name for name in world.nodes if world.machines[name].on and name not in world.network.unplugged]
+    if not connected or not world.network.power_switch_login:
         return None
     for device in read_devices(cib, int(world.now)):
-        if device.id in named and device.agent is not None:
-            sim = Simulation(world)
-            call = build_call(sim, node, device)
-            # Parameters are checked only together with the login.
-            is_refused = device.agent.find_problem(call) and not device.agent.find_parameter_error(call)
-            # Ask again in a scratch simulation in which the hardware checks no login.
-            sim.network = replace(world.network, power_switch_login=None)
-            if is_refused and not device.agent.find_problem(build_call(sim, node, device)):
-                return Statement(HIDDEN_CAUSE, "hidden_cause.login", {"device": device.id})
+        if device.id in suspect_ids and _is_login_refused(world, connected[0], device):
+            return Statement(HIDDEN_CAUSE, "hidden_cause.login", {"device": device.id})
     return None
+
+
+def _is_login_refused(world: World, node: str, device: FenceDevice) -> bool:
+    """Return whether a device fails on a node, but would work if its hardware did not check the login."""
+    if device.agent is None:
+        return False
+    sim = Simulation(world)
+    call = build_call(sim, node, device)
+    # Without the login check, wrong parameters would pass too.
+    if not device.agent.find_problem(call) or device.agent.find_parameter_error(call):
+        return False
+    sim.network = replace(world.network, power_switch_login=None)
+    return not device.agent.find_problem(build_call(sim, node, device))
 
 
 def _find_silent_device(explanation: Explanation, world: World, cib: Cib, members: Sequence[str]) -> Statement | None:
     """Name a device that has failed, and whose hardware exists but answers no member."""
-    failed = (cause for cause in explanation.causes if cause.key in DEVICE_FAILURE)
-    named = {name for cause in failed for name in (*cause.elements, cause.fields.get("resource"))}
+    failed = select_causes(explanation.causes, *DEVICE_FAILURE)
+    suspect_ids = {name for cause in failed for name in (*cause.elements, cause.fields.get("resource"))}
     nodes = [node for node in members if world.machines[node].on]
-    if not named or not nodes or not explanation.is_problem:
+    if not suspect_ids or not nodes or not explanation.is_problem:
         return None
     sim = Simulation(world)
     for device in read_devices(cib, int(world.now)):
-        if device.id in named and device.agent is not None and (fault := _diagnose_silence(sim, world, device, nodes)):
-            return fault
+        if device.id in suspect_ids and device.agent is not None:
+            fault = _diagnose_silence(sim, world, device, nodes)
+            if fault:
+                return fault
     return None
 
 
@@ -101,9 +111,10 @@ def _diagnose_silence(sim: Simulation, world: World, device: FenceDevice, nodes:
 
 def _find_delay(explanation: Explanation, world: World) -> Statement | None:
     """Name the long delay of a fencing that is due and has no other known obstacle."""
-    targets = [node for cause in explanation.causes if cause.key in ("unfenced", "unclean") for node in cause.nodes]
+    targets = list_cause_nodes(select_causes(explanation.causes, "unfenced", "unclean"))
     for node in targets:
-        if seconds := find_long_fence_delay(world, node):
+        seconds = find_long_fence_delay(world, node)
+        if seconds:
             return Statement(HIDDEN_CAUSE, "hidden_cause.fence-delay", {"node": node, "seconds": seconds})
     return None
 
@@ -117,16 +128,28 @@ def _find_wrong_victim(
     last_requests = {record.target: record for record in records if isinstance(record, FenceRequestRecord)}
     for request in last_requests.values():
         for device in read_devices(cib, int(world.now)):
-            if device.agent is None or request.target not in (device.hosts or device.aliases):
-                continue
-            call = build_call(Simulation(world), request.asker, device, request.target)
-            victim = device.agent.find_victim(call)
-            fields = {"device": device.id, "node": request.target}
-            if victim and victim != request.target:
-                return Statement(HIDDEN_CAUSE, "hidden_cause.wrong-victim", {**fields, "victim": victim})
-            # Blame a missing plug only if an attempt has reported it, and the device works otherwise.
-            errors = [cause.fields.get("reason", "") for cause in explanation.causes if device.id in cause.elements]
-            has_missed_plug = any(device.agent.no_plug in error for error in errors)
-            if has_missed_plug and not victim and device.agent.lists and not device.agent.find_problem(call):
-                return Statement(HIDDEN_CAUSE, "hidden_cause.no-plug", {**fields, "plug": call.plug})
+            fault = _diagnose_plug(explanation, world, request, device)
+            if fault:
+                return fault
+    return None
+
+
+def _diagnose_plug(
+    explanation: Explanation, world: World, request: FenceRequestRecord, device: FenceDevice
+) -> Statement | None:
+    """Say so if a device maps the target of a request to another machine's plug, or to a plug that does not exist."""
+    agent = device.agent
+    targets = device.hosts or device.aliases
+    if agent is None or request.target not in targets:
+        return None
+    call = build_call(Simulation(world), request.asker, device, request.target)
+    victim = agent.find_victim(call)
+    fields = {"device": device.id, "node": request.target}
+    if victim and victim != request.target:
+        return Statement(HIDDEN_CAUSE, "hidden_cause.wrong-victim", {**fields, "victim": victim})
+    # Blame a missing plug only if an attempt has reported it, and the device works otherwise.
+    errors = [cause.fields.get("reason", "") for cause in explanation.causes if device.id in cause.elements]
+    lacks_plug = not victim and any(agent.no_plug in error for error in errors)
+    if lacks_plug and agent.lists and not agent.find_problem(call):
+        return Statement(HIDDEN_CAUSE, "hidden_cause.no-plug", {**fields, "plug": call.plug})
     return None

@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from hasim.explain.cause import list_cause_nodes
+from hasim.explain.causes.membership import CLUSTER_UNITS, read_enablement
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.remedies import Remedy, changes
+from hasim.explain.scheduling.transition_prediction import strip_instance
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.simulator.engine import EventRecord
-from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
 from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, OperationRecord
 from hasim.simulator.stack.world import World
 
@@ -33,17 +36,18 @@ class FencingLoop:
 
 def find_fencing_loop(context: Context) -> FencingLoop | None:
     """Return the fencing loop that the cluster is in, if any."""
-    records, view = context.records, context.viewpoint
+    records = context.records
+    view = context.viewpoint
     fencings = [record for record in records if isinstance(record, FenceSuccessRecord) and record.action != "on"]
-    # Two nodes fence each other in turn.
-    # Fencings that each follow a new fault are no loop.
-    fault_times = [each.time for each in records if isinstance(each, FaultRecord) and each.fault != "power-on"]
-    unprovoked = [each for each in fencings if each.time > max(fault_times, default=-1)]
+    # First look for two nodes that fence each other in turn, without a new fault in between.
+    faults = [record for record in records if isinstance(record, FaultRecord) and record.fault != "power-on"]
+    last_fault_ms = max((fault.time for fault in faults), default=-1)
+    unprovoked = [fencing for fencing in fencings if fencing.time > last_fault_ms]
     pair = _find_alternating_targets(unprovoked, context.world.time)
     if pair and not all(node in view.members for node in pair):
         is_ignored = context.cluster.options.no_quorum_policy == "ignore"
         return FencingLoop("loop.ignore" if is_ignored else "loop", pair)
-    # One node is fenced again and again for the same failure. Start with the node that was fenced last.
+    # Then look for a node that is fenced repeatedly for the same failure, starting with the last one fenced.
     for node in dict.fromkeys(record.target for record in reversed(fencings)):
         resource = _find_recurring_failure(records, node)
         if resource and view.cib.by_id(resource) is not None:
@@ -78,8 +82,7 @@ def _find_recurring_failure(records: Sequence[EventRecord], node: str) -> str:
         attempts = [record for record in current if record.resource == resource]
         has_recovered = bool(attempts) and not any(record.failed for record in attempts)
         if not has_recovered:
-            name, _, _ = resource.partition(":")  # Drop the instance number.
-            return name
+            return strip_instance(resource)
     return ""
 
 
@@ -91,9 +94,10 @@ def _list_unstoppable(operations: Sequence[OperationRecord]) -> set[str]:
 
 def add_fencing_loop(explanation: Explanation, context: Context) -> Explanation:
     """Start an explanation with a loop that concerns it, and replace the advice that would continue the loop."""
-    if (loop := find_fencing_loop(context)) is None:
+    loop = find_fencing_loop(context)
+    if loop is None:
         return explanation
-    named = {explanation.subject, *(node for cause in explanation.causes for node in cause.nodes)}
+    named = {explanation.subject, *list_cause_nodes(explanation.causes)}
     is_involved = explanation.primitive == loop.resource or any(node in named for node in loop.nodes)
     concerns_everything = not loop.resource  # The nodes fence each other, whatever runs on them.
     if not (concerns_everything or is_involved):
@@ -101,7 +105,7 @@ def add_fencing_loop(explanation: Explanation, context: Context) -> Explanation:
     fields = {"node": loop.nodes[0], "peer": loop.nodes[-1], "resource": loop.resource}
     fixes = [changes.disable_at_boot(node) for node in loop.nodes if _starts_at_boot(context.world, node)]
     advice_key = "end-loop.failure" if loop.resource else "end-loop"
-    fixes.append(changes.advise(advice_key, fields, edit=lambda cib: cib))  # The advice does not change the CIB.
+    fixes.append(changes.advise(advice_key, fields, edit=keep_cib))
 
     def list_remedies() -> list[Remedy]:
         others = [remedy for remedy in explanation.remedies if not _continues_loop(remedy, loop)]
@@ -113,11 +117,9 @@ def add_fencing_loop(explanation: Explanation, context: Context) -> Explanation:
 
 def _continues_loop(remedy: Remedy, loop: FencingLoop) -> bool:
     """Return whether a remedy starts a node that is part of a loop."""
-    started = [change.fields["node"] for change in remedy.changes if change.key in ("start-node", "power-on")]
+    started = changes.list_started_nodes(remedy.changes)
     return any(node in loop.nodes for node in started)
 
 
 def _starts_at_boot(world: World, node: str) -> bool:
-    files = world.machines[node].files
-    units = (read_unit(files, name) for name in ("corosync.service", "pacemaker.service"))
-    return any(unit and get_enablement(files, unit) == "enabled" for unit in units)
+    return any(read_enablement(world, node, unit) == "enabled" for unit in CLUSTER_UNITS)

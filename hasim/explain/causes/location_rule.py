@@ -15,8 +15,9 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause
+from hasim.explain.mistakes.resources import get_ping_attribute
 from hasim.explain.remedies import changes, cib_edits
-from hasim.explain.remedies.candidates import iter_lineage
+from hasim.explain.remedies.candidates import list_lineage_ids
 from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.scheduling.what_if import CibEdit
 from hasim.simulator.stack.agents.node_attributes import (
@@ -50,27 +51,33 @@ def blame_attribute(
         return cause
 
     fields = {"name": name, "id": constraint.id, "value": value}
-    if limit := _find_misordered_limit(rule, name, value):
+    limit = _find_misordered_limit(rule, name, value)
+    if limit:
         fields["limit"] = limit
         removal = changes.remove_constraint(constraint)
         return Cause("attribute-string", fields, edit, (node.name,), (removal,), elements=(constraint.id,))
 
+    cause = Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
     writer = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
     if writer is None:
-        return Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
+        return cause
+    return _blame_ping(cause, writer, constraint, node, facts)
 
+
+def _blame_ping(cause: Cause, writer: Primitive, constraint: Element, node: Node, facts: RuntimeFacts) -> Cause:
+    """Refine the cause for an attribute with the result of the ping resource `writer`, which has set it."""
     host_list = get_parameters(writer).get("host_list", "")
-    fields |= {"writer": writer.configured_id, "hosts": host_list}
-    # The result of the ping decides which remedies make sense.
-    key, lost_hosts = _diagnose_ping(cluster, name, value, node, host_list.split(), facts)
+    fields = {**cause.fields, "writer": writer.configured_id, "hosts": host_list}
+    key, lost_hosts = _diagnose_ping(writer.cluster, fields["name"], fields["value"], node, host_list.split(), facts)
+    fixes = cause.remedies
     if key == "no-hosts":
         fixes = ()
     elif key == "reachable":
         fixes = (changes.remove_constraint(constraint),)
     elif key in ("unreachable", "unreachable.some"):
-        reconnect = changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost_hosts)}, edit)
+        reconnect = changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost_hosts)}, cause.edit)
         fixes = (reconnect, *fixes)
-    return Cause(key, fields, edit, (node.name,), fixes, elements=(constraint.id, writer.configured_id))
+    return replace(cause, key=key, fields=fields, remedies=fixes, elements=(constraint.id, writer.configured_id))
 
 
 def _suggest_value(cluster: WorkingSet, node: Node, name: str, value: str | None) -> tuple[changes.RemedyChange, ...]:
@@ -80,7 +87,8 @@ def _suggest_value(cluster: WorkingSet, node: Node, name: str, value: str | None
     is_permanent = name in node.permanent and name not in node.transient
     is_published = any(item.name == name for item in iter_published_attributes(cluster.cib))
     # A rule about connectivity or health needs its agent, even if none is configured yet.
-    if not is_permanent and (is_published or _MEASURED_ATTRIBUTE.search(name)):
+    is_measured = is_published or _MEASURED_ATTRIBUTE.search(name)
+    if not is_permanent and is_measured:
         return ()
     if not is_permanent and any(name in other.transient for other in cluster.nodes):
         return (changes.set_transient_attribute(node.name, name, value),)
@@ -98,7 +106,8 @@ def _blame_unset_attribute(
     is_apart = facts.missing_nodes.get(node.name) in ("network", "joining")
     is_writer_running = key == "attribute-unwritten" and node.name in facts.running.get(details["writer"], ())
     if is_apart or is_writer_running:
-        key, details = "attribute-unreported", {}
+        key = "attribute-unreported"
+        details = {}
     # Suggest removing the constraint only if no node has the attribute and no idle ping resource would set it.
     is_orphaned = key != "attribute-unwritten" and all(name not in other.attributes for other in cluster.nodes)
     fixes = (changes.remove_constraint(constraint),) if is_orphaned else ()
@@ -147,15 +156,18 @@ def _find_misordered_limit(rule: Element | None, name: str, value: str) -> str:
 
 def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tuple[str, dict[str, str]]:
     """Return the message key and fields for a missing attribute, naming the ping resource that should set it."""
-    writers = {get_parameters(leaf).get("name", "pingd"): leaf for leaf in cluster.leaves() if leaf.type in PING_AGENTS}
+    writers = {get_ping_attribute(leaf): leaf for leaf in cluster.leaves() if leaf.type in PING_AGENTS}
     # A ping resource would set the attribute, but does not run on this node.
     if name in writers and _find_ping_resource(cluster, name, node) is None:
         return "attribute-unwritten", {"writer": writers[name].configured_id}
     # A ping resource sets an attribute that no rule tests, so the names may have been meant to match.
-    tested = {each for constraint in cluster.cib.constraints.children for each in iter_tested_attributes(constraint)}
-    unused = [each for each in writers if each not in tested]
-    if unused and not any(name in other.attributes for other in cluster.nodes):
-        return "attribute-misnamed", {"writer": writers[unused[0]].configured_id, "written": unused[0]}
+    tested: set[str] = set()
+    for constraint in cluster.cib.constraints.children:
+        tested.update(iter_tested_attributes(constraint))
+    untested = [attribute for attribute in writers if attribute not in tested]
+    if untested and not any(name in other.attributes for other in cluster.nodes):
+        written = untested[0]
+        return "attribute-misnamed", {"writer": writers[written].configured_id, "written": written}
     return "attribute-unset", {}
 
 
@@ -169,7 +181,7 @@ def find_unknown_attribute(
     cluster: WorkingSet, leaf: Primitive, node: Node, facts: RuntimeFacts
 ) -> tuple[str, str] | None:
     """Return (attribute, constraint id) if a location rule of the resource reads an attribute of unknown value."""
-    ids = {ancestor.configured_id for ancestor in iter_lineage(leaf)}
+    ids = list_lineage_ids(leaf)
     for constraint in cluster.cib.constraints.all("rsc_location"):
         names_resource = any((element.get("rsc") or element.id) in ids for element in constraint.walk())
         if not names_resource:
@@ -183,7 +195,7 @@ def find_unknown_attribute(
 def _find_ping_resource(cluster: WorkingSet, name: str, node: Node) -> Primitive | None:
     """Return the ping resource that sets an attribute on a node, if any."""
     for leaf in cluster.leaves():
-        if leaf.type in PING_AGENTS and node in leaf.active_on and get_parameters(leaf).get("name", "pingd") == name:
+        if leaf.type in PING_AGENTS and node in leaf.active_on and get_ping_attribute(leaf) == name:
             return leaf
     return None
 
@@ -199,8 +211,8 @@ def find_deciding_attribute(
     resolved = cluster.rules.references.resolve(rule) if rule is not None else None
     if resolved is None:
         return None
-    score_attribute = resolved.get("score-attribute") if resolved.get("score") is None else None
-    if score_attribute:
+    score_attribute = resolved.get("score-attribute")
+    if score_attribute and resolved.get("score") is None:
         return score_attribute, node.attributes.get(score_attribute), "0"
     # Change one attribute at a time until the rule no longer matches.
     context = replace(cluster.rules, groups=())
@@ -208,15 +220,17 @@ def find_deciding_attribute(
         attributes = {key: text for key, text in node.attributes.items() if key != name}
         if value is not None:
             attributes[name] = value
-        if node.attributes.get(name) != value and not evaluate_rule(resolved, context.for_node(attributes)):
-            return name, node.attributes.get(name), value
+        current = node.attributes.get(name)
+        if current != value and not evaluate_rule(resolved, context.for_node(attributes)):
+            return name, current, value
     return None
 
 
 def _iter_alternative_values(rule: Element) -> Iterator[tuple[str, str | None]]:
     """Yield (attribute, value) pairs that may change the result of a rule, starting with those that it names."""
     for expression in sorted(rule.walk(), key=lambda each: each.get("value") is None):
-        name, value = expression.get("attribute"), expression.get("value") or ""
+        name = expression.get("attribute")
+        value = expression.get("value") or ""
         if expression.tag != "expression" or not name or name in BUILT_IN_ATTRIBUTES:
             continue
         # A number and its two neighbors cover both sides of any comparison.

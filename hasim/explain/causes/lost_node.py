@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from functools import partial
 
 from hasim.core.cib import Cib
 from hasim.core.cib.score import parse_score
@@ -12,7 +13,8 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause
-from hasim.explain.remedies import changes
+from hasim.explain.remedies import changes, cib_edits
+from hasim.explain.remedies.candidates import list_location_entries
 from hasim.explain.runtime_facts import FencingProblem, QuorumVotes, RuntimeFacts
 from hasim.explain.scheduling.what_if import compose_edits
 
@@ -28,7 +30,8 @@ class LostNodeCauseBuilder:
     def blame_quorum(self) -> Cause:
         """Return the cause for a partition without quorum."""
         offline = [node for node in self.cluster.nodes if not node.online and not node.is_remote]
-        key, fields = "no-quorum", {"policy": self.cluster.options.no_quorum_policy}
+        key = "no-quorum"
+        fields = {"policy": self.cluster.options.no_quorum_policy}
         votes = self.facts.votes
         if votes is not None:
             fields |= {"present": str(votes.present), "expected": str(votes.expected)}
@@ -55,7 +58,8 @@ class LostNodeCauseBuilder:
     def blame_pending_fencing(self, node: Node, leaf: Primitive) -> Cause:
         """Return the cause for a resource that waits for a node to be fenced."""
         problem = self.facts.fencing.get(node.name)
-        key, fields = "unfenced", {"resource": leaf.name}
+        key = "unfenced"
+        fields = {"resource": leaf.name}
         if problem is not None:
             key = f"unfenced-{self._name_problem(problem)}"
             fields |= {"devices": ", ".join(problem.devices), "reason": problem.reason}
@@ -80,27 +84,31 @@ class LostNodeCauseBuilder:
         return (changes.power_off(node.name),) if is_stuck and is_cut_off else ()
 
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:
-        """Yield another attempt, or the changes that let a fence device cover the node or be used on a survivor."""
+        """Yield the changes that may let a node be fenced: another attempt, a repair, or a change to a device."""
         problem = self.facts.fencing.get(node.name)
         if problem is None:
             return
+        # The scheduler does not know that fencing succeeds after a change, so the change's edit has to say so.
+        mark_fenced = partial(cib_edits.mark_fenced, node=node.name)
         if problem.may_work:
             yield changes.fence_again(node.name)
         elif problem.reason:
             fields = {"node": node.name, "devices": ", ".join(problem.devices)}
-            yield changes.advise("restore-device", fields, changes.confirm_fencing(node.name).edit)
-        # No device lists the node as a target.
-        if problem.key == "unknown" and problem.devices:
-            fix = changes.add_fence_target(self.cib, problem.devices[0], node.name)
-            if fix is not None:
-                yield fix
-        fixes: list[changes.RemedyChange] = []
+            yield changes.advise("restore-device", fields, mark_fenced)
+        if problem.key == "unknown" and problem.devices:  # No device lists the node as a target.
+            new_target = changes.add_fence_target(self.cib, problem.devices[0], node.name)
+            if new_target is not None:
+                yield new_target
+        for fix in self._suggest_enabling(problem, node):
+            yield replace(fix, edit=compose_edits(fix.edit, mark_fenced))
+
+    def _suggest_enabling(self, problem: FencingProblem, node: Node) -> list[changes.RemedyChange]:
+        """Return the changes that let the cluster use the fence devices that are banned or disabled."""
         if problem.key == "banned":
-            fixes = [fix for device in problem.devices for fix in self._suggest_allowing(device)]
-        elif problem.key == "disabled" and can_fence(self.cluster, node):
-            fixes = [changes.set_meta_attribute(device, "target-role", "Started") for device in problem.devices]
-        for fix in fixes:  # The scheduler alone does not know that fencing then succeeds.
-            yield replace(fix, edit=compose_edits(fix.edit, changes.confirm_fencing(node.name).edit))
+            return [fix for device in problem.devices for fix in self._suggest_allowing(device)]
+        if problem.key == "disabled" and can_fence(self.cluster, node):
+            return [changes.set_meta_attribute(device, "target-role", "Started") for device in problem.devices]
+        return []
 
     def _suggest_allowing(self, device: str) -> Iterator[changes.RemedyChange]:
         """Yield the changes that allow a fence device on an online node."""
@@ -117,18 +125,23 @@ class LostNodeCauseBuilder:
         if online and not bans and not self.cluster.options.symmetric:
             yield changes.prefer_node(device, online[0], "0", lambda id: self.cib.by_id(id) is not None)
 
+    def _suggest_node_changes(self, node: Node) -> tuple[changes.RemedyChange, ...]:
+        """Suggest fencing an unclean node by hand and making it rejoin, with the more suitable one first."""
+        manual = self._suggest_manual_fencing(node)
+        rejoin = self.suggest_rejoin(node)
+        # A node whose services are merely stopped does not have to be switched off.
+        is_stopped = self.facts.missing_nodes.get(node.name) == "software"
+        return rejoin + manual if is_stopped else manual + rejoin
+
     def blame_unclean(self, node: Node) -> Cause:
         """Return the cause for an unclean node, including why it has not been fenced.
 
         The first obstacle that applies is named: disabled fencing, maintenance mode, no device, no quorum, or a
         problem of the devices.
         """
-        start, problem = changes.start_node(node.name), self.facts.fencing.get(node.name)
-        manual, rejoin = self._suggest_manual_fencing(node), self.suggest_rejoin(node)
-        # A node whose services are merely stopped does not have to be switched off.
-        is_stopped = self.facts.missing_nodes.get(node.name) == "software"
-        node_fixes = rejoin + manual if is_stopped else manual + rejoin
-        fixes = (*self._suggest_device_changes(node), *node_fixes)
+        start = changes.start_node(node.name)
+        problem = self.facts.fencing.get(node.name)
+        fixes = (*self._suggest_device_changes(node), *self._suggest_node_changes(node))
         settings = ("stonith-enabled",)
         if not self.cluster.options.fencing_enabled:
             return Cause("unclean-no-fencing", {}, start.edit, (node.name,), fixes, settings=settings)
@@ -156,8 +169,7 @@ class LostNodeCauseBuilder:
             return problem.key
         # It is a real ban only if a location constraint of a device names a surviving node.
         devices = (leaf.top for leaf in self.cluster.leaves() if leaf.configured_id in problem.devices)
-        locations = (location for top in devices for item in top.walk() for location in item.locations)
-        nodes = (entry.node for location in locations for entry in location.entries)
+        nodes = (entry.node for device in devices for entry in list_location_entries(device))
         is_mentioned_for_survivor = any(node.online and not node.unclean for node in nodes)
         return "banned" if is_mentioned_for_survivor else "opt-in"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from hasim.explain.cause import format_names
+from hasim.explain.cause import format_names, list_cause_nodes, select_causes
 from hasim.explain.causes.membership import has_idle_sbd
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
@@ -23,7 +23,8 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
     # An sbd that is enabled but not running provides no fencing yet.
     if explanation.cause_keys & {"no-fence-device", "unclean-no-device"}:
         unguarded = (node for node in world.nodes if world.stacks[node].launcher and not world.stacks[node].sbd)
-        if idle := [node for node in unguarded if has_idle_sbd(world, node)]:
+        idle = [node for node in unguarded if has_idle_sbd(world, node)]
+        if idle:
             fields = {"nodes": format_names(idle, explanation.lang)}
             facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.sbd-idle", fields))
     return add_statements(explanation, *facts, first=True)
@@ -31,7 +32,7 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
 
 def _state_fatal_errors(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Iterator[Statement]:
     """Yield the errors with which Pacemaker has exited on the nodes where the explanation finds it stopped."""
-    stopped = [node for cause in explanation.causes if cause.key == "join.pacemaker" for node in cause.nodes]
+    stopped = list_cause_nodes(select_causes(explanation.causes, "join.pacemaker"))
     nodes_by_reason: dict[str, list[str]] = {}
     for node in stopped:
         booted = world.machines[node].booted
@@ -46,7 +47,7 @@ def _state_fatal_errors(explanation: Explanation, world: World, records: Sequenc
 
 
 def _state_watchdog_resets(records: Sequence[EventRecord]) -> Iterator[Statement]:
-    """Yield the last reset of each node that was left alone, unless a resource has started since."""
+    """Yield the last watchdog reset of each node that had lost its peers, unless a resource has started since."""
     resets = {record.node: record for record in records if isinstance(record, WatchdogRecord) and record.why == "alone"}
     for node, reset in resets.items():
         starts = (record for record in records if isinstance(record, OperationRecord) and record.operation == "start")

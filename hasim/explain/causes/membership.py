@@ -8,9 +8,10 @@ from dataclasses import replace
 from itertools import permutations
 from operator import attrgetter
 
-from hasim.explain.cause import Cause
+from hasim.explain.cause import Cause, select_causes
 from hasim.explain.remedies import changes
 from hasim.explain.runtime_facts import has_conflicting_settings
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.simulator.linux.accounts import check_password
 from hasim.simulator.linux.kernel_modules import has_watchdog
 from hasim.simulator.linux.machine import COROSYNC_PORT
@@ -46,7 +47,7 @@ _ALLOW_CLUSTER = "firewall-cmd --permanent --add-service=high-availability && fi
 
 def _blame(key: str, node: str, command: str = "", **fields: str) -> Cause:
     """Return a cause with the message ``explain.join.<key>`` and a remedy with the message ``fix.join.<key>``."""
-    fix = changes.advise(f"join.{key}", {"node": node, **fields}, lambda cib: cib, command)
+    fix = changes.advise(f"join.{key}", {"node": node, **fields}, keep_cib, command)
     return Cause(f"join.{key}", fields, fix.edit, (node,), (fix,))
 
 
@@ -72,7 +73,8 @@ def _has_packaged_cluster(world: World, node: str) -> bool:
     if not machine.on or "pcs" not in machine.packages or not has_packaged_conf(machine):
         return False
     # Look for resources in the live CIB or, if Pacemaker is not running, in the saved one.
-    if live_cib := world.stacks[node].cib:
+    live_cib = world.stacks[node].cib
+    if live_cib:
         return not live_cib.resources.children
     saved_cib = machine.find_file(cibstore.PATH)
     return saved_cib is None or "<primitive" not in str(saved_cib.content)
@@ -80,25 +82,35 @@ def _has_packaged_cluster(world: World, node: str) -> bool:
 
 def diagnose_node(world: World, node: str) -> Iterator[Cause]:
     """Yield the first thing that a machine lacks to run the cluster services, if any."""
-    machine, stack, address = world.machines[node], world.stacks[node], world.network.addresses[node]
+    machine = world.machines[node]
+    stack = world.stacks[node]
+    address = world.network.addresses[node]
     if machine.power == "booting":
-        yield Cause("offline-booting", {}, lambda cib: cib, (node,))
+        yield Cause("offline-booting", {}, keep_cib, (node,))
     elif not machine.on:
-        yield Cause("offline-power", {}, lambda cib: cib, (node,), (changes.power_on(node),))
+        yield Cause("offline-power", {}, keep_cib, (node,), (changes.power_on(node),))
     elif address not in machine.addresses:
         yield _blame("address", node, address=address)
     elif stack.corosync is not None and stack.launcher is not None:
         return  # Both services are running.
     elif len(world.nodes) > 1 and _has_packaged_cluster(world, node):
         return  # Starting its services would not help; see diagnose_packaged.
-    elif missing := list(_diagnose_programs(world, node)):
-        yield from missing
-    elif not machine.find_file(PROGRAMS["Pacemaker"]):
-        return  # A remote node needs no cluster services.
-    elif (file := machine.find_file(PATH)) is None:
-        yield _blame("no-conf", node)
     else:
-        yield from _diagnose_startup(world, node, str(file.content))
+        yield from _diagnose_software(world, node)
+
+
+def _diagnose_software(world: World, node: str) -> list[Cause]:
+    """Return why the cluster services do not run on a machine that is on and has its address."""
+    missing_programs = list(_diagnose_programs(world, node))
+    if missing_programs:
+        return missing_programs
+    machine = world.machines[node]
+    if not machine.find_file(PROGRAMS["Pacemaker"]):
+        return []  # A remote node needs no cluster services.
+    conf_file = machine.find_file(PATH)
+    if conf_file is None:
+        return [_blame("no-conf", node)]
+    return _diagnose_startup(world, node, str(conf_file.content))
 
 
 def _diagnose_startup(world: World, node: str, conf_text: str) -> list[Cause]:
@@ -112,40 +124,46 @@ def _diagnose_startup(world: World, node: str, conf_text: str) -> list[Cause]:
     obstacles = list(diagnose_pacemaker(world, node)) or list(_diagnose_sbd(world, node))
     if obstacles:
         return obstacles
-    return [Cause("offline-software", {}, lambda cib: cib, (node,), (changes.start_node(node),))]
+    return [Cause("offline-software", {}, keep_cib, (node,), (changes.start_node(node),))]
 
 
 def _diagnose_programs(world: World, node: str) -> Iterator[Cause]:
     """Yield a cause if Corosync or Pacemaker is not installed on a machine, or is masked there."""
     machine = world.machines[node]
-    if missing := [name for name, path in PROGRAMS.items() if not machine.find_file(path)]:
+    missing = [name for name, path in PROGRAMS.items() if not machine.find_file(path)]
+    if missing:
         if "pacemaker-remote" in machine.packages:
             return  # A remote node needs neither program.
         if len(missing) > 1:
             yield _blame("packages", node)
         else:
             yield _blame("package", node, name=missing[0])
-    elif masked := [unit for unit in CLUSTER_UNITS if _read_enablement(world, node, unit) == "masked"]:
+        return
+    masked = [unit for unit in CLUSTER_UNITS if read_enablement(world, node, unit) == "masked"]
+    if masked:
         command = f"systemctl unmask {' '.join(masked)} && systemctl start pacemaker"
         yield _blame("masked", node, command, unit=masked[0])
 
 
-def _read_enablement(world: World, node: str, name: str) -> str:
+def read_enablement(world: World, node: str, name: str) -> str:
+    """Return whether a unit starts at boot, as a state such as "enabled" or "masked", or "" if it does not exist."""
     files = world.machines[node].files
-    return get_enablement(files, unit) if (unit := read_unit(files, name)) else ""
+    unit = read_unit(files, name)
+    return get_enablement(files, unit) if unit else ""
 
 
 def has_idle_sbd(world: World, node: str) -> bool:
     """Return whether sbd is enabled on a node, which makes Pacemaker require it, but is not guarding the node."""
     sbd = world.stacks[node].sbd
-    return not (sbd and sbd.armed) and _read_enablement(world, node, "sbd.service") == "enabled"
+    return not (sbd and sbd.armed) and read_enablement(world, node, "sbd.service") == "enabled"
 
 
 def _diagnose_sbd(world: World, node: str) -> Iterator[Cause]:
     """Yield what keeps an enabled sbd, and therefore Pacemaker, from starting."""
     if not has_idle_sbd(world, node):
         return
-    machine, sim = world.machines[node], Simulation(world)
+    machine = world.machines[node]
+    sim = Simulation(world)
     settings = read_settings(read_sysconfig(machine.files))
     if settings.devices and not any(find_initialized_disk(sim, node, path) for path in settings.devices):
         is_readable = find_readable_disk(sim, node, settings.devices[0]) is not None
@@ -159,7 +177,8 @@ def diagnose_pacemaker(world: World, node: str) -> Iterator[Cause]:
     stack = world.stacks[node]
     if stack.corosync is None or stack.launcher is not None:
         return
-    if obstacles := list(_diagnose_programs(world, node)) or list(_diagnose_sbd(world, node)):
+    obstacles = list(_diagnose_programs(world, node)) or list(_diagnose_sbd(world, node))
+    if obstacles:
         yield from obstacles
     elif not systemd.is_busy(Simulation(world), node):
         yield _blame("pacemaker", node, "systemctl start pacemaker")
@@ -167,14 +186,18 @@ def diagnose_pacemaker(world: World, node: str) -> Iterator[Cause]:
 
 def _blame_conf(node: str, text: str, error: str) -> Cause:
     """Return the cause of a startup error, and name its origin if Corosync's message does not reveal it."""
-    if "parser error" in error and (space := _UNUSUAL_SPACE.search(text)):
-        line = text.count("\n", 0, space.end()) + 1
-        return _blame("space", node, line=str(line), code=f"U+{ord(space[1]):04X}")
-    if name := re.fullmatch(r"failed to parse node address '([A-Za-z][\w.-]*)'", error):
-        return _blame("unresolved", node, name=name[1])
+    space = _UNUSUAL_SPACE.search(text)
+    if space and "parser error" in error:
+        line_number = text.count("\n", 0, space.end()) + 1
+        code_point = ord(space[1])
+        return _blame("space", node, line=str(line_number), code=f"U+{code_point:04X}")
+    unresolved = re.fullmatch(r"failed to parse node address '(?P<name>[A-Za-z][\w.-]*)'", error)
+    if unresolved:
+        return _blame("unresolved", node, name=unresolved["name"])
     if "No valid name found for local host" in error:
         return _blame("not-listed", node, error=error)
-    return _blame("no-key" if re.search(r"authkey: No such file", error) else "bad-conf", node, error=error)
+    key = "no-key" if "authkey: No such file" in error else "bad-conf"
+    return _blame(key, node, error=error)
 
 
 def diagnose_hosts(world: World, node: str, names: Iterable[str]) -> Iterator[Cause]:
@@ -197,10 +220,12 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
     both sides are examined, and then their settings are compared.
     """
     sim = Simulation(world)
-    own, other = world.stacks[node].corosync, world.stacks[peer].corosync
+    own = world.stacks[node].corosync
+    other = world.stacks[peer].corosync
     if own is None or other is None or can_communicate(sim, node, peer):
         return
-    if frozen := [name for name in (node, peer) if "corosync" in world.stacks[name].frozen]:
+    frozen = [name for name in (node, peer) if "corosync" in world.stacks[name].frozen]
+    if frozen:
         for name in frozen:
             yield _blame("frozen", name, "pkill -CONT -x corosync")
         return
@@ -214,7 +239,8 @@ def diagnose_link(world: World, node: str, peer: str) -> Iterator[Cause]:
             return  # The other causes would describe files that have changed since.
     yield from _diagnose_direction(world, node, own, peer)
     yield from _diagnose_direction(world, peer, other, node)
-    if setting := _name_mismatch(own, other):
+    setting = _name_mismatch(own, other)
+    if setting:
         yield _blame("mismatch", peer, peer=node, setting=setting)
 
 
@@ -256,7 +282,9 @@ def _read_saved(world: World, node: str) -> CorosyncState | None:
 
 def _has_unread_changes(world: World, node: str) -> bool:
     """Return whether a restart would change the peers, the address, or the encryption that a running Corosync uses."""
-    if (running := world.stacks[node].corosync) is None or (saved := _read_saved(world, node)) is None:
+    running = world.stacks[node].corosync
+    saved = _read_saved(world, node)
+    if running is None or saved is None:
         return False
     has_moved = saved.conf.nodes != running.conf.nodes or saved.bind_address != running.bind_address
     return has_moved or bool(find_mismatch(saved, running))
@@ -275,12 +303,13 @@ def diagnose_quorum(world: World, node: str) -> Iterator[Cause]:
     saved = _read_saved(world, node)
     get_quorum_settings = attrgetter("provider", "two_node", "wait_for_all", "votes")
     listed_votes = replace(conf, expected=0).votes  # The votes without the expected_votes setting.
+    expects_too_many = _is_majority(corosync.total, listed_votes) and not _is_majority(corosync.total, conf.expected)
     if saved is not None and get_quorum_settings(saved.conf) != get_quorum_settings(conf):
         yield _blame("restart", node, _RESTART)  # The other causes would describe a file that has changed since.
     elif not conf.provider:
         yield _blame("no-provider", node)
-    elif conf.nodes and _is_majority(corosync.total, listed_votes) and not _is_majority(corosync.total, conf.expected):
-        fix = changes.advise("join.expected-votes", {}, lambda cib: cib)  # The highest value of any node applies.
+    elif conf.nodes and expects_too_many:
+        fix = changes.advise("join.expected-votes", {}, keep_cib)  # The highest value of any node applies.
         fields = {"expected": str(conf.expected), "listed": str(listed_votes)}
         yield Cause("join.expected-votes", fields, fix.edit, (node,), (fix,))
     elif len(conf.nodes) > len(world.nodes) and not conf.expected:
@@ -303,18 +332,19 @@ def _diagnose_stale_entries(world: World, node: str, corosync: CorosyncState) ->
     real_votes = corosync.expected - sum(entry.votes for entry in stale)
     if _is_majority(corosync.total, real_votes) and not _is_majority(corosync.total, corosync.expected):
         fields = {"entries": ", ".join(entry.name or entry.address for entry in stale)}
-        fix = changes.advise("join.stale", fields, lambda cib: cib)
+        fix = changes.advise("join.stale", fields, keep_cib)
         yield Cause("join.stale", fields, fix.edit, (node,), (fix,))
 
 
 def diagnose_quorum_device(world: World, node: str) -> Iterator[Cause]:
     """Yield the reason why a node that is configured with a quorum device cannot ask for its vote."""
-    corosync, sim = world.stacks[node].corosync, Simulation(world)
-    if corosync is None or (device := corosync.conf.device) is None:
+    corosync = world.stacks[node].corosync
+    sim = Simulation(world)
+    if corosync is None or corosync.conf.device is None or can_reach_qnetd(sim, node):
         return
-    if can_reach_qnetd(sim, node):
-        return
-    if (saved := _read_saved(world, node)) is not None and saved.conf.device != device:
+    device = corosync.conf.device
+    saved = _read_saved(world, node)
+    if saved is not None and saved.conf.device != device:
         yield _blame("restart", node, f"{_RESTART} && systemctl start corosync-qdevice")
     elif not is_registered(sim, node):
         yield _blame("qdevice", node, "systemctl start corosync-qdevice")
@@ -353,13 +383,13 @@ def _is_set_up(world: World) -> bool:
 def _diagnose_authentication(world: World, nodes: list[str]) -> list[Cause]:
     """Return what keeps pcs from authenticating to the nodes or, if nothing does, the nodes that have yet to do so."""
     host_faults = (cause for node in nodes for cause in diagnose_hosts(world, node, world.nodes))
-    causes = [cause for cause in host_faults if cause.key == "join.wrong-host"]
+    causes = select_causes(host_faults, "join.wrong-host")
     # The nodes that have not authenticated yet have no tokens.
-    strangers = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
-    for node in strangers:
+    unauthenticated = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
+    for node in unauthenticated:
         if not check_password(world.machines[node], "hacluster", None):
             causes.append(_blame("password", node))
-    return causes or [_blame("auth", node) for node in strangers]
+    return causes or [_blame("auth", node) for node in unauthenticated]
 
 
 def diagnose_peer_pcsd(world: World, node: str, peer: str) -> Iterator[Cause]:

@@ -6,16 +6,16 @@ from datetime import UTC, tzinfo
 
 from hasim.core.cib import Cib
 from hasim.core.node import Node
+from hasim.core.resource import Primitive
 from hasim.core.roles import OnFail
 from hasim.core.scheduler import Decision, schedule
 from hasim.explain import categories
-from hasim.explain.cause import CauseDepth
+from hasim.explain.cause import Cause, CauseDepth, list_cause_changes
 from hasim.explain.causes.activity import note_fencing
 from hasim.explain.causes.blockers import BlockerSearch
-from hasim.explain.causes.lost_node import LostNodeCauseBuilder
 from hasim.explain.causes.preference import explain_absence
 from hasim.explain.evidence import EvidenceFinder
-from hasim.explain.explanation import Explanation
+from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.remedies import Remedy
 from hasim.explain.remedies.changes import adapt_changes
 from hasim.explain.runtime_facts import RuntimeFacts
@@ -37,7 +37,7 @@ def explain_scheduled_node(decision: Decision, name: str, lang: str, facts: Runt
     notes = tuple(note_fencing(row, lang) for row in decision.summary.fencing if row.node == node.name)
     if not causes:
         return _explain_available_node(search, node, notes, lang)
-    changes = adapt_changes((change for cause in causes for change in cause.remedies), cluster.cib)
+    changes = adapt_changes(list_cause_changes(causes), cluster.cib)
     remedies = tuple(Remedy((change,), lang=lang) for change in changes)
     settings: tuple[str, ...] = ()
     # Without fencing, nothing stops a node that is only cut off from the network.
@@ -61,8 +61,7 @@ def _explain_available_node(
     search: BlockerSearch, node: Node, fencing_notes: tuple[Statement, ...], lang: str
 ) -> Explanation:
     """Explain a node that nothing keeps from running resources."""
-    cluster, facts = search.cluster, search.facts
-    if facts.is_status_assumed:
+    if search.facts.is_status_assumed:
         return Explanation(node.name, "node-unknown", lang=lang)
     if fencing_notes:
         fields = {"reason": fencing_notes[0].describe(lang)}
@@ -70,27 +69,42 @@ def _explain_available_node(
     running = [leaf.id for leaf in node.running]
     situation = "node-busy" if running else "node-idle"
     fields = {"resources": format_list(running[:8], lang)}
-    votes = facts.votes
+    explanation = Explanation(node.name, situation, fields, lang=lang)
+    return add_statements(explanation, _state_circumstance(search, node, lang))
+
+
+def _state_circumstance(search: BlockerSearch, node: Node, lang: str) -> Statement | None:
+    """State that an available node lacks quorum, why it lacks a service, or that it is the last of two nodes."""
+    if not search.cluster.quorate:
+        return Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": search.lost_nodes.blame_quorum()})
+    absence = _state_absence(search, node, lang)
+    if absence:
+        return absence
+    votes = search.facts.votes
     is_alone = votes is not None and votes.two_node and (votes.present, votes.expected) == (1, 2)
-    notes: tuple[Statement, ...] = ()
-    if not cluster.quorate:
-        cause = LostNodeCauseBuilder(cluster, cluster.cib, facts).blame_quorum()
-        notes = (Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": cause}),)
-    elif absence := _state_absence(search, node, lang):
-        notes = (absence,)
-    elif is_alone:
-        notes = (Statement(ACTUAL_STATE, "actual_state.two-node"),)
-    return Explanation(node.name, situation, fields, statements=notes, lang=lang)
+    return Statement(ACTUAL_STATE, "actual_state.two-node") if is_alone else None
 
 
 def _state_absence(search: BlockerSearch, node: Node, lang: str) -> Statement | None:
-    """Say why a node does not run a service. A ban comes first, and scores matter only if it runs no service."""
+    """Say why a node does not run a service. Reasons other than a ban are given only if it runs no service at all."""
     services = [leaf for leaf in search.cluster.leaves() if not leaf.in_clone and not leaf.is_fence_device]
     absent = [leaf for leaf in services if node not in leaf.active_on and leaf.assigned is not node]
-    reasons = [(leaf, cause) for leaf in absent for cause in explain_absence(search, leaf, node, lang)[:1]]
-    reasons.sort(key=lambda reason: (reason[1].key not in _BANS, len(reason[1].links)))
-    for leaf, cause in reasons:
-        if cause.key in _BANS or (absent == services and (leaf.assigned or cause.depth is not CauseDepth.DETAIL)):
+    is_idle = absent == services
+    main_causes: dict[Primitive, Cause] = {}
+    for leaf in absent:
+        causes = explain_absence(search, leaf, node, lang)
+        if causes:
+            main_causes[leaf] = causes[0]
+
+    def rank(leaf: Primitive) -> tuple[bool, int]:
+        """Put bans first, and direct causes before those that act through dependencies."""
+        cause = main_causes[leaf]
+        return cause.key not in _BANS, len(cause.links)
+
+    for leaf in sorted(main_causes, key=rank):
+        cause = main_causes[leaf]
+        is_relevant = leaf.assigned or cause.depth is not CauseDepth.DETAIL
+        if cause.key in _BANS or (is_idle and is_relevant):
             return Statement(ACTUAL_STATE, "actual_state.absent", {"resource": leaf.name, "cause": cause})
     return None
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
-from itertools import groupby, islice
+from itertools import groupby
 from typing import Final
 
 from hasim.core.cib import Element
@@ -15,7 +15,7 @@ from hasim.core.scheduler.transition import GraphAction
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause, CauseDepth
 from hasim.explain.remedies import changes
-from hasim.explain.remedies.candidates import iter_lineage, list_referenced_ids
+from hasim.explain.remedies.candidates import iter_lineage, list_lineage_ids, list_referenced_ids
 from hasim.explain.scheduling.what_if import CibEdit
 
 TASKS: Final = {
@@ -41,12 +41,12 @@ def find_ordering_cycle(
 ) -> Iterator[Cause]:
     """Yield a cause if a primitive's actions wait for a cycle, naming the constraints whose removal breaks it."""
     steps = _find_cycle_steps(decision, leaf)
-    constraints = [
-        child for child in decision.cluster.cib.constraints.children if _is_in_cycle(child, steps, decision.cluster)
-    ]
+    cluster = decision.cluster
+    constraints = [child for child in cluster.cib.constraints.children if _is_in_cycle(child, steps, cluster)]
     # Keep only the constraints without which the cycle changes or disappears.
     removals = []
-    for removal in islice(map(changes.remove_constraint, constraints), MAX_TRIALS):
+    for constraint in constraints[:MAX_TRIALS]:
+        removal = changes.remove_constraint(constraint)
         edited = schedule_edited(removal.edit)
         if edited is not None and _find_cycle_steps(edited, leaf) != steps:
             removals.append(removal)
@@ -55,7 +55,7 @@ def find_ordering_cycle(
         chain = " → ".join(f"{task} {resource}" for task, resource in steps)
         fields = {"resource": leaf.name, "chain": chain, "ids": ", ".join(ids)}
         yield Cause(
-            "ordering-cycle", fields, removals[0].edit, (), tuple(removals), elements=ids, depth=CauseDepth.RULE
+            "ordering-cycle", fields, removals[0].edit, remedies=tuple(removals), elements=ids, depth=CauseDepth.RULE
         )
 
 
@@ -68,8 +68,9 @@ def _is_in_cycle(constraint: Element, steps: Collection[CycleStep], cluster: Wor
     endpoints = set()
     for name in {resource for _, resource in steps}:
         member = cluster.resource(name)
-        owners = {ancestor.configured_id for ancestor in iter_lineage(member)} if member is not None else {name}
-        if endpoint := owners & referenced:
+        owners = list_lineage_ids(member) if member is not None else {name}
+        endpoint = owners & referenced
+        if endpoint:
             endpoints.add(frozenset(endpoint))
     return len(endpoints) > 1
 
@@ -93,7 +94,8 @@ def _find_deadlocked_actions(decision: Decision) -> dict[int, list[int]]:
     for synapse in graph.synapses:
         present = tuple(other for other in synapse.inputs if other in graph.actions)
         synapses.append(replace(synapse, inputs=present))
-    done = {action.id for action in replace(graph, synapses=tuple(synapses)).list_executable_actions()}
+    executable = replace(graph, synapses=tuple(synapses)).list_executable_actions()
+    done = {action.id for action in executable}
     inputs = {}
     for synapse in synapses:
         for action in synapse.actions:

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from hasim.core.cib.score import INFINITY, format_score
+from hasim.core.cib.status import HistoryEntry
 from hasim.core.node import Node
 from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.roles import Role
@@ -15,12 +16,20 @@ from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, merge_causes
+from hasim.explain.cause import (
+    Cause,
+    CauseDepth,
+    ResourceDependency,
+    join_clauses,
+    list_cause_nodes,
+    merge_causes,
+    select_causes,
+)
 from hasim.explain.causes.blockers import BlockerSearch
-from hasim.explain.causes.preference import demote_idle_bans, explain_absence
+from hasim.explain.causes.preference import deprioritize_redundant_bans, explain_absence
 from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.scheduling.reason_text import describe_reason
-from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles
+from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles, select_instances
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.i18n import format_list, translate
 
@@ -47,7 +56,7 @@ def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
     if root_row.reason and links:
         root = translate("restart.root", lang, resource=root_row.resource, reason=root)
     clauses = [root, *(link.describe(lang) for link in links)]
-    return translate("why.separator", lang).join(filter(None, clauses))
+    return join_clauses(filter(None, clauses), lang)
 
 
 def _trace_restart(
@@ -56,7 +65,10 @@ def _trace_restart(
     """Follow the resources that the scheduler's reasons name. Return the last row and the links that lead to it."""
     links: list[ResourceDependency] = []
     seen = {row.resource}
-    while row.reason and (other := cluster.resource(row.reason.resource)) is not None:
+    while row.reason:
+        other = cluster.resource(row.reason.resource)
+        if other is None:
+            break
         unseen = [rows[part.id] for part in other.leaves() if part.id in rows and part.id not in seen]
         if not unseen:
             break
@@ -134,7 +146,7 @@ def explain_placement(
     multiple_active = _explain_multiple_active(search, leaf, lang)
     if multiple_active is not None:
         return multiple_active
-    instances = [instance for instance in search.cluster.leaves() if instance.configured_id == leaf.configured_id]
+    instances = select_instances(search.cluster, leaf.configured_id)
     subject = _find_changing_instance(instances, state) or leaf
 
     # Failures come before the reasons against the other nodes, unless those already explain the move.
@@ -142,14 +154,16 @@ def explain_placement(
     failures = _find_failures(search, subject, state)
     recovers = bool(failures) and "stop" in state.tasks
     is_driven_off = recovers and bool(state.old_nodes)
-    if not (is_driven_off and _can_omit_failures(subject, causes)):
+    is_move_explained = is_driven_off and _can_omit_failures(subject, causes)
+    if failures and not is_move_explained:
         causes = [*failures, *causes]
-        reasons = failures[:1] or reasons
+        reasons = failures[:1]
 
     # A restart gets a single reason: a current failure, or else the root of the restart chain.
     restart = _explain_first_restart(search, instances, lang)
     restarts = bool(restart) or recovers
-    if restart and not (failures and subject.failed):
+    has_current_failure = failures and subject.failed
+    if restart and not has_current_failure:
         reasons = [restart]
     elif restarts:
         reasons = reasons[:1]
@@ -182,7 +196,8 @@ def _can_omit_failures(leaf: Primitive, causes: list[Cause]) -> bool:
 def _explain_first_restart(search: BlockerSearch, instances: list[Primitive], lang: str) -> str:
     """Describe the restart of the first instance that has one, or return ""."""
     for instance in instances:
-        if restart := explain_restart(search, instance, lang):
+        restart = explain_restart(search, instance, lang)
+        if restart:
             return restart
     return ""
 
@@ -225,7 +240,7 @@ def _describe_change(
     fields = {
         "nodes": format_list(change.nodes, lang),
         "before": format_list(state.old_nodes, lang),
-        "reason": translate("why.separator", lang).join(clauses),
+        "reason": join_clauses(clauses, lang),
     }
     return Explanation(leaf.name, situation, fields, tuple(causes), lang=lang, targets=tuple(change.nodes))
 
@@ -238,18 +253,20 @@ def _explain_other_nodes(
     nodes = [node for node in search.cluster.nodes if node.connection is not leaf]
     others = [node for node in nodes if node.name not in state.planned][:MAX_OTHER_NODES]
     absences = _explain_absences(search, leaf, others, lang)
-    causes = demote_idle_bans(scheduler, search, leaf, _sort_by_relevance(absences, state), lang)
+    causes = deprioritize_redundant_bans(scheduler, search, leaf, _sort_by_relevance(absences, state), lang)
     clauses = []
     # For a promotable clone, add why the other instances are not promoted.
     promoted = [node for node in nodes if state.planned.get(node.name) is Role.PROMOTED]
-    if promoted and (instance := search.find_instance(leaf, promoted[0])):
+    instance = search.find_instance(leaf, promoted[0]) if promoted else None
+    if instance:
         rivals = [node for node in nodes if node.name in state.planned and node not in promoted]
         causes += _explain_absences(search, instance, rivals, lang, promoted=True)
         if instance.role is Role.PROMOTED:
             names = format_list([node.name for node in promoted], lang)
             clauses.append(translate("placement_reason.promoted", lang, nodes=names))
     main = select_deciding(causes)
-    return causes, [*clauses, *main, *describe_links(main, lang)[:1]]
+    first_dependency = describe_links(main, lang)[:1]
+    return causes, [*clauses, *main, *first_dependency]
 
 
 def select_deciding(causes: Sequence[Cause]) -> Sequence[Cause]:
@@ -269,13 +286,13 @@ def _explain_absences(
 
 
 def _sort_by_relevance(causes: list[Cause], state: PredictedResourceRoles) -> list[Cause]:
-    """Put the nodes that the resource is leaving first, followed by those that a preference favors in vain."""
-    contested = {name for cause in causes if cause.key in ("tied", "outweighed") for name in cause.nodes}
+    """Sort causes: first those on the resource's current nodes, then those on nodes with an outweighed preference."""
+    contested = list_cause_nodes(select_causes(causes, "tied", "outweighed"))
 
     def rank(cause: Cause) -> tuple[bool, bool, bool]:
-        is_left = any(name in state.current for name in cause.nodes)
+        is_current = any(name in state.current for name in cause.nodes)
         is_contested = any(name in contested for name in cause.nodes)
-        return not is_left, not is_contested, cause.depth is CauseDepth.DETAIL
+        return not is_current, not is_contested, cause.depth is CauseDepth.DETAIL
 
     return sorted(causes, key=rank)
 
@@ -332,22 +349,30 @@ def _explain_multiple_active(search: BlockerSearch, leaf: Primitive, lang: str) 
     fields = {
         "nodes": leaf.assigned.name,
         "before": format_list(stopped, lang),
-        "reason": translate("why.separator", lang).join(cause.describe(lang) for cause in causes),
+        "reason": join_clauses((cause.describe(lang) for cause in causes), lang),
     }
     keeps_running = leaf.assigned in leaf.active_on and leaf.assigned.name not in stopped
     if keeps_running:
-        situation, targets = "restarts.stop-unexpected", tuple(stopped)
+        situation = "restarts.stop-unexpected"
+        targets = tuple(stopped)
     else:
-        situation, targets = "restarts.multiple-active", (leaf.assigned.name,)
+        situation = "restarts.multiple-active"
+        targets = (leaf.assigned.name,)
     return Explanation(leaf.name, situation, fields, causes, lang=lang, targets=targets)
 
 
 def _was_restarted(cluster: WorkingSet, failure: FailedOperation) -> bool:
     """Return whether the cluster started a resource again where it failed, without running it elsewhere in between."""
     failed = failure.operation
-    histories = [history for history in cluster.histories if history.resource is failure.resource]
-    here = [entry for history in histories if history.node is failure.node for entry in history.operations]
-    elsewhere = [entry for history in histories if history.node is not failure.node for entry in history.operations]
+    here: list[HistoryEntry] = []
+    elsewhere: list[HistoryEntry] = []
+    for history in cluster.histories:
+        if history.resource is not failure.resource:
+            continue
+        if history.node is failure.node:
+            here += history.operations
+        else:
+            elsewhere += history.operations
     # Call ids are comparable only within one node.
     has_started = any(entry.operation in ("start", "promote") and entry.call_id > failed.call_id for entry in here)
     has_left = any(entry.operation == "stop" and entry.last_rc_change > failed.last_rc_change for entry in elsewhere)

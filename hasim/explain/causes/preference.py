@@ -15,9 +15,10 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, join_clauses, merge_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.remedies import changes
+from hasim.explain.remedies.candidates import find_constraint
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import translate
@@ -39,65 +40,70 @@ def explain_absence(
 ) -> list[Cause]:
     """Return why a primitive does not run, or is not promoted, on a node: a ban or else a comparison of scores."""
     blockers = merge_causes(search.reset().find_blockers_on_node(leaf, node, promoted=promoted))
-    if bans := [cause for cause in blockers if cause.key not in categories.COLOCATION]:
+    bans = [cause for cause in blockers if cause.key not in categories.COLOCATION]
+    if bans:
         return [min(bans, key=lambda cause: (cause.depth, len(cause.links)))]
 
     # Follow the mandatory colocations to the resource whose scores decide.
-    decider = leaf
+    root = leaf
     links = []
     visited = {leaf}
-    while not promoted and (step := search.find_primary(decider, node)):
+    while not promoted:
+        step = search.find_primary(root, node)
+        if step is None:
+            break
         primary, link = step
         if primary in visited:
             break
-        if decider.in_clone and not primary.in_clone:  # Wherever the primary ran, this would keep other instances off.
+        if root.in_clone and not primary.in_clone:  # Wherever the primary ran, this would keep other instances off.
             direct = [cause for cause in blockers if not cause.links]
             return [replace(cause, nodes=(node.name,)) for cause in direct[:1]]
-        decider = primary
+        root = primary
         promoted = link.key == "with-promoted"
         links.append(link)
         visited.add(primary)
 
-    causes = [*_blame_instance_limit(search, decider, node, promoted)]
-    causes += _compare_scores(search, decider, node, lang, promoted)
+    causes = [*_blame_instance_limit(search, root, node, promoted)]
+    causes += _compare_scores(search, root, node, lang, promoted)
     for link in reversed(links):
         causes = [cause.with_link(link) for cause in causes]
     return causes
 
 
-def demote_idle_bans(
+def deprioritize_redundant_bans(
     scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, causes: list[Cause], lang: str
 ) -> list[Cause]:
     """Move the leading bans to the end if the primitive would be on the same node without them.
 
-    Such a ban is called idle. The bans are removed one after another, and the test ends at the first one that matters
-    or cannot be tested.
+    The bans are removed one after another, and the test ends at the first one that matters or cannot be tested.
     """
     if leaf.in_clone or not leaf.assigned:
         return list(causes)
     # A ban that drove the resource off a node has had its effect, even if stickiness would now keep it away.
     used = _find_used_nodes(search.cluster, leaf)
-    idle: list[Cause] = []
+    redundant: list[Cause] = []
     reasons: list[Cause] = []
     for ban in causes[:MAX_TESTED_BANS]:
         if ban.key not in categories.CONSTRAINT_BAN or used.intersection(ban.nodes):
             break
-        removals = [cause.edit for cause in (*idle, ban)]
+        removals = [cause.edit for cause in (*redundant, ban)]
         decision = scheduler.try_schedule(*removals, explain=True)
         if decision is None:
             break
-        # The same primitive in the run without the bans.
-        twin = decision.cluster.resource(leaf.id)
-        if not isinstance(twin, Primitive) or twin.assigned is None or twin.assigned.id != leaf.assigned.id:
+        unbanned = decision.cluster.resource(leaf.id)
+        if not isinstance(unbanned, Primitive):
+            break
+        stays = unbanned.assigned is not None and unbanned.assigned.id == leaf.assigned.id
+        if not stays:
             break
         node = next(node for node in decision.cluster.nodes if node.name in ban.nodes)
-        reasons += explain_absence(BlockerSearch(decision, search.facts), twin, node, lang)
-        idle.append(ban)
-    leading = causes[len(idle) :]
-    # If all causes were idle bans, lead with the preference that decides without them.
+        reasons += explain_absence(BlockerSearch(decision, search.facts), unbanned, node, lang)
+        redundant.append(ban)
+    leading = causes[len(redundant) :]
+    # If all causes were redundant bans, lead with the preference that decides without them.
     if not leading and reasons and reasons[0].key == "preferred":
         leading = [replace(reasons[0], key="preferred-anyway")]
-    return [*leading, *idle]
+    return [*leading, *redundant]
 
 
 def _find_used_nodes(cluster: WorkingSet, leaf: Primitive) -> set[str]:
@@ -117,7 +123,7 @@ def find_missing_instance(search: BlockerSearch, leaf: Primitive, names: Iterabl
         causes = list(search.reset().find_blockers_on_node(leaf, node))
         if _has_all_instances(leaf):
             causes += search.blame_clone_limit(leaf)
-        text = translate("why.separator", lang).join(cause.describe(lang) for cause in merge_causes(causes))
+        text = join_clauses((cause.describe(lang) for cause in merge_causes(causes)), lang)
         if text:
             fields = {"resource": leaf.configured_id, "node": node.name, "causes": text}
             return Statement(HIDDEN_CAUSE, "hidden_cause.absent", fields)
@@ -141,7 +147,10 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     own = _read_score(search, leaf, host, promoted)
     rival = _read_score(search, leaf, node, promoted)
     deciding, opposing = _select_terms(own, rival)
-    is_current = leaf.role is Role.PROMOTED if promoted else host in leaf.active_on
+    if promoted:
+        is_current = leaf.role is Role.PROMOTED
+    else:
+        is_current = host in leaf.active_on
     is_tie = own.total == rival.total
     wins_tie = is_tie and is_current and own.total > 0  # A tie at 0 is broken by the number of resources first.
 
@@ -154,6 +163,7 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
         key = "sticky" if deciding.kind is CauseKind.STICKINESS else "preferred"
         score = format_score(own.total)
         causes = [blame(key, deciding, host=host.name, score=score, rival=format_score(rival.total))]
+        # The same constraint can have a term on both nodes. It is named only once.
         if opposing is not None and (opposing.kind, opposing.id) != (deciding.kind, deciding.id):
             causes.append(blame("tied" if is_tie else "outweighed", opposing))
         return causes
@@ -221,7 +231,7 @@ def _blame_term(
     # Only a preference that a move has left behind gets a remedy.
     fixes: tuple[changes.RemedyChange, ...] = ()
     if key == "preferred" and is_from_move(constraint_id):
-        constraint = search.find_constraint(constraint_id)
+        constraint = find_constraint(search.cib, constraint_id)
         if constraint is not None:
             fixes = (changes.unmove(constraint, search.cib),)
     depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
@@ -258,7 +268,8 @@ def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bo
 def _expand_dependents(terms: Iterable[ScoreCause]) -> Iterator[ScoreCause]:
     """Replace each score that was merged from a dependent resource with the terms behind it."""
     for term in terms:
-        if term.kind is CauseKind.DEPENDENT and _have_same_sign(term.score, sum(part.score for part in term.because)):
+        inner_total = sum(part.score for part in term.because)
+        if term.kind is CauseKind.DEPENDENT and _have_same_sign(term.score, inner_total):
             for inner in _expand_dependents(term.because):
                 if _have_same_sign(inner.score, term.score):
                     # No term counts for more than the merged score.

@@ -18,7 +18,8 @@ from hasim.simulator.stack.world import Simulation
 
 def find_missing_protection(context: Context) -> Iterator[tuple[str, Statement]]:
     """Yield a node and each reason why members cannot be fenced or get no vote from a quorum device."""
-    sim, cluster = Simulation(context.world), context.cluster
+    sim = Simulation(context.world)
+    cluster = context.cluster
     members = list_fencers(sim, context.viewpoint.node)  # The status lists a lost node until the loss is detected.
     online = [node.name for node in cluster.nodes if node.online and not node.unclean and node.name in members]
     if cluster.options.fencing_enabled and cluster.has_fence_device and len(online) > 1:
@@ -35,7 +36,8 @@ def _find_fencing_faults(sim: Simulation, cluster: WorkingSet, online: list[str]
     problems: dict[FencingProblem, list[str]] = {}
     for node in online:
         peer = next(name for name in online if name != node)
-        if problem := find_fencing_obstacle(sim, peer, node):
+        problem = find_fencing_obstacle(sim, peer, node)
+        if problem:
             problems.setdefault(problem, []).append(node)
         elif not is_reported and not read_topology(sim, peer, node):
             for fault in _find_wrong_victim(sim, peer, node):
@@ -52,7 +54,8 @@ def _find_wrong_victim(sim: Simulation, peer: str, node: str) -> Iterator[Statem
         if device.agent is None or not device.agent.list_addresses(sim) or device.agent.find_problem(call):
             continue
         fields = {"device": device.id, "node": node}
-        if not (victim := device.agent.find_victim(call)):
+        victim = device.agent.find_victim(call)
+        if not victim:
             yield Statement(MISTAKE, "hidden_cause.no-plug", {**fields, "plug": call.plug})
         elif victim != node:
             yield Statement(MISTAKE, "hidden_cause.wrong-victim", {**fields, "victim": victim})

@@ -14,7 +14,7 @@ from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, list_cause_changes, merge_causes, select_causes
 from hasim.explain.causes.activity import Activity, note_operations, rank_activity
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
@@ -33,6 +33,7 @@ from hasim.explain.scheduling.transition_prediction import (
     TransitionPrediction,
     count_expected_instances,
     resolve_primitives,
+    select_instances,
 )
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
 from hasim.explain.statement import NOTE, Statement
@@ -149,10 +150,10 @@ def find_unsettled_resources(decision: Decision) -> list[str]:
     """Return one member id per top-level resource that has a problem, has failed, or has actions planned."""
     ids = _list_problems(TransitionPrediction(decision))
     covered = {leaf.top for name in ids for leaf in resolve_primitives(decision.cluster, name)}
-    ranks = rank_activity(decision)
+    activities = rank_activity(decision)
     # Add the resources that have failed or are changing, each through its most serious member.
-    for leaf in sorted(ranks, key=lambda leaf: ranks[leaf]):
-        if leaf.top not in covered and ranks[leaf] < Activity.FAILED_EARLIER:
+    for leaf in sorted(activities, key=lambda leaf: activities[leaf]):
+        if leaf.top not in covered and activities[leaf] in (Activity.FAILED, Activity.CHANGING):
             covered.add(leaf.top)
             ids.append(leaf.id)
     return ids
@@ -170,6 +171,15 @@ def _list_problems(prediction: TransitionPrediction) -> list[str]:
     return ids
 
 
+def _find_worst_activities(decision: Decision) -> dict[str, Activity]:
+    """Return the most serious activity among the instances of each primitive, by configured id."""
+    activities: dict[str, Activity] = {}
+    for leaf, activity in rank_activity(decision).items():
+        known = activities.get(leaf.configured_id, Activity.NONE)
+        activities[leaf.configured_id] = min(activity, known)
+    return activities
+
+
 class ResourceExplainer:
     """An analyzer that finds the causes of one resource's state, and remedies for them."""
 
@@ -181,7 +191,10 @@ class ResourceExplainer:
         facts: RuntimeFacts,
         decision: Decision | None = None,
     ) -> None:
-        self._scheduler, self._resource, self._lang, self._facts = scheduler, resource, lang, facts
+        self._scheduler = scheduler
+        self._resource = resource
+        self._lang = lang
+        self._facts = facts
         self._decision = decision or scheduler.schedule(explain=True)
         self._prediction = TransitionPrediction(self._decision)
         leaves = resolve_primitives(self._decision.cluster, resource)
@@ -196,11 +209,7 @@ class ResourceExplainer:
         # In reverse order, the first instance of each primitive overwrites the later ones.
         first_instances = {leaf.configured_id: leaf for leaf in reversed(leaves)}
         statuses = [classify_resource(self._prediction, leaf) for leaf in reversed(first_instances.values())]
-        # The most serious activity among the instances of each primitive.
-        activities: dict[str, Activity] = {}
-        for leaf, activity in rank_activity(self._decision).items():
-            known = activities.get(leaf.configured_id, Activity.NONE)
-            activities[leaf.configured_id] = min(activity, known)
+        activities = _find_worst_activities(self._decision)
 
         def rank(status: PrimitiveSituation) -> tuple[int, Activity]:
             severity = SITUATIONS.index(status.situation)
@@ -213,7 +222,7 @@ class ResourceExplainer:
     # -- explanation --
 
     def explain(self) -> Explanation:
-        """Return the explanation."""
+        """Return the resource's state and its causes, with notes on its operations and any related mistakes."""
         leaf = self._status.leaf
         explanation = self._build_explanation()
         members = dict.fromkeys(other for other in self._decision.cluster.leaves() if other.configured_id in self._ids)
@@ -271,7 +280,8 @@ class ResourceExplainer:
             return Explanation(self._status.leaf.name, "removed", lang=self._lang)
         if self._status.situation != "running":
             return self._explain_problem()
-        if cycle := self._find_cycle():
+        cycle = self._find_cycle()
+        if cycle:
             return self._explain_cycle(cycle)
         return self._explain_running()
 
@@ -292,7 +302,7 @@ class ResourceExplainer:
         status = self._status
         search = BlockerSearch(self._decision, self._facts)
         placement = explain_placement(self._scheduler, search, status.leaf, status.state, self._lang)
-        repairable = [cause for cause in placement.causes if cause.key in categories.REPAIRABLE]
+        repairable = select_causes(placement.causes, *categories.REPAIRABLE)
         return replace(
             placement,
             subject=status.leaf.name,
@@ -364,7 +374,7 @@ class ResourceExplainer:
 
     def _list_instances(self, cluster: WorkingSet) -> list[Primitive]:
         """Return all instances of the explained primitive."""
-        return [leaf for leaf in cluster.leaves() if leaf.configured_id == self._status.leaf.configured_id]
+        return select_instances(cluster, self._status.leaf.configured_id)
 
     def _find_cycle(self) -> list[Cause]:
         """Return the ordering cycle that keeps a planned stop from running, if any."""
@@ -412,7 +422,7 @@ class ResourceExplainer:
         """Put a lack of quorum first if the proof omits it because the return of a node restores quorum as well."""
         if self._status.situation != "stopped" or any(cause.key in categories.LACKS_QUORUM for cause in proven):
             return proven
-        return [*(cause for cause in suspects if cause.key in categories.NO_QUORUM), *proven]
+        return select_causes(suspects, *categories.NO_QUORUM) + proven
 
     def _find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
         """Yield everything that may cause the resource's problem, without proof."""
@@ -436,7 +446,7 @@ class ResourceExplainer:
 
     def find_remedies(self, causes: Sequence[Cause]) -> list[Remedy]:
         """Return verified remedies. Changes are combined only if no single change is sufficient."""
-        changes = tuple(dict.fromkeys(remedy for cause in causes for remedy in cause.remedies))
+        changes = tuple(dict.fromkeys(list_cause_changes(causes)))
         limit = min(MAX_REMEDIES, max(1, self._runner.runs_left))
         remedies = self._verify_remedies((change,) for change in changes[:limit])
         if self._status.situation == "unmanaged":
@@ -473,7 +483,8 @@ class ResourceExplainer:
         prediction = TransitionPrediction(decision)
         if not self._is_resolved_in(prediction):
             return None
-        before, after = self._predict_placement(self._prediction), self._predict_placement(prediction)
+        before = self._predict_placement(self._prediction)
+        after = self._predict_placement(prediction)
         effects = tuple(find_side_effects(before, after, {self._status.leaf.name}))
         cib = self._scheduler.cib
         return Remedy(adapt_changes(changes, cib), effects, assess_risk(cib, changes), self._lang)
@@ -499,9 +510,10 @@ class ResourceExplainer:
         result = find_remedies(cib, self._scheduler.now, self._resource, node, zone=self._scheduler.zone)
         if result.is_satisfied:
             yield remedy
-        for extension in result.remedies[:1]:
-            changes = (*remedy.changes, *extension.changes)
-            yield Remedy(changes, extension.effects, remedy.risk or assess_risk(cib, extension.changes), self._lang)
+        if result.remedies:
+            extension = result.remedies[0]
+            risk = remedy.risk or assess_risk(cib, extension.changes)
+            yield Remedy(remedy.changes + extension.changes, extension.effects, risk, self._lang)
 
     def correct_mistakes(self, node: str) -> Iterator[Remedy]:
         """Yield the corrections of configuration mistakes that place the resource on `node`."""
@@ -533,7 +545,7 @@ class ResourceExplainer:
 
 def list_single_remedies(causes: Iterable[Cause], cib: Cib, lang: str) -> list[Remedy]:
     """Return each change that the causes suggest as a remedy of its own."""
-    changes = dict.fromkeys(change for cause in causes for change in cause.remedies)
+    changes = dict.fromkeys(list_cause_changes(causes))
     return [Remedy(adapt_changes([change], cib), risk=assess_risk(cib, [change]), lang=lang) for change in changes]
 
 
@@ -543,9 +555,11 @@ def _combine_first_changes(causes: Sequence[Cause]) -> list[tuple[RemedyChange, 
     combinations = [first]
     # A failure may have been repaired on any of its nodes, which only a trial can tell.
     for cause in causes:
-        for other in cause.remedies[1:MAX_REMEDIES]:
-            if other.key in ("cleanup", "repair"):
-                combinations.append(tuple(other if change == cause.remedies[0] else change for change in first))
+        for alternative in cause.remedies[1:MAX_REMEDIES]:
+            if alternative.key in ("cleanup", "repair"):
+                original = cause.remedies[0]
+                variant = tuple(alternative if change == original else change for change in first)
+                combinations.append(variant)
     return combinations
 
 
@@ -558,7 +572,7 @@ def _is_undetermined(causes: Sequence[Cause]) -> bool:
 
 def _select_unverifiable(causes: Sequence[Cause]) -> list[Cause]:
     """Return the causes whose remedies are offered even if the scheduler does not confirm them."""
-    cycles = [cause for cause in causes if cause.key == "ordering-cycle"]
+    cycles = select_causes(causes, "ordering-cycle")
     return cycles + _select_before_promotion(causes)
 
 
@@ -567,7 +581,7 @@ def _select_before_promotion(causes: Iterable[Cause]) -> list[Cause]:
 
     The scheduler cannot prove them, because the agent sets a promotion score only once it runs.
     """
-    disabled = (cause for cause in causes if cause.key == "target-role")
+    disabled = select_causes(causes, "target-role")
     return [cause for cause in disabled if any(link.key == "with-promoted" for link in cause.links)]
 
 
@@ -635,7 +649,7 @@ def suggest_remedies(
     if node is None:
         return explainer.find_remedies(causes)
     # First let the resource run at all, then extend each such remedy to the requested node.
-    relevant = [cause for cause in causes if not cause.nodes or node in cause.nodes or explainer.is_waiting]
+    relevant = [cause for cause in causes if cause.applies_to(node) or explainer.is_waiting]
     general = explainer.find_remedies(relevant)
     extended = [extension for remedy in general for extension in explainer.extend_to_node(remedy, node)]
     # Also search for changes that place it on the node directly.

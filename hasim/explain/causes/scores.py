@@ -9,17 +9,17 @@ from datetime import UTC, tzinfo
 from hasim.core.breakdown import ScoreBreakdown, ScoreIndex
 from hasim.core.cib import INFINITY, Cib
 from hasim.core.node import Node
-from hasim.core.resource import Primitive
+from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.reason import Reason
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, join_clauses, merge_causes, select_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.resource import ResourceExplainer
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.scheduling.reason_text import describe_reason
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.transition_prediction import resolve_primitives, select_configured
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.i18n import format_list, translate
 
@@ -84,16 +84,21 @@ def break_down_score(cib: Cib, now: int, resource: str, node: str, *, zone: tzin
     -1000000
     """
     decision = schedule(cib, now, explain=True, zone=zone)
-    matches = [each for top in decision.cluster.resources for each in top.walk() if each.configured_id == resource]
+    matches = select_configured(decision.cluster, resource)
     if not matches and decision.cluster.resource(resource) is None:
         raise KeyError(f"no such resource: {resource}")
     if decision.cluster.node(node) is None:
         raise KeyError(f"no such node: {node}")
-    scored_id = resource
-    if matches:  # In a clone, use the instance on the node.
-        here = (each for each in matches for leaf in each.leaves() if leaf.assigned and leaf.assigned.name == node)
-        scored_id = next(here, matches[0]).id
+    scored_id = _choose_instance(matches, node).id if matches else resource
     return ScoreIndex(decision.scores).get_breakdown(scored_id, node)
+
+
+def _choose_instance(instances: Sequence[Resource], node: str) -> Resource:
+    """Return the instance that is assigned to a node, or else the first one."""
+    for instance in instances:
+        if any(leaf.assigned and leaf.assigned.name == node for leaf in instance.leaves()):
+            return instance
+    return instances[0]
 
 
 def describe_unscored_causes(
@@ -136,7 +141,8 @@ def _applies_to(cause: Cause, host: Node) -> bool:
 def _list_clauses(causes: list[Cause]) -> list[Cause | ResourceDependency]:
     """Return each distinct cause, followed by up to three of its dependencies that have not been named yet."""
     if any(cause.links for cause in causes):  # The links already name the dependencies.
-        causes = [cause for cause in causes if cause.depth is not CauseDepth.RELATION] or causes
+        root_causes = [cause for cause in causes if cause.depth is not CauseDepth.RELATION]
+        causes = root_causes or causes
     clauses: list[Cause | ResourceDependency] = []
     for cause in merge_causes(causes):
         new_links = [link for link in cause.links[:3] if link not in clauses]
@@ -153,7 +159,7 @@ def _list_exclusions(search: BlockerSearch, resource: str, leaves: Sequence[Prim
         settings += search.blame_clone_limit(leaf)
     unscored_keys = ("node-maintenance", "maintenance-mode", "resource-maintenance", "unmanaged", "limit")
     causes = list(search.find_node_problems(host))
-    causes += [cause for cause in settings if cause.key in unscored_keys]
+    causes += select_causes(settings, *unscored_keys)
     if host.available and not _has_negative_score(search, resource, host.name):
         # The score omits capacity, and that of a group or clone omits those of its members or instances.
         causes += search.find_blockers_on_node(spare or leaf, host)
@@ -189,7 +195,7 @@ class PlannedAction:
             parts.append(translate("why.action.waits", lang, actions=format_list(list(self.waits_for), lang)))
         if not self.is_runnable:
             parts.append(translate("why.action.impossible", lang))
-        return translate("why.separator", lang).join(parts)
+        return join_clauses(parts, lang)
 
 
 @dataclass(frozen=True, slots=True)
@@ -298,7 +304,8 @@ def compare_scores(cib: Cib, now: int, resource: str, *, zone: tzinfo = UTC) -> 
     leaf = decision.cluster.resource(resource)
     if not isinstance(leaf, Primitive):
         raise KeyError(f"no such resource: {resource}")
-    index, nodes = ScoreIndex(decision.scores), decision.cluster.nodes
+    index = ScoreIndex(decision.scores)
+    nodes = decision.cluster.nodes
     return ResourceScores(
         resource,
         leaf.assigned.name if leaf.assigned is not None else None,

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.explain.cause import select_causes
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
@@ -27,11 +28,13 @@ from hasim.simulator.stack.world import Simulation
 
 def add_storage_fault(explanation: Explanation, context: Context) -> Explanation:
     """Start the explanation of a running resource, a failed start or a missing promotion with a storage fault."""
-    if explanation.situation == "running" and (lost := _find_lost_disk(explanation, context)):
-        brief = replace(explanation, situation="running.brief", causes=(), find_evidence=tuple)  # Scores do not matter.
-        return add_statements(brief, lost, first=True)
+    if explanation.situation == "running":
+        lost_disk = _find_lost_disk(explanation, context)
+        if lost_disk:  # The scores do not matter then, so the causes and their evidence are dropped.
+            brief = replace(explanation, situation="running.brief", causes=(), find_evidence=tuple)
+            return add_statements(brief, lost_disk, first=True)
     symptom_keys = ("start-failed", "not-installed", "no-promotion-score", "promotion-score")
-    named = {cause.fields["resource"] for cause in explanation.causes if cause.key in symptom_keys}
+    named = {cause.fields["resource"] for cause in select_causes(explanation.causes, *symptom_keys)}
     if not named or not explanation.is_problem:
         return explanation
     faults = (fault for name, fault in find_storage_faults(context) if name in named)
@@ -79,20 +82,25 @@ def find_storage_faults(context: Context) -> Iterator[tuple[str, Statement]]:
     for name, leaf in configured.items():
         parameters = get_parameters(leaf)
         if leaf.type == "drbd":
-            yield from ((name, fault) for fault in _check_drbd(sim, nodes, parameters.get("drbd_resource", "")))
+            for fault in _check_drbd(sim, nodes, parameters.get("drbd_resource", "")):
+                yield name, fault
         elif leaf.type == "Filesystem":
-            device, fstype = parameters.get("device", ""), parameters.get("fstype", "")
-            yield from ((name, fault) for fault in _check_device(sim, nodes, device, fstype))
+            device = parameters.get("device", "")
+            fstype = parameters.get("fstype", "")
+            for fault in _check_device(sim, nodes, device, fstype):
+                yield name, fault
             if not activates_volumes and _is_inactive_volume(sim, nodes, device):
                 yield name, Statement(HIDDEN_CAUSE, "storage.inactive", {"device": device})
 
 
 def _is_inactive_volume(sim: Simulation, nodes: list[str], device: str) -> bool:
     """Return whether a path names a logical volume that exists but is active on none of the nodes."""
-    groups = (group for node in nodes for group in list_reachable_groups(sim, node))
-    volumes = ((group.name, volume) for group in groups for volume in group.volumes)
-    exists = any(device in (f"/dev/{group}/{name}", get_mapper_path(group, name)) for group, name in volumes)
-    return exists and not any(is_block_device(sim.machines[node], device) for node in nodes)
+    paths: set[str] = set()
+    for node in nodes:
+        for group in list_reachable_groups(sim, node):
+            for volume in group.volumes:
+                paths |= {f"/dev/{group.name}/{volume}", get_mapper_path(group.name, volume)}
+    return device in paths and not any(is_block_device(sim.machines[node], device) for node in nodes)
 
 
 def _check_drbd(sim: Simulation, nodes: list[str], name: str) -> Iterator[Statement]:
@@ -103,7 +111,8 @@ def _check_drbd(sim: Simulation, nodes: list[str], name: str) -> Iterator[Statem
         histories = (drbd.load(machine, name).generations for machine in sim.machines.values())
         is_new = len(up) > 1 and all(generations == (0,) for generations in histories)
         yield Statement(HIDDEN_CAUSE, "storage.new" if is_new else "storage.outdated", {"name": name, "nodes": up})
-    if alone := [node for node in up if replicas[node].alone]:
+    alone = [node for node in up if replicas[node].alone]
+    if alone:
         yield Statement(HIDDEN_CAUSE, "storage.standalone", {"name": name, "nodes": alone})
     elif len(up) > 1 and not any(drbd.list_peers(sim, node, name) for node in up):
         # If the network connects the nodes, a firewall must be what separates the replicas.

@@ -7,15 +7,16 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.cause import Cause
+from hasim.explain.causes.membership import read_enablement
 from hasim.explain.context import Context
 from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation
 from hasim.explain.mistakes.cib_hazards import build_hazard
 from hasim.explain.mistakes.resources import list_recurring_monitors
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import format_list
-from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents.node_attributes import PING_AGENTS
 from hasim.simulator.stack.agents.systemd import resolve_unit
@@ -64,14 +65,16 @@ def find_hidden_cause(context: Context, name: str) -> Statement | None:
     The faults are a frozen Corosync, an unplugged cable that no resource watches, and a firewall that blocks a web
     server. The first one found is reported.
     """
-    world, cluster = context.world, context.cluster
+    world = context.world
+    cluster = context.cluster
     running = find_running(world)
     is_network_watched = any(leaf.type in (*PING_AGENTS, "ethmonitor") for leaf in cluster.leaves())
     for leaf in resolve_primitives(cluster, name):
         if leaf.is_fence_device:
             continue
         nodes = running.get(leaf.configured_id, ())
-        is_sole = leaf.in_clone or len(nodes) == 1  # Clients may reach another copy.
+        has_extra_copy = len(nodes) > 1 and not leaf.in_clone  # Clients may reach the other copy.
+        must_serve_clients = leaf.type.startswith(WEB_AGENT_PREFIXES) and not has_extra_copy
         for node in nodes:
             if node not in world.stacks:
                 continue
@@ -79,8 +82,8 @@ def find_hidden_cause(context: Context, name: str) -> Statement | None:
                 return Statement(HIDDEN_CAUSE, "hidden_cause.frozen", {"node": node})
             if not is_network_watched and _is_member_while_unplugged(world, node):
                 return Statement(HIDDEN_CAUSE, "hidden_cause.network", {"node": node})
-            is_web_server = leaf.type.startswith(WEB_AGENT_PREFIXES)
-            if is_sole and is_web_server and (port := find_blocked_port(world.machines[node])):
+            port = find_blocked_port(world.machines[node]) if must_serve_clients else None
+            if port:
                 fields = {"node": node, "port": port, "resource": leaf.name}
                 return Statement(HIDDEN_CAUSE, "hidden_cause.firewall", fields)
     return None
@@ -104,14 +107,15 @@ def _is_member_while_unplugged(world: World, node: str) -> bool:
 
 def state_extra_copy(context: Context, name: str, node: str) -> Statement:
     """Describe a primitive that is active on a node where the cluster has not started it."""
-    cluster, running = context.cluster, find_running(context.world)
+    cluster = context.cluster
+    running = find_running(context.world)
     leaf = resolve_primitives(cluster, name)[0]
     fields = {"resource": leaf.name, "node": node}
     # What looks like an extra copy may be another resource of the same type that runs on that node.
     for other in cluster.leaves():
         is_alike = other.type == leaf.type and running.get(other.configured_id) == running.get(name)
-        # A clone instance on the other node would be there anyway.
-        if is_alike and not other.in_clone and len(other.active_on) == 1 and other.active_on[0].name == node:
+        is_only_there = len(other.active_on) == 1 and other.active_on[0].name == node
+        if is_alike and is_only_there and not other.in_clone:  # A clone instance would be there anyway.
             return Statement(HIDDEN_CAUSE, "hidden_cause.shared", {**fields, "other": other.name})
     return Statement(HIDDEN_CAUSE, "hidden_cause.outside", fields)
 
@@ -121,7 +125,7 @@ def find_enabled_unit(world: World, leaf: Primitive, lang: str) -> Statement | N
     enabled = {}
     for node, machine in world.machines.items():
         name = machine.os.apache.unit if leaf.type == "apache" else resolve_unit(machine, leaf.type)
-        if (unit := read_unit(machine.files, name)) and get_enablement(machine.files, unit) == "enabled":
+        if read_enablement(world, node, name) == "enabled":
             enabled[node] = name
     if not enabled:
         return None
@@ -133,17 +137,19 @@ def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
     """Return the cause that explains why the failure has not been detected."""
     if not world.machines[node.name].on:
         key = "loss-undetected" if world.machines[node.name].power == "off" else "loss-undetected.booting"
-        return Cause(key, {}, lambda cib: cib, (node.name,))
+        return Cause(key, {}, keep_cib, (node.name,))
     executor = world.stacks[node.name].executor
-    requests = [monitor.request for monitor in executor.recurring.values()] if executor is not None else []
+    active_monitors = executor.recurring if executor is not None else {}
+    requests = [monitor.request for monitor in active_monitors.values()]
+    monitors = list_recurring_monitors(leaf)
     names = (leaf.id, leaf.attribute_name, leaf.configured_id)
     intervals_ms = [request.interval for request in requests if request.resource in names]
     fields = {"resource": leaf.name}
     if intervals_ms:  # A monitor is active, and its next run is still to come.
         key = "monitor-interval"
         fields["seconds"] = f"{min(intervals_ms) / 1000:g}"
-    elif monitors := list_recurring_monitors(leaf):  # Monitors are configured, but none is active.
+    elif monitors:  # Monitors are configured, but none is active.
         key = "monitor-idle" if any(is_enabled for _, is_enabled in monitors) else "monitor-disabled"
     else:
         key = "unmonitored"
-    return Cause(key, fields, lambda cib: cib, (node.name,), elements=(leaf.configured_id,))
+    return Cause(key, fields, keep_cib, (node.name,), elements=(leaf.configured_id,))

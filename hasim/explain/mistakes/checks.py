@@ -8,7 +8,7 @@ from dataclasses import replace
 from hasim.core.cib import Cib
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
-from hasim.explain.explanation import Explanation, add_statements
+from hasim.explain.explanation import RUNNING_SITUATIONS, Explanation, add_statements
 from hasim.explain.mistakes import dependencies, options, resources, roles
 from hasim.explain.mistakes.mistake import Mistake, Symptom
 from hasim.explain.remedies import Remedy
@@ -67,7 +67,9 @@ def add_mistakes(
     deciding = _select_decisive([*own, *others], changes_outcome)
     deciding += [error for error in own if error.symptom in symptoms]
     # Omit the constraints and failures that the explanation already names.
-    named = {name for cause in explanation.causes for name in (*cause.elements, *cause.fields.values())}
+    named: set[str] = set()
+    for cause in explanation.causes:
+        named.update(cause.elements, cause.fields.values())
     shown = [error for error in own if error.fields.get("element") not in named]
     headline = deciding[0].to_statement() if deciding else None
     warnings = [error.to_statement(WARNING) for error in shown]
@@ -86,7 +88,7 @@ def add_mistakes(
 def _list_symptoms(explanation: Explanation, decision: Decision, leaf: Primitive) -> set[Symptom]:
     """Return what a mistake could explain about a primitive: where it runs, or why a start or a probe failed."""
     symptoms = set()
-    if explanation.situation.startswith("running"):
+    if explanation.situation in RUNNING_SITUATIONS:
         symptoms.add(Symptom.PLACEMENT)
     for failure in decision.cluster.failures:
         task = failure.operation.operation

@@ -20,8 +20,9 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import load_toml
 from hasim.explain.mistakes.checks import Mistake
+from hasim.explain.runtime_facts import unpack_now
 from hasim.simulator.stack.fencing.devices import read_devices
-from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.world import World
 
 TEST_FENCE_AGENTS: Final = ("fence_dummy", "null", "ssh", "external/ssh", "suicide", "meatware")
@@ -84,10 +85,13 @@ def read_fence_delays(cluster: WorkingSet) -> dict[str, tuple[int, int]]:
 
 def find_long_fence_delay(world: World, node: str) -> int:
     """Return the longest delay in seconds before a node is fenced if it can outlast a trial, and 0 otherwise."""
-    if (cib := get_current_cib(world)) is None:
+    cib = get_current_cib(world)
+    if cib is None:
         return 0
-    _, longest = read_fence_delays(unpack_cached(cib, int(world.now), world.timezone)).get(node, (0, 0))
-    return longest // 1000 if longest >= LONG_FENCE_DELAY_SECONDS * 1000 else 0
+    delays = read_fence_delays(unpack_now(cib, world))
+    _, longest_ms = delays.get(node, (0, 0))
+    seconds = longest_ms // 1000
+    return seconds if seconds >= LONG_FENCE_DELAY_SECONDS else 0
 
 
 def _list_members(cluster: WorkingSet) -> list[str]:
@@ -98,6 +102,7 @@ def find_cib_hazards(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield the hazards that the CIB alone reveals."""
     leaves = [leaf for leaf in list_configured(cluster) if not leaf.implied]
     yield from _check_properties(cluster, [leaf for leaf in leaves if not leaf.is_fence_device])
+    yield from _check_property_limits(cluster)
     for node, (_, longest) in read_fence_delays(cluster).items():
         if longest > MAX_FENCE_DELAY_SECONDS * 1000:
             yield build_hazard("slow_fencing", node=node)
@@ -112,7 +117,7 @@ def find_cib_hazards(cluster: WorkingSet) -> Iterator[Mistake]:
 
 
 def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterator[Mistake]:
-    """Yield the cluster properties that turn off a protection, and then those outside their limits."""
+    """Yield the cluster properties that turn off a protection."""
     options = cluster.options
     # Two nodes without fencing both keep their quorum anyway.
     needs_quorum = options.fencing_enabled or len(_list_members(cluster)) > 2
@@ -127,9 +132,15 @@ def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterato
         "stop-orphan-resources": not options.stop_removed_resources,
     }
     yield from (build_hazard(name) for name, is_unsafe in unsafe.items() if is_unsafe)
+
+
+def _check_property_limits(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield the cluster properties whose values are unreasonably low or high."""
+    options = cluster.options
     for option, (lowest, highest) in load_toml("hazards")["limits"].items():
         name = find_effective_name(options.values, option)
-        if not (text := options.values.get(name)):
+        text = options.values.get(name)
+        if not text:
             continue
         # The limits are in seconds for a duration, and plain numbers otherwise.
         milliseconds = read_duration(text)
@@ -148,7 +159,8 @@ def _check_on_fail(leaf: Primitive) -> Iterator[tuple[str, str]]:
     """Yield the kind and the text of each ``on-fail`` that prevents or escalates recovery."""
     for task, interval in _list_operations(leaf):
         text = read_op_options(leaf, task, interval).get("on-fail")
-        if text is None or text == USUAL_ON_FAIL.get(task) or (task == "stop" and leaf.is_fence_device):
+        is_device_stop = task == "stop" and leaf.is_fence_device
+        if text is None or text == USUAL_ON_FAIL.get(task) or is_device_stop:
             continue
         # The reaction is what the scheduler makes of the text, which may differ from it.
         reaction = get_on_fail(leaf, task, interval)

@@ -20,6 +20,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.mistakes.mistake import Mistake, Symptom
 from hasim.explain.mistakes.resources import is_exclusive_mount, list_enabled
 from hasim.explain.remedies import RemedyChange, changes
+from hasim.explain.remedies.candidates import list_location_entries
 from hasim.simulator.stack.agents.storage_prerequisites import read_prerequisites
 from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, MONITORING_AGENTS, is_server
 
@@ -39,11 +40,14 @@ def _find_components(cluster: WorkingSet, links: Iterable[Iterable[Resource]]) -
 
 
 def _find_linked(cluster: WorkingSet, tag: str) -> Components:
-    """Connect the resources that constraints with this tag name, whatever their direction, roles and scores."""
+    """Map each top-level resource to those that constraints with this tag connect it to, in any direction."""
     links = []
     for constraint in cluster.cib.constraints.all(tag):
-        names = filter(None, map(constraint.get, ("first", "then", "rsc", "with-rsc")))
-        resources = [resource for name in names for resource in resolve(cluster, name)]
+        resources: list[Resource] = []
+        for attribute in ("first", "then", "rsc", "with-rsc"):
+            name = constraint.get(attribute)
+            if name:
+                resources += resolve(cluster, name)
         for resource_set in iter_sets(cluster, constraint):
             resources += list_members(cluster, resource_set)
         links.append(resources)
@@ -68,7 +72,8 @@ def _list_kinds(resources: Iterable[Resource]) -> set[str]:
 
 def _colocate(cluster: WorkingSet, resource: Resource, other: Resource) -> RemedyChange:
     """Return the change that keeps a resource with another one, in place of any constraint that keeps them apart."""
-    if (apart := _find_anti_colocation(cluster, resource, other)) is not None:
+    apart = _find_anti_colocation(cluster, resource, other)
+    if apart is not None:
         return changes.replace_colocation(cluster.cib, apart, resource.top.id, other.top.id)
     return changes.add_colocation(cluster.cib, resource.top.id, other.top.id, promoted=other.top.promotable)
 
@@ -79,14 +84,14 @@ def _is_replicated(resource: Resource) -> bool:
 
 def _is_placement_fixed(first: Resource, second: Resource) -> bool:
     """Return whether location constraints keep two resources always together or always apart."""
-    first_nodes, second_nodes = _list_allowed_nodes(first.top), _list_allowed_nodes(second.top)
+    first_nodes = _list_allowed_nodes(first.top)
+    second_nodes = _list_allowed_nodes(second.top)
     return first_nodes.isdisjoint(second_nodes) or len(first_nodes | second_nodes) == 1
 
 
 def _list_allowed_nodes(top: Resource) -> set[Node]:
     """Return the nodes on which the location constraints let a top-level resource run."""
-    locations = [location for item in top.walk() for location in item.locations]
-    entries = [entry for location in locations for entry in location.entries]
+    entries = list_location_entries(top)
     banned = {entry.node for entry in entries if entry.score <= -INFINITY}
     if top.cluster.options.symmetric:
         return set(top.cluster.nodes) - banned
@@ -96,7 +101,8 @@ def _list_allowed_nodes(top: Resource) -> set[Node]:
 def _find_anti_colocation(cluster: WorkingSet, first: Resource, second: Resource) -> Element | None:
     """Return the constraint, without resource sets, that forbids two resources to share a node."""
     for item in cluster.colocations:
-        if item.score <= -INFINITY and {item.dependent.top, item.primary.top} == {first.top, second.top}:
+        relates_both = {item.dependent.top, item.primary.top} == {first.top, second.top}
+        if relates_both and item.score <= -INFINITY:
             constraint = cluster.cib.by_id(item.id)
             if constraint is not None and constraint.get("with-rsc") and not _is_replicated(second):
                 return constraint
@@ -105,7 +111,8 @@ def _find_anti_colocation(cluster: WorkingSet, first: Resource, second: Resource
 
 def _find_separation(first: Resource, second: Resource) -> Symptom | None:
     """Return a symptom if both resources will run, but not on the same node."""
-    nodes, others = set(first.assigned_nodes), second.assigned_nodes
+    nodes = set(first.assigned_nodes)
+    others = second.assigned_nodes
     return Symptom.PLACEMENT if nodes and others and nodes.isdisjoint(others) else None
 
 
@@ -113,15 +120,11 @@ def check_shared_devices(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each pair of resources that can mount a single-node file system on different nodes."""
     mounts_by_device: dict[str, list[Primitive]] = defaultdict(list)
     for leaf in list_enabled(cluster):
-        if leaf.type == "Filesystem" and is_exclusive_mount(values := get_parameters(leaf)):
-            mounts_by_device[values.get("device", "")].append(leaf)
-    # A mandatory colocation keeps two mounts together, unless its primary can run on several nodes.
-    links = (
-        (item.dependent, item.primary)
-        for item in cluster.colocations
-        if item.score >= INFINITY and (not _is_replicated(item.primary) or item.primary_role is Role.PROMOTED)
-    )
-    together = _find_components(cluster, links)
+        if leaf.type == "Filesystem":
+            parameters = get_parameters(leaf)
+            if is_exclusive_mount(parameters):
+                mounts_by_device[parameters.get("device", "")].append(leaf)
+    together = _find_components(cluster, _iter_inseparable_pairs(cluster))
     for device, leaves in mounts_by_device.items():
         for other, leaf in combinations(leaves, 2):
             if device and leaf.top not in together[other.top] and not _is_placement_fixed(leaf, other):
@@ -135,9 +138,18 @@ def check_shared_devices(cluster: WorkingSet) -> Iterator[Mistake]:
                 )
 
 
+def _iter_inseparable_pairs(cluster: WorkingSet) -> Iterator[tuple[Resource, Resource]]:
+    """Yield the dependent and the primary of each mandatory colocation whose primary is on a single node."""
+    for colocation in cluster.colocations:
+        is_on_one_node = not _is_replicated(colocation.primary) or colocation.primary_role is Role.PROMOTED
+        if colocation.score >= INFINITY and is_on_one_node:
+            yield colocation.dependent, colocation.primary
+
+
 def check_drbd_colocation(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each mount of a DRBD device if the DRBD resources appear in no colocation constraint."""
-    leaves, linked = list_enabled(cluster), _find_linked(cluster, "rsc_colocation")
+    leaves = list_enabled(cluster)
+    linked = _find_linked(cluster, "rsc_colocation")
     replicas = [leaf.top for leaf in leaves if leaf.type == "drbd" and leaf.top.promotable]
     is_colocated = any(len(linked[top]) > 1 for top in replicas)
     if not replicas or is_colocated:
@@ -158,7 +170,8 @@ def check_drbd_colocation(cluster: WorkingSet) -> Iterator[Mistake]:
 def check_clone_colocations(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield a possible error for each clone that a colocation with a single resource confines to one node."""
     for item in cluster.colocations:
-        clone, constraint = item.dependent, cluster.cib.by_id(item.id)
+        clone = item.dependent
+        constraint = cluster.cib.by_id(item.id)
         if not isinstance(clone, Clone) or clone.clone_max <= clone.clone_node_max or constraint is None:
             continue  # Only a clone that needs several nodes can be confined.
         if item.score < INFINITY or constraint.get("rsc-role") or _is_replicated(item.primary):
@@ -195,28 +208,38 @@ def _check_orders(cluster: WorkingSet) -> Iterator[Mistake]:
     linked = _find_linked(cluster, "rsc_colocation")
     for constraint in cluster.cib.constraints.all("rsc_order"):
         for first, then in _iter_ordered_pairs(cluster, constraint):
-            if then.top in linked[first.top] or _is_placement_fixed(first, then):
-                continue  # Other constraints already relate their placements.
-            # What each side consists of, including everything that is colocated with it.
-            first_kinds, then_kinds = _list_kinds(linked[first.top]), _list_kinds(linked[then.top])
-            if not _list_kinds([first]) or not _list_kinds([then]) or first_kinds | then_kinds == {"address"}:
-                continue  # One of them provides nothing, such as a fence device, or all are addresses.
-            error = Mistake(
-                key=f"constraint:{constraint.id} {then.id}=not-colocated",
-                subject=constraint.id,
-                related=frozenset({first.top.id, then.top.id}),
-                message="check.error.order",
-                fields={"first": first.id, "then": then.id},
-            )
-            is_local = "address" not in first_kinds
-            is_local_storage = is_local and _list_kinds([first]) == {"storage"}
-            separation = _find_separation(first, then)
-            # Storage or an address without a program is of no use to another node, nor is a lone address.
-            must_share_node = "program" not in first_kinds or then_kinds == {"address"} or is_local_storage
-            if must_share_node:
-                yield replace(error, symptom=separation, fix=_colocate(cluster, then, first))
-            elif is_local and separation:  # A program without a floating address may still be reachable.
-                yield replace(error, message="check.error.order.possible", is_certain=False)
+            are_placements_related = then.top in linked[first.top] or _is_placement_fixed(first, then)
+            if not are_placements_related:
+                yield from _check_ordered_pair(cluster, constraint, first, then, linked)
+
+
+def _check_ordered_pair(
+    cluster: WorkingSet, constraint: Element, first: Resource, then: Resource, colocated: Components
+) -> Iterator[Mistake]:
+    """Yield an error if two resources that are ordered but not colocated need to share a node."""
+    if not _list_kinds([first]) or not _list_kinds([then]):
+        return  # One of them provides nothing, such as a fence device.
+    # What each side provides, including everything that is colocated with it.
+    first_kinds = _list_kinds(colocated[first.top])
+    then_kinds = _list_kinds(colocated[then.top])
+    if first_kinds | then_kinds == {"address"}:
+        return
+    error = Mistake(
+        key=f"constraint:{constraint.id} {then.id}=not-colocated",
+        subject=constraint.id,
+        related=frozenset({first.top.id, then.top.id}),
+        message="check.error.order",
+        fields={"first": first.id, "then": then.id},
+    )
+    is_local = "address" not in first_kinds
+    is_local_storage = is_local and _list_kinds([first]) == {"storage"}
+    separation = _find_separation(first, then)
+    # Storage or an address without a program is of no use to another node, nor is a lone address.
+    must_share_node = "program" not in first_kinds or then_kinds == {"address"} or is_local_storage
+    if must_share_node:
+        yield replace(error, symptom=separation, fix=_colocate(cluster, then, first))
+    elif is_local and separation:  # A program without a floating address may still be reachable.
+        yield replace(error, message="check.error.order.possible", is_certain=False)
 
 
 def _iter_ordered_pairs(cluster: WorkingSet, constraint: Element) -> Iterator[tuple[Resource, Resource]]:
@@ -237,9 +260,11 @@ def _list_stages(cluster: WorkingSet, constraint: Element) -> list[tuple[list[Re
     """Return the consecutive stages of an ordering, each as the resources that act together and their action."""
     stages = []
     for side in ("first", "then"):
-        stages.append((resolve(cluster, constraint.get(side) or ""), constraint.get(f"{side}-action")))
+        resources = resolve(cluster, constraint.get(side) or "")
+        stages.append((resources, constraint.get(f"{side}-action")))
     for element in iter_sets(cluster, constraint):
-        members, action = list_members(cluster, element), element.get("action")
+        members = list_members(cluster, element)
+        action = element.get("action")
         if parse_boolean(element.get("sequential")) is False:
             stages.append((members, action))
         else:
@@ -249,7 +274,8 @@ def _list_stages(cluster: WorkingSet, constraint: Element) -> list[tuple[list[Re
 
 def find_later_storage(leaf: Primitive, rc: int) -> str:
     """Return the storage that a primitive needs but is ordered before, if its absence gives this exit status, or ""."""
-    cluster, group = leaf.cluster, leaf.parent
+    cluster = leaf.cluster
+    group = leaf.parent
     # Each pair is (first, then), from an ordering or from the order within a group.
     pairs: list[tuple[Resource, Resource]] = []
     for constraint in cluster.cib.constraints.all("rsc_order"):
@@ -273,8 +299,9 @@ def find_stranded_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
     together = _find_components(cluster, links)
     programs = [top for top in cluster.resources if "program" in _list_kinds([top]) and not top.removed]
     for top in cluster.resources:
-        if "address" not in _list_kinds([top]) or top in programs or _is_replicated(top):
-            continue  # Only a single address without a program of its own can be stranded.
+        is_lone_address = "address" in _list_kinds([top]) and top not in programs
+        if not is_lone_address or _is_replicated(top):
+            continue
         intended = _list_intended_programs(top, programs, together)
         server = next(filter(_contains_server, intended), None)
         if not server:
@@ -298,7 +325,8 @@ def _build_stranded_error(cluster: WorkingSet, address: Resource, server: Resour
     message = "check.error.stranded"
     fields = {"server": server.id, "node": address.assigned_nodes[0].name}
     fix = _colocate(cluster, address, server)
-    if (apart := _find_anti_colocation(cluster, address, server)) is not None:
+    apart = _find_anti_colocation(cluster, address, server)
+    if apart is not None:
         message = "check.error.stranded.apart"
         fields["constraint"] = apart.id
     elif isinstance(address, Group) and isinstance(server, Primitive) and len(together[server]) == 1:
@@ -321,23 +349,29 @@ def check_storage(cluster: WorkingSet) -> Iterator[Mistake]:
 
     Orderings and colocations are checked separately, because a resource needs both.
     """
-    tops = {leaf.configured_id: leaf.top for leaf in cluster.leaves()}
-    for kind in ("order", "colocation"):
-        linked = _find_linked(cluster, f"rsc_{kind}")
-        for name, prerequisites in read_prerequisites(cluster.cib.configuration).items():
-            if name not in tops:
+    yield from _check_storage_constraints(cluster, "order")
+    yield from _check_storage_constraints(cluster, "colocation")
+
+
+def _check_storage_constraints(cluster: WorkingSet, kind: str) -> Iterator[Mistake]:
+    """Yield a possible error for each resource that no constraints of one kind connect to its storage."""
+    top_by_id = {leaf.configured_id: leaf.top for leaf in cluster.leaves()}
+    linked = _find_linked(cluster, f"rsc_{kind}")
+    for name, prerequisites in read_prerequisites(cluster.cib.configuration).items():
+        if name not in top_by_id:
+            continue
+        top = top_by_id[name]
+        for prerequisite in prerequisites:
+            providers = [top_by_id[element.id] for element in prerequisite.on if element.id in top_by_id]
+            may_run_everywhere = not prerequisite.promoted and any(map(_is_replicated, providers))
+            if kind == "colocation" and may_run_everywhere:
                 continue
-            for prerequisite in prerequisites:
-                providers = [tops[element.id] for element in prerequisite.on if element.id in tops]
-                if kind == "colocation" and not prerequisite.promoted and any(map(_is_replicated, providers)):
-                    continue  # A clone may run on every node.
-                is_unconnected = providers and linked[tops[name]].isdisjoint(providers)
-                if is_unconnected:
-                    yield Mistake(
-                        key=f"resource:{name} no-{kind}",
-                        subject=name,
-                        related=frozenset({tops[name].id}),
-                        message=f"check.error.storage.{kind}",
-                        fields={"storage": prerequisite.on[0].id},
-                        is_certain=False,
-                    )
+            if providers and linked[top].isdisjoint(providers):
+                yield Mistake(
+                    key=f"resource:{name} no-{kind}",
+                    subject=name,
+                    related=frozenset({top.id}),
+                    message=f"check.error.storage.{kind}",
+                    fields={"storage": prerequisite.on[0].id},
+                    is_certain=False,
+                )

@@ -166,7 +166,8 @@ def read_apache(machine: Machine) -> ApacheConfig | None:
 
 def _find_apache_hazards(machine: Machine) -> Iterator[Mistake]:
     """Find Apache's empty index pages, and the status pages that anyone can read."""
-    if not (server := read_apache(machine)):
+    server = read_apache(machine)
+    if not server:
         return
     root = server.site_root or server.document_root
     for name in server.index:
@@ -230,7 +231,8 @@ def _list_keys(machine: Machine) -> list[FileEntry]:
     """List the cluster's keys and root's private SSH keys."""
     public = (path for path in machine.files.entries if path.startswith("/root/.ssh/") and path.endswith(".pub"))
     paths = (*KEY_FILES, *(path.removesuffix(".pub") for path in public))
-    return [entry for path in paths if (entry := machine.find_file(path)) and len(entry.content)]
+    entries = map(machine.find_file, paths)
+    return [entry for entry in entries if entry and len(entry.content)]
 
 
 def _has_password(entry: FileEntry, passwords: Collection[str]) -> bool:
@@ -260,7 +262,8 @@ def _is_guessable(key: str) -> bool:
 def _find_open_files(machine: Machine, keys: Sequence[FileEntry], passwords: Collection[str]) -> Iterator[Mistake]:
     """Find weak keys, the secrets and their copies that any user can read, and the files that any user can change."""
     for path in KEY_FILES:
-        if (key := machine.find_file(path)) and _is_guessable(str(key.content)):
+        key = machine.find_file(path)
+        if key and _is_guessable(str(key.content)):
             yield build_hazard("weak_key", path, machine.name)
     for path, entry in machine.files.entries.items():
         if entry.kind not in (FileType.FILE, FileType.DIRECTORY):

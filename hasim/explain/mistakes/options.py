@@ -20,6 +20,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import load_table, load_toml, split_toml
 from hasim.explain.mistakes.mistake import Mistake, Symptom
 from hasim.explain.remedies import RemedyChange, changes, cib_edits
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.simulator.linux.programs.real_names import is_within_one_edit
 from hasim.simulator.stack.support.settings import SETTINGS, SettingScope, SettingSupport, SettingUse
 from hasim.simulator.tools.crm.language.agents import FENCING_PARAMETERS
@@ -48,24 +49,37 @@ def check_options(cluster: WorkingSet) -> Iterator[Mistake]:
     """
     is_legacy = has_legacy_schema(cluster.cib)
     for option in _iter_options(cluster):
-        scope = _SCOPES.get(option.place)
         clone = option.owner.in_clone if option.owner else None
-        setting = SettingUse(scope, option.name, option.value).find_setting() if scope else None
-        if setting is None or (setting.support is SettingSupport.IGNORED and not is_legacy):
-            # Pacemaker does not read this name in this place.
+        if not _is_read_by_pacemaker(option, is_legacy=is_legacy):
             yield from _check_name(cluster, option)
         elif clone and option.name in _RULES["clone"] and option.name not in clone.meta:
             # An option of a clone is set on a resource inside it.
             intended = _Option("meta", clone, option.name, option.value)
             yield _build_error(cluster, option, intended, is_certain=False)
-        elif choices := _list_choices(option):
-            # The value is not one of the valid choices.
-            (closest,) = get_close_matches(option.value.lower(), choices, n=1, cutoff=0)
-            yield _build_error(cluster, option, replace(option, value=closest), choices=", ".join(choices))
-        elif kind := _find_wrong_type(option):
-            # The value is not a duration or a score, and the intended one cannot be guessed.
-            error = _build_error(cluster, option, option)
-            yield replace(error, message=f"check.error.{kind}", correction=None, fix=None)
+        else:
+            yield from _check_value(cluster, option)
+
+
+def _is_read_by_pacemaker(option: _Option, *, is_legacy: bool) -> bool:
+    """Return whether Pacemaker reads an option's name in its place. `is_legacy` is True for an old CIB schema."""
+    scope = _SCOPES.get(option.place)
+    setting = SettingUse(scope, option.name, option.value).find_setting() if scope else None
+    if setting is None:
+        return False
+    return is_legacy or setting.support is not SettingSupport.IGNORED
+
+
+def _check_value(cluster: WorkingSet, option: _Option) -> Iterator[Mistake]:
+    """Yield an error if an option's value is not one of its choices, or not the duration or score that it needs."""
+    choices = _list_choices(option)
+    if choices:
+        (closest,) = get_close_matches(option.value.lower(), choices, n=1, cutoff=0)
+        yield _build_error(cluster, option, replace(option, value=closest), choices=", ".join(choices))
+        return
+    expected_type = _find_wrong_type(option)
+    if expected_type:  # The intended value cannot be guessed, so there is no fix.
+        error = _build_error(cluster, option, option)
+        yield replace(error, message=f"check.error.{expected_type}", correction=None, fix=None)
 
 
 def find_unknown_parameters(cluster: WorkingSet) -> Iterator[Mistake]:
@@ -116,7 +130,8 @@ def _iter_options(cluster: WorkingSet) -> Iterator[_Option]:
 def _read_options(place: str, owner: Resource | None, blocks: list[Element]) -> Iterator[_Option]:
     for block in blocks:
         for pair in block.all("nvpair"):
-            if name := pair.get("name"):
+            name = pair.get("name")
+            if name:
                 yield _Option(place, owner, name, pair.get("value") or "")
 
 
@@ -164,7 +179,8 @@ def _check_name(cluster: WorkingSet, option: _Option) -> Iterator[Mistake]:
     # If the agent's parameters are unknown, any name without a hyphen may be one of them.
     if is_certain or parameters:
         names_by_place |= _list_settings_by_place(option)
-    if match := _find_intended_name(option, names_by_place):
+    match = _find_intended_name(option, names_by_place)
+    if match:
         place, name = match
         owner = None if place == "property" else option.owner
         intended = _Option(place, owner, name, option.value)
@@ -193,7 +209,8 @@ def _find_intended_name(option: _Option, known: Mapping[str, set[str]]) -> tuple
         if option.name in known[place]:
             return place, option.name
     for place in places:
-        if similar := _find_similar(option.name, known[place]):
+        similar = _find_similar(option.name, known[place])
+        if similar:
             return place, similar
     if option.place == "parameter":  # The similarity of a short name, such as ip, is low after a single typo.
         for parameter in sorted(known["parameter"]):
@@ -206,7 +223,8 @@ def _find_similar(name: str, known: Collection[str]) -> str:
     """Return the known name that resembles a name or is its only completion by one word (``stickiness``), or ""."""
     word = name.lower().replace("_", "-").removeprefix("default-")
     spellings = {item.lower().replace("_", "-"): item for item in sorted(known)}
-    if matches := get_close_matches(word, spellings, n=1, cutoff=MIN_SIMILARITY):
+    matches = get_close_matches(word, spellings, n=1, cutoff=MIN_SIMILARITY)
+    if matches:
         return spellings[matches[0]]
     completions = [item for item in spellings if item.partition("-")[2] == word]
     return spellings[completions[0]] if len(completions) == 1 else ""
@@ -223,7 +241,8 @@ def _build_error(
     else:
         kind = "misplaced"
     # The scheduler can test the correction of its own options. A wrong parameter only shows as a failure.
-    symptom, correction = None, None
+    symptom = None
+    correction = None
     existing = _find_existing_values(cluster, intended, kind)
     if existing:  # An option that is also set correctly explains no failure and needs no correction.
         fix_key = "option.remove" if option.value in existing else "option.conflict"
@@ -283,9 +302,12 @@ def _build_fix(cib: Cib, option: _Option, intended: _Option, key: str) -> Remedy
             steps.append(_format_commands(f"remedy.delete-{option.place}", option))
         if key not in ("option.remove", "option.conflict"):  # In these cases, the intended option is already set.
             steps.append(_format_commands(f"remedy.{intended.place}", intended))
-    lines = {tools: " && ".join(step[tools] for step in steps) for tools in (CRM, LOW, PCS)}
-    fields = {"wrong": option.name, "name": intended.name, "value": intended.value if key == "option.value" else ""}
-    change = RemedyChange(key, crm=lines[CRM], low=lines[LOW], pcs=lines[PCS], edit=lambda cib: cib, fields=fields)
+    lines = {}
+    for tools in (CRM, LOW, PCS):
+        lines[tools] = " && ".join(step[tools] for step in steps)
+    shown_value = intended.value if key == "option.value" else ""
+    fields = {"wrong": option.name, "name": intended.name, "value": shown_value}
+    change = RemedyChange(key, crm=lines[CRM], low=lines[LOW], pcs=lines[PCS], edit=keep_cib, fields=fields)
     return changes.adapt_changes([change], cib)[0]
 
 

@@ -37,6 +37,11 @@ DEVICE_ADDRESS_PARAMETERS: Final = ("ip", "ipaddr", "ipport", "port", "plug", "t
 """The parameters that together identify a management board."""
 
 
+def get_ping_attribute(ping: Primitive) -> str:
+    """Return the name of the node attribute that a ping resource sets."""
+    return get_parameters(ping).get("name", "pingd")
+
+
 def list_enabled(cluster: WorkingSet) -> list[Primitive]:
     """Return the configured primitives that are not disabled, with one instance for each cloned primitive."""
     leaves = (leaf for leaf in cluster.leaves() if not leaf.removed and leaf.target_role is not Role.STOPPED)
@@ -48,7 +53,8 @@ def check_failed_stops(cluster: WorkingSet) -> Iterator[Mistake]:
     if cluster.options.fencing_enabled:
         return
     for failure in cluster.failures:
-        name, related = failure.resource.configured_id, frozenset({failure.resource.top.id})
+        name = failure.resource.configured_id
+        related = frozenset({failure.resource.top.id})
         if failure.operation.operation == "stop" and failure.resource.blocked:
             fields = {"node": failure.node.name, "element": failure.operation.id}
             yield Mistake(f"resource:{name} blocked", name, related, "check.error.stop", fields)
@@ -73,7 +79,8 @@ def check_monitors(cluster: WorkingSet) -> Iterator[Mistake]:
         is_passive = leaf.is_fence_device or (leaf.type in MONITORING_AGENTS and leaf.type not in PING_AGENTS)
         if is_passive or leaf.implied or leaf.is_container or not leaf.managed:
             continue
-        if message := _find_monitoring_gap(leaf):
+        message = _find_monitoring_gap(leaf)
+        if message:
             name = leaf.configured_id
             yield Mistake(f"resource:{name} monitor", name, frozenset({leaf.top.id}), message)
 
@@ -95,7 +102,8 @@ def check_maintenance(cluster: WorkingSet) -> Iterator[Mistake]:
     for leaf in list_enabled(cluster):
         group = leaf.parent
         if group is not None and is_true(group.meta.get("maintenance")) and leaf.managed:
-            name, related = leaf.configured_id, frozenset({leaf.top.id})
+            name = leaf.configured_id
+            related = frozenset({leaf.top.id})
             fields = {"group": group.configured_id}
             key = f"resource:{name} maintenance"
             yield Mistake(key, name, related, "check.error.maintenance", fields, is_certain=False)
@@ -109,10 +117,12 @@ def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
     defined |= {pair.get("name") or "" for pair in cib.nodes.walk() if pair.tag == "nvpair"}
     unset = find_external_attributes(cib).difference(*(node.attributes for node in cluster.nodes))
     for constraint in cib.constraints.all("rsc_location"):
-        name, node, resource = constraint.id, constraint.get("node"), constraint.get("rsc") or ""
+        name = constraint.id
+        node = constraint.get("node")
+        resource = constraint.get("rsc") or ""
         related = frozenset(item.top.id for item in resolve(cluster, resource))
-        # A move's constraint that never expires.
-        if is_clearable(constraint) and not any(item.tag == "date_expression" for item in constraint.walk()):
+        expires = any(item.tag == "date_expression" for item in constraint.walk())
+        if is_clearable(constraint) and not expires:
             fields = {"resource": resource, "element": name}
             fix = changes.unmove(constraint, cib)
             yield Mistake(f"constraint:{name} leftover", name, related, "check.error.leftover", fields, fix=fix)
@@ -122,7 +132,8 @@ def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
         # A rule tests an attribute that no node has, but whose name resembles a defined one.
         for attribute in sorted(unset.intersection(iter_tested_attributes(constraint))):
             for similar in get_close_matches(attribute, defined, 1, cutoff=0.8):
-                key, fields = f"constraint:{name} attribute", {"name": attribute, "similar": similar}
+                key = f"constraint:{name} attribute"
+                fields = {"name": attribute, "similar": similar}
                 yield Mistake(key, name, related, "check.error.attribute", fields, is_certain=False)
 
 
@@ -130,7 +141,8 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each resource whose address another active resource has too."""
     owners: dict[str, Primitive] = {}
     for leaf in cluster.leaves():
-        if leaf.type not in ADDRESS_TYPES or not leaf.active_on or leaf.removed or isinstance(leaf.top, Clone):
+        is_active_address = leaf.type in ADDRESS_TYPES and leaf.active_on and not leaf.removed
+        if not is_active_address or isinstance(leaf.top, Clone):
             continue
         values = get_parameters(leaf)
         if not values.get("ip") or is_true(values.get("lvs_support")):
@@ -164,7 +176,8 @@ def check_node_addresses(cluster: WorkingSet, addresses: Mapping[str, str], host
     owners += [("", address) for address in sorted(hosts)]  # Other hosts have no node name.
     for leaf, (node, address) in product(list_enabled(cluster), owners):
         if leaf.type in ADDRESS_TYPES and get_parameters(leaf).get("ip") == address:
-            name, fields = leaf.configured_id, {"node": node, "address": address}
+            name = leaf.configured_id
+            fields = {"node": node, "address": address}
             message = "check.error.node-address" if node else "check.error.host-address"
             yield Mistake(f"resource:{name} ip", name, frozenset({leaf.top.id}), message, fields)
 
@@ -176,11 +189,13 @@ def check_cloned_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
     """
     holders: dict[tuple[str, str], set[str]] = {}
     for leaf in cluster.leaves():
-        if leaf.type not in ADDRESS_TYPES or not leaf.in_clone or leaf.removed or leaf.unique:
+        is_anonymous_instance = leaf.in_clone and not leaf.unique
+        if leaf.type not in ADDRESS_TYPES or not is_anonymous_instance or leaf.removed:
             continue
         for node in leaf.active_on:
             values = get_parameters(leaf, node)
-            if not values.get("ip") or split_nic(values)[0] == "lo" or is_true(values.get("lvs_support")):
+            interface = split_nic(values)[0]
+            if not values.get("ip") or interface == "lo" or is_true(values.get("lvs_support")):
                 continue
             nodes = holders.setdefault((leaf.configured_id, values["ip"]), set())
             nodes.add(node.name)
@@ -220,7 +235,8 @@ def check_fence_targets(cluster: WorkingSet) -> Iterator[Mistake]:
 
 def _identify_outlet(device: FenceDevice, node: str, dependency: FenceDependency) -> Hashable:
     """Return a key that is equal for two targets if fencing them switches the same plug or management board."""
-    if plug := device.aliases.get(node):
+    plug = device.aliases.get(node)
+    if plug:
         return device.id, plug
     has_host = device.parameters.get("ip") or device.parameters.get("ipaddr")
     if dependency is FenceDependency.BMC and has_host:
@@ -239,9 +255,12 @@ def check_parameters(cluster: WorkingSet) -> Iterator[Mistake]:
 
 def _check_values(leaf: Primitive, values: Mapping[str, str]) -> Iterator[Mistake]:
     """Yield the errors in the parameters that a primitive has on one node."""
-    name, related = leaf.configured_id, frozenset({leaf.top.id})
+    name = leaf.configured_id
+    related = frozenset({leaf.top.id})
     if leaf.type in ADDRESS_TYPES and values.get("ip"):
-        address = "/".join(filter(None, (values["ip"].strip(), values.get("cidr_netmask", "").strip())))
+        ip = values["ip"].strip()
+        netmask = values.get("cidr_netmask", "").strip()
+        address = "/".join(filter(None, (ip, netmask)))
         try:
             ip_interface(address)
         except ValueError:
@@ -270,7 +289,7 @@ def check_uncloned_pings(cluster: WorkingSet) -> Iterator[Mistake]:
     if len(cluster.nodes) < 2:
         return
     pings = [leaf for leaf in list_enabled(cluster) if leaf.type in PING_AGENTS]
-    attributes = [get_parameters(leaf).get("name", "pingd") for leaf in pings]
+    attributes = [get_ping_attribute(leaf) for leaf in pings]
     for leaf, attribute in zip(pings, attributes, strict=True):
         if leaf.in_clone or attributes.count(attribute) > 1:
             continue
@@ -298,7 +317,7 @@ def check_ping_hosts(cluster: WorkingSet) -> Iterator[Mistake]:
                 subject=leaf.configured_id,
                 related=frozenset({leaf.top.id}),
                 message="check.error.hosts",
-                fields={"name": get_parameters(leaf).get("name", "pingd")},
+                fields={"name": get_ping_attribute(leaf)},
                 is_certain=False,
             )
 
@@ -307,7 +326,8 @@ def check_connectivity(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield a possible error for each node that is disconnected according to an attribute that no rule reads."""
     tested = set(iter_tested_attributes(cluster.cib.configuration))
     for attribute, node in product(iter_published_attributes(cluster.cib), cluster.nodes):
-        if attribute.name not in tested and node.attributes.get(attribute.name, "") == attribute.disconnected:
+        is_disconnected = node.attributes.get(attribute.name, "") == attribute.disconnected
+        if is_disconnected and attribute.name not in tested:
             yield Mistake(
                 key=f"node:{node.name} {attribute.name}=unread",
                 subject=node.name,

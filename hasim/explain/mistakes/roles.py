@@ -75,7 +75,8 @@ def _iter_references(cluster: WorkingSet, constraint: Element) -> Iterator[tuple
         yield resolve_side("then"), "then-action", constraint.get("then-action") or first_action
     elif constraint.tag == "rsc_location":
         resources = resolve_side("rsc")
-        if not resources and (pattern := constraint.get("rsc-pattern")):
+        pattern = constraint.get("rsc-pattern")
+        if pattern and not resources:
             resources = [target.resource for target in match_pattern(cluster, pattern)]
         for element in (constraint, *constraint.all("rule")):
             yield resources, "role", element.get("role")
@@ -96,7 +97,8 @@ def _check_promoted_operations(cluster: WorkingSet) -> Iterator[Mistake]:
     for leaf in cluster.leaves():
         roles = {Role.parse(operation.get("role")) for operation in leaf.operation_by_key.values()}
         if leaf.in_clone and Role.PROMOTED in roles and not _is_promotable(leaf):
-            name, message = leaf.top.id, "check.error.promotable"
+            name = leaf.top.id
+            message = "check.error.promotable"
             yield Mistake(f"resource:{name} promotable", name, frozenset({name}), message, is_certain=False)
 
 
@@ -125,10 +127,12 @@ def _check_promotion_limits(cluster: WorkingSet) -> Iterator[Mistake]:
 def _check_colocation_roles(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield a possible error for each colocation without a role whose resource is not with the promoted instance."""
     for item in cluster.colocations:
-        dependent, clone = item.dependent.top, item.primary.top
+        dependent = item.dependent.top
+        clone = item.primary.top
         promoted_nodes = {leaf.assigned for leaf in clone.leaves() if leaf.next_role is Role.PROMOTED}
-        if item.score <= 0 or not promoted_nodes or not promoted_nodes.isdisjoint(dependent.assigned_nodes):
-            continue  # It does not attract, nothing is promoted, or the resource is with a promoted instance.
+        is_apart_from_promoted = promoted_nodes and promoted_nodes.isdisjoint(dependent.assigned_nodes)
+        if item.score <= 0 or not is_apart_from_promoted:
+            continue
         own_colocations = (other for other in cluster.colocations if other.dependent.top is dependent)
         if any(other.primary_role >= Role.UNPROMOTED for other in own_colocations):
             continue  # One of its colocations does name a role.
