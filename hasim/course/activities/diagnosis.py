@@ -23,7 +23,7 @@ from hasim.course.solutions import is_wait
 from hasim.course.variants import Table
 from hasim.explain import categories
 from hasim.explain.explanation import Explanation, select_statements
-from hasim.explain.live.refusals import is_changing_command
+from hasim.explain.live.changing_commands import is_changing_command
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import format_list, join_sentences, split_sentences, translate
 from hasim.replay.log.inputs import RunAction

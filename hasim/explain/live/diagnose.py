@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from enum import IntEnum, auto
 from functools import partial
@@ -10,36 +10,36 @@ from typing import NamedTuple
 
 from hasim.core.cib.score import parse_score
 from hasim.core.moves import PREFERENCE_PREFIX, is_from_move
-from hasim.core.scheduler import schedule
+from hasim.core.resource import Primitive
 from hasim.explain import categories
+from hasim.explain.cause import list_cause_nodes, select_causes
 from hasim.explain.causes.fencing_loop import find_fencing_loop
-from hasim.explain.causes.membership import is_starting
+from hasim.explain.causes.membership import is_starting, read_enablement
 from hasim.explain.causes.protection import find_missing_protection
 from hasim.explain.causes.resource import find_unsettled_resources
 from hasim.explain.causes.storage import find_storage_faults
 from hasim.explain.causes.unnoticed_failure import find_hidden_cause, find_unnoticed_failure
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
+from hasim.explain.live.changing_commands import mentions_any
 from hasim.explain.live.history import find_last_placement
-from hasim.explain.live.outage import explain_outage, find_outage
-from hasim.explain.live.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals, mentions_any
+from hasim.explain.live.outage import explain_outage, find_outage, is_website_up
+from hasim.explain.live.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import add_root_cause, explain_in_context, explain_problems, explain_stopped_cluster
-from hasim.explain.live.trial import TrialStep, run_trial
+from hasim.explain.live.trial import TrialStep, run_scheduler, run_trial
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.mistakes.hazards import find_hazards, merge_hazards
 from hasim.explain.mistakes.options import find_unknown_parameters
 from hasim.explain.mistakes.resources import check_node_addresses
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.runtime_facts import is_running
+from hasim.explain.scheduling.transition_prediction import is_active_on, resolve_primitives, strip_instance
 from hasim.explain.statement import AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, NOTE, SYMPTOM, Statement
 from hasim.simulator.engine import EventRecord
-from hasim.simulator.linux.services.unitfile import get_enablement, read_unit
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.fencing.devices import read_devices
-from hasim.simulator.stack.status import http_client
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
-from hasim.simulator.stack.world import Simulation, World
+from hasim.simulator.stack.world import World
 
 _TYPOS = ("misspelled", "misplaced", "unknown", "node", "attribute", "promoted-max", "uncloned", "hosts", "confined")
 TYPO_ERRORS = tuple(f"check.error.{kind}" for kind in _TYPOS)
@@ -48,7 +48,7 @@ _SETUP_TOPICS = ("resource", "group", "constraint", "setting", "package", "file"
 
 
 class Rank(IntEnum):
-    """The kinds of findings, most telling first. Findings of one kind keep the order of their detection."""
+    """The kinds of findings, most important first. Findings of one kind keep the order of their detection."""
 
     REFUSED_REMEDY = auto()  # Once corrected, the command ends the outage.
     REFUSAL_BEHIND_OUTAGE = auto()
@@ -86,12 +86,13 @@ def diagnose_cluster(
     viewpoint: Viewpoint | None,
     lang: str,
 ) -> list[Explanation]:
-    """Explain every problem, most telling first. `viewpoint` is None if no node runs Pacemaker."""
+    """Explain every problem, most important first. `viewpoint` is None if no node runs Pacemaker."""
     refusals = list(explain_refusals(world, commands, lang))
     if viewpoint is None:
         findings = [Finding(Rank.MISSING_NODE, explain_stopped_cluster(world, world.nodes[0], lang, records))]
     else:
-        findings = _detect_findings(Context(world, records, viewpoint, lang), commands, has_refusals=bool(refusals))
+        context = Context(world, records, viewpoint, lang)
+        findings = _detect_findings(context, commands, has_refusals=bool(refusals))
     # Each refused command is ranked against the other findings, which it may have caused.
     findings += [Finding(_rank_refusal(command, refusal, findings, world), refusal) for command, refusal in refusals]
     findings.sort(key=lambda finding: finding.rank)
@@ -103,13 +104,15 @@ def diagnose_cluster(
 
 
 def _lead_with_symptom(findings: Sequence[Finding]) -> list[Explanation]:
-    """Return the explanations. What the client sees moves to the refused command that would end the outage, if any."""
+    """Return the explanations. If the first is a refused repair of the outage, move the outage's symptoms to it."""
     explanations = [finding.explanation for finding in findings]
-    for index, (rank, outage) in enumerate(findings):
-        if rank is Rank.OUTAGE and findings[0].rank is Rank.REFUSED_REMEDY:
-            symptoms = select_statements(outage, SYMPTOM)
+    if not findings or findings[0].rank is not Rank.REFUSED_REMEDY:
+        return explanations
+    for index, finding in enumerate(findings):
+        if finding.rank is Rank.OUTAGE:
+            symptoms = select_statements(finding.explanation, SYMPTOM)
             explanations[0] = add_statements(explanations[0], *symptoms)
-            explanations[index] = add_statements(outage, replacing=SYMPTOM)  # This removes its symptoms.
+            explanations[index] = add_statements(finding.explanation, replacing=SYMPTOM)  # This removes its symptoms.
     return explanations
 
 
@@ -120,12 +123,9 @@ def _mention_machines(finding: Explanation, world: World, records: Sequence[Even
         for node in sorted(world.network.unplugged):
             if world.machines[node].on:
                 facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.unplugged", {"node": node}))
-    for cause in finding.causes:
-        if cause.key != "offline-software":
-            continue
-        for node in cause.nodes:
-            if _has_booted_without_pacemaker(world, records, node):
-                facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.not-enabled", {"node": node}))
+    for node in list_cause_nodes(select_causes(finding.causes, "offline-software")):
+        if _has_booted_without_pacemaker(world, records, node):
+            facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.not-enabled", {"node": node}))
     return add_statements(finding, *facts, first=True)
 
 
@@ -135,8 +135,7 @@ def _has_booted_without_pacemaker(world: World, records: Sequence[EventRecord], 
     has_run = any(item.node == node and item.kind == "membership" and item.time > machine.booted for item in records)
     if machine.booted <= 0 or has_run:
         return False
-    unit = read_unit(machine.files, "pacemaker.service")
-    return unit is not None and get_enablement(machine.files, unit) == "disabled"
+    return read_enablement(world, node, "pacemaker.service") == "disabled"
 
 
 def _detect_findings(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> list[Finding]:
@@ -159,24 +158,34 @@ def _detect_findings(context: Context, commands: Sequence[PastCommand], *, has_r
 
 def _is_duplicate(context: Context, finding: Finding, known: Finding) -> bool:
     """Return whether a known finding already says what another one would."""
-    new, old = finding.explanation, known.explanation
-    # A finding that consists of one mistake is covered if the known one starts with that mistake.
+    new = finding.explanation
+    old = known.explanation
     if finding.rank in (Rank.MISTAKE, Rank.LEFTOVER_MOVE, Rank.HAZARD):
-        (mistake,) = select_statements(new, MISTAKE)
-        if mistake.key == "check.error.stop" and new.subject == old.primitive and "stop-unfenced" in old.cause_keys:
-            return True  # That finding tests which repair is still needed.
-        return mistake in old.headline
-    # A past failure is covered by any finding about the same resource.
+        return _covers_mistake(old, new)
+    is_outage_known = known.rank is Rank.OUTAGE
     if finding.rank in (Rank.PAST_FAILURE, Rank.FAILURE_BY_MISTAKE):
-        # An outage may give the error of a resource on which the website depends.
-        blamed = [item.fields.get("resource") for item in old.causes if old.agent_error or item.key == "not-installed"]
-        return new.primitive == old.primitive or (known.rank is Rank.OUTAGE and new.primitive in blamed)
-    # Of the remaining kinds, only an outage covers another finding, and never a lost preference.
-    if known.rank is not Rank.OUTAGE or finding.rank is Rank.LOST_PREFERENCE:
+        is_same_resource = new.primitive == old.primitive
+        return is_same_resource or (is_outage_known and _reports_error_of(old, new.primitive))
+    if not is_outage_known or finding.rank is Rank.LOST_PREFERENCE:
         return False
-    # An outage speaks for its whole group or clone.
-    tops = {leaf.configured_id: leaf.top for leaf in context.cluster.leaves()}
-    return old.primitive in tops and tops.get(new.primitive) is tops[old.primitive]
+    # An outage covers the other members of its group or clone.
+    top_by_id = {leaf.configured_id: leaf.top for leaf in context.cluster.leaves()}
+    return old.primitive in top_by_id and top_by_id.get(new.primitive) is top_by_id[old.primitive]
+
+
+def _covers_mistake(known: Explanation, new: Explanation) -> bool:
+    """Return whether a known explanation already reports the single mistake of a new one."""
+    (mistake,) = select_statements(new, MISTAKE)
+    is_same_failed_stop = mistake.key == "check.error.stop" and new.subject == known.primitive
+    if is_same_failed_stop and "stop-unfenced" in known.cause_keys:
+        return True  # The known explanation also tests which repair is still needed.
+    return mistake in known.headline
+
+
+def _reports_error_of(outage: Explanation, primitive: str) -> bool:
+    """Return whether the explanation of an outage gives the error of a primitive on which the website depends."""
+    errors = outage.causes if outage.agent_error else select_causes(outage.causes, "not-installed")
+    return any(cause.fields.get("resource") == primitive for cause in errors)
 
 
 def _detect_problems(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> Iterator[Finding]:
@@ -184,25 +193,33 @@ def _detect_problems(context: Context, commands: Sequence[PastCommand], *, has_r
     outsiders = _find_outsiders(context, commands)
     loop = find_fencing_loop(context)
     looping = set(loop.nodes) if loop else set()
-    problems = explain_problems(context)
-    # Add what the status omits: machines that never joined, fencing loops, and unnoticed faults.
-    unreported = sorted((outsiders | looping) - {item.subject for item in problems})
-    unreported += _find_hidden_faults(context, {item.primitive for item in problems})
-    problems += [explain_in_context(context, name) for name in unreported]
+    problems = _explain_all_problems(context, outsiders | looping)
     devices = {device.id for device in read_devices(context.cib, int(context.world.now))}
     failed = _list_failed(context)
     for problem in problems:
-        item = problem
         if problem.is_requested and problem.primitive in failed:
-            item = _mention_failure(problem)
-        if item.primitive in devices and _only_follows_nodes(item):
+            problem = _mention_failure(problem)
+        is_device = problem.primitive in devices
+        if is_device and _is_caused_by_nodes(problem):
             continue
-        if has_refusals and (item.situation == "missing" or item.subject in outsiders):
-            yield Finding(Rank.MISSING_NODE, item)  # It may be why the commands were refused.
-        elif item.subject in looping:
-            yield Finding(Rank.FENCING_LOOP, item)
+        is_missing_node = problem.situation == "missing" or problem.subject in outsiders
+        if has_refusals and is_missing_node:
+            rank = Rank.MISSING_NODE  # It may be why the commands were refused.
+        elif problem.subject in looping:
+            rank = Rank.FENCING_LOOP
         else:
-            yield Finding(_rank_problem(item, is_device=item.primitive in devices), item)
+            rank = _rank_problem(problem, is_device=is_device)
+        yield Finding(rank, problem)
+
+
+def _explain_all_problems(context: Context, extra_nodes: set[str]) -> list[Explanation]:
+    """Explain the problems in the cluster's status, then `extra_nodes`, then the faults that the status omits."""
+    reported = explain_problems(context)
+    subjects = {problem.subject for problem in reported}
+    primitives = {problem.primitive for problem in reported}
+    unreported = sorted(extra_nodes - subjects)
+    unreported += _find_hidden_faults(context, primitives)
+    return reported + [explain_in_context(context, name) for name in unreported]
 
 
 def _find_outsiders(context: Context, commands: Sequence[PastCommand]) -> set[str]:
@@ -213,6 +230,7 @@ def _find_outsiders(context: Context, commands: Sequence[PastCommand]) -> set[st
 
 
 def _rank_problem(problem: Explanation, *, is_device: bool) -> Rank:
+    """Return the rank of a resource's or node's problem. `is_device` is True for a fence device."""
     if problem.is_requested:
         is_held = problem.situation == "stopped" and problem.cause_keys <= categories.UNMANAGED
         return Rank.DOWN_AND_UNMANAGED if is_held else Rank.REQUESTED_STATE
@@ -221,7 +239,7 @@ def _rank_problem(problem: Explanation, *, is_device: bool) -> Rank:
     return Rank.FENCE_DEVICE if is_device else Rank.PROBLEM
 
 
-def _only_follows_nodes(explanation: Explanation) -> bool:
+def _is_caused_by_nodes(explanation: Explanation) -> bool:
     """Return whether a resource's problem is only that of its nodes, which have findings of their own."""
     has_own_fault = select_statements(explanation, MISTAKE, AGENT_ERROR)
     return bool(explanation.causes) and not has_own_fault and explanation.cause_keys <= categories.UNAVAILABLE_NODE
@@ -240,13 +258,15 @@ def _find_hidden_faults(context: Context, known: set[str]) -> Iterator[str]:
         if not is_known and _has_hidden_fault(context, top.id):
             yield top.id
             continue
-        for leaf in top.leaves():
-            is_reported_once = len(leaf.active_on) == 1 and not leaf.in_clone and not leaf.is_fence_device
-            # A copy that was started by hand is invisible to the cluster.
-            if is_reported_once and len(running.get(leaf.id, ())) > 1:
-                if leaf.id not in known:
-                    yield leaf.id
-                break
+        duplicate = next((leaf for leaf in top.leaves() if _has_unreported_copy(leaf, running)), None)
+        if duplicate is not None and duplicate.id not in known:
+            yield duplicate.id
+
+
+def _has_unreported_copy(leaf: Primitive, running: Mapping[str, Sequence[str]]) -> bool:
+    """Return whether a primitive runs on several nodes while the cluster reports one, as after a start by hand."""
+    is_reported_once = len(leaf.active_on) == 1 and not leaf.in_clone and not leaf.is_fence_device
+    return is_reported_once and len(running.get(leaf.id, ())) > 1
 
 
 def _has_hidden_fault(context: Context, name: str) -> bool:
@@ -276,7 +296,8 @@ def _mention_failure(explanation: Explanation) -> Explanation:
 
 def _detect_mistakes(context: Context) -> Iterator[Finding]:
     """Yield the certain mistakes in the configuration, and those that look like typos."""
-    cluster, network = context.decision.cluster, context.world.network
+    cluster = context.decision.cluster
+    network = context.world.network
     taken_addresses = check_node_addresses(cluster, network.addresses, network.hosts)
     for error in (*taken_addresses, *find_config_errors(context.decision), *find_unknown_parameters(cluster)):
         if not error.is_certain and error.message not in TYPO_ERRORS:
@@ -284,9 +305,9 @@ def _detect_mistakes(context: Context) -> Iterator[Finding]:
         # An invalid score counts as 0, which overrides a default.
         is_ignored = error.key.startswith("option:") and error.message != "check.error.score"
         situation = "ignored-option" if is_ignored else "config-error"
-        item = Explanation(error.subject, situation, lang=context.lang)
         remedies = partial(error.list_remedies, context.lang)
-        item = replace(item, statements=(error.to_statement(),), find_remedies=remedies)
+        statements = (error.to_statement(),)
+        item = Explanation(error.subject, situation, statements=statements, lang=context.lang, find_remedies=remedies)
         if is_from_move(error.subject):
             yield Finding(Rank.LEFTOVER_MOVE, _explain_lost_move(item, context))
         else:
@@ -299,9 +320,11 @@ def _explain_lost_move(leftover: Explanation, context: Context) -> Explanation:
     if constraint is None or not leftover.subject.startswith(PREFERENCE_PREFIX):
         return leftover
     placement = explain_in_context(context, constraint.get("rsc") or "")
-    if placement.situation != "running" or constraint.get("node") in (None, *placement.nodes):
-        return leftover
-    return add_root_cause(leftover, placement)
+    destination = constraint.get("node")
+    is_elsewhere = destination is not None and destination not in placement.nodes
+    if placement.situation == "running" and is_elsewhere:
+        return add_root_cause(leftover, placement)
+    return leftover
 
 
 def _detect_lost_preferences(context: Context, commands: Sequence[PastCommand]) -> Iterator[Finding]:
@@ -309,9 +332,10 @@ def _detect_lost_preferences(context: Context, commands: Sequence[PastCommand]) 
     for constraint in context.cib.constraints.all("rsc_location"):
         node = constraint.get("node")
         leaves = resolve_primitives(context.cluster, constraint.get("rsc") or "")
-        if not node or not leaves or is_from_move(constraint.id) or parse_score(constraint.get("score")) <= 0:
-            continue  # It is not a plain preference for one node.
-        if any(host.name == node for leaf in leaves for host in leaf.active_on):
+        is_preference = parse_score(constraint.get("score")) > 0 and not is_from_move(constraint.id)
+        if not node or not leaves or not is_preference:
+            continue
+        if is_active_on(leaves, node):
             continue  # The preference is met.
         name = leaves[0].configured_id
         before = _find_world_without(constraint.id, commands)
@@ -345,8 +369,9 @@ def _has_lost_preference(placement: Explanation, node: str) -> bool:
 
 def _detect_hazards(context: Context) -> Iterator[Finding]:
     """Yield the faults of storage, fencing, and quorum that have no effect yet, and the unsafe settings."""
-    hazards = (each for each in find_hazards(context.decision.cluster, context.world) if not each.is_certain)
-    settings = [(each.subject, each.to_statement()) for each in merge_hazards(hazards, context.lang)]
+    hazards = find_hazards(context.decision.cluster, context.world)
+    uncertain = [hazard for hazard in hazards if not hazard.is_certain]  # The others are reported as mistakes.
+    settings = [(hazard.subject, hazard.to_statement()) for hazard in merge_hazards(uncertain, context.lang)]
     for subject, fault in (*find_storage_faults(context), *find_missing_protection(context), *settings):
         statements = (replace(fault, role=MISTAKE),)
         yield Finding(Rank.HAZARD, Explanation(subject, "hazard", statements=statements, lang=context.lang))
@@ -360,9 +385,7 @@ def _rank_refusal(command: PastCommand, refusal: Explanation, findings: Sequence
     for outage in _select_findings(findings, Rank.OUTAGE):
         if _ends_outage(refusal, world):
             return Rank.REFUSED_REMEDY
-        # The website was not down before the command, which was to set up what the outage blames.
-        view = find_viewpoint(command.before)
-        if _concerns_cause(refusal, outage) and view and find_outage(command.before, view) is None:
+        if _concerns_cause(refusal, outage) and _ran_without_outage(command.before):
             return Rank.REFUSAL_BEHIND_OUTAGE
     problems = _select_findings(findings, Rank.FENCING_LOOP, Rank.REPEATED_FAILURE, Rank.PROBLEM, Rank.FENCE_DEVICE)
     if problems and _is_secondary(command, refusal, problems[0]):
@@ -376,6 +399,12 @@ def _rank_refusal(command: PastCommand, refusal: Explanation, findings: Sequence
     return Rank.REFUSAL
 
 
+def _ran_without_outage(past: World) -> bool:
+    """Return whether the cluster was running in a past world, and no website was down."""
+    viewpoint = find_viewpoint(past)
+    return viewpoint is not None and find_outage(past, viewpoint) is None
+
+
 def _select_findings(findings: Sequence[Finding], *ranks: Rank) -> list[Explanation]:
     """Return the explanations that have one of the ranks, in the order of `ranks`."""
     return [finding.explanation for rank in ranks for finding in findings if finding.rank is rank]
@@ -384,7 +413,7 @@ def _select_findings(findings: Sequence[Finding], *ranks: Rank) -> list[Explanat
 def _is_secondary(command: PastCommand, refusal: Explanation, problem: Explanation) -> bool:
     """Return whether a problem has another cause than a refused command."""
     # A resource that is down is an outage too, even if no website depends on it.
-    went_down = problem.is_problem and find_running(command.before).get(problem.primitive)
+    went_down = problem.is_problem and is_running(command.before, problem.primitive)
     if went_down and not _concerns_cause(refusal, problem):
         return True
     return _was_unsettled(command.before, problem)
@@ -392,20 +421,18 @@ def _is_secondary(command: PastCommand, refusal: Explanation, problem: Explanati
 
 def _ends_outage(refusal: Explanation, world: World) -> bool:
     """Return whether the client gets the page after the corrected command, but not by just waiting."""
-
-    def is_served(steps: Sequence[TrialStep]) -> bool:
-        response = http_client.probe_website(Simulation(run_trial(world, steps).world))
-        return response is not None and response.seen == http_client.OK
-
     if not refusal.remedies:
         return False
     steps = [TrialStep(change.node, change.crm) for change in refusal.remedies[0].changes if change.crm]
-    return bool(steps) and is_served(steps) and not is_served([])
+    if not steps or not is_website_up(run_trial(world, steps).world):
+        return False
+    after_waiting = run_trial(world, []).world
+    return not is_website_up(after_waiting)
 
 
 def _concerns_cause(refusal: Explanation, problem: Explanation) -> bool:
     """Return whether a command was meant to set up something that a problem blames as missing or misconfigured."""
-    causes = [cause for cause in problem.causes if cause.key in categories.LACKS_SETUP]
+    causes = select_causes(problem.causes, *categories.LACKS_SETUP)
     blamed: list[str] = []
     for cause in causes:
         blamed += [*cause.elements, *cause.fields.values()]
@@ -416,11 +443,10 @@ def _concerns_cause(refusal: Explanation, problem: Explanation) -> bool:
 
 def _was_unsettled(past: World, problem: Explanation) -> bool:
     """Return whether a resource had already failed or stopped, so that a command can only have tried to repair it."""
-    viewpoint = find_viewpoint(past)
-    if viewpoint is None or not problem.primitive:
+    if not problem.primitive:
         return False
-    decision = schedule(viewpoint.cib, int(past.now), zone=get_timezone(past.timezone))
-    return problem.primitive in (name.partition(":")[0] for name in find_unsettled_resources(decision))
+    decision = run_scheduler(past)
+    return decision is not None and problem.primitive in map(strip_instance, find_unsettled_resources(decision))
 
 
 def _keeps_node_out(refusal: Explanation, missing: Sequence[Explanation]) -> bool:

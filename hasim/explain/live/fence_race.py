@@ -5,16 +5,18 @@ The simulation always lets one node win the race, so it cannot show that both ma
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from itertools import combinations
 from typing import Final
 
 from hasim.core.scheduler.actions.fencing import compute_node_priority, get_priority_fencing_delay
+from hasim.core.scheduler.working_set import WorkingSet
+from hasim.explain.runtime_facts import unpack_now
 from hasim.i18n import translate
 from hasim.simulator.stack.fencing.catalog import FenceDependency, FenceEffect, classify_agent
 from hasim.simulator.stack.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
 from hasim.simulator.stack.primitive_lookup import list_primitives
-from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.world import Simulation, World
 
 REQUEST_SPREAD_MS: Final = 1000
@@ -26,7 +28,7 @@ def has_fencing(world: World) -> bool:
     cib = get_current_cib(world)
     if cib is None or not any(primitive.get("class") == "stonith" for primitive in list_primitives(cib)):
         return False
-    return unpack_cached(cib, int(world.now), world.timezone).options.fencing_enabled
+    return unpack_now(cib, world).options.fencing_enabled
 
 
 def find_fence_race(world: World) -> tuple[str, str] | None:
@@ -39,20 +41,30 @@ def find_fence_race(world: World) -> tuple[str, str] | None:
     confs = {name: stack.corosync.conf for name, stack in world.stacks.items() if stack.corosync is not None}
     if cib is None or not has_fencing(world):
         return None
-    cluster = unpack_cached(cib, int(world.now), world.timezone)
-    if cluster.options.no_quorum_policy != "ignore" and not all(conf.two_node for conf in confs.values()):
+    cluster = unpack_now(cib, world)
+    can_fence_alone = cluster.options.no_quorum_policy == "ignore" or all(conf.two_node for conf in confs.values())
+    if not can_fence_alone:
         return None
-    priorities = {node.name: compute_node_priority(node) for node in cluster.nodes if node.name in confs}
-    highest = max(priorities.values(), default=0)
-    extra = {name: 1000 * get_priority_fencing_delay(cluster) for name, value in priorities.items() if value == highest}
+    priority_delays = _compute_priority_delays(cluster, confs)
     sim = Simulation(world)
     for first, second in combinations(confs, 2):
-        one, other = _compute_delay(sim, second, first), _compute_delay(sim, first, second)
-        if one is None or other is None:
+        first_delay_ms = _compute_delay(sim, node=second, target=first)
+        second_delay_ms = _compute_delay(sim, node=first, target=second)
+        if first_delay_ms is None or second_delay_ms is None:
             continue
-        if abs(one + extra.get(first, 0) - other - extra.get(second, 0)) <= REQUEST_SPREAD_MS:
+        first_delay_ms += priority_delays.get(first, 0)
+        second_delay_ms += priority_delays.get(second, 0)
+        if abs(first_delay_ms - second_delay_ms) <= REQUEST_SPREAD_MS:
             return first, second
     return None
+
+
+def _compute_priority_delays(cluster: WorkingSet, names: Collection[str]) -> dict[str, int]:
+    """Return the ``priority-fencing-delay`` in ms for each of the named nodes that has the highest priority."""
+    priorities = {node.name: compute_node_priority(node) for node in cluster.nodes if node.name in names}
+    highest = max(priorities.values(), default=0)
+    delay_ms = 1000 * get_priority_fencing_delay(cluster)
+    return {name: delay_ms for name, priority in priorities.items() if priority == highest}
 
 
 def describe_fence_race(world: World, lang: str) -> list[str]:
@@ -65,7 +77,8 @@ def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
     """Return the static delay (ms) before `node` fences `target`, or None if it is random or no race is possible."""
     devices = select_racing_devices(sim, node, target)
     ranges = [device.get_delay_range(target) for device in devices]
-    if not devices or any(most - base > REQUEST_SPREAD_MS for base, most in ranges):
+    is_random = any(longest - base > REQUEST_SPREAD_MS for base, longest in ranges)
+    if not devices or is_random:
         return None
     agent_delays = (build_call(sim, node, device).get_milliseconds("delay") for device in devices)
     return sum(base for base, _ in ranges) + sum(agent_delays)
@@ -75,8 +88,12 @@ def select_racing_devices(sim: Simulation, node: str, target: str) -> Sequence[F
     """Return the first usable topology level with a device prone to a race. Without levels, each device is one."""
     capable = {device.id: device for device in list_capable_devices(sim, node, target)}
     levels = list(read_topology(sim, node, target).values()) or [(name,) for name in capable]
-    usable = ([capable[name] for name in level] for level in levels if capable.keys() >= set(level))
-    return next((devices for devices in usable if any(map(_can_race, devices))), [])
+    for level in levels:
+        if capable.keys() >= set(level):
+            devices = [capable[name] for name in level]
+            if any(map(_can_race, devices)):
+                return devices
+    return []
 
 
 def _can_race(device: FenceDevice) -> bool:

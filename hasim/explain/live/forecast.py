@@ -8,11 +8,12 @@ from typing import Final
 
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.actions.action import Action
-from hasim.explain.cause import ResourceDependency
+from hasim.explain.cause import ResourceDependency, join_clauses
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.live.trial import Trial, run_trial
+from hasim.explain.scheduling.transition_prediction import select_instances
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n import translate
 from hasim.simulator.stack.status.cluster_status import read_cib_status
@@ -38,7 +39,8 @@ _OPERATIONS: Final = {
 
 def verify_plan(explanation: Explanation, context: Context) -> Explanation:
     """Continue a copy of the simulation. If the announced action does not happen, say so and name any obstacle."""
-    plan, lang = PLANS[explanation.situation], context.lang
+    plan = PLANS[explanation.situation]
+    lang = context.lang
     trial = run_trial(context.world, [])
     missed_nodes = [node for node in explanation.targets if not _has_happened(plan, explanation.primitive, node, trial)]
     if not missed_nodes:
@@ -67,16 +69,19 @@ def _has_happened(plan: str, name: str, node: str, trial: Trial) -> bool:
     if plan not in ("stop", "demote"):
         return False
     # Fencing ends a resource without any operation.
-    world, viewpoint = trial.world, find_viewpoint(trial.world)
+    world = trial.world
+    viewpoint = find_viewpoint(trial.world)
     if viewpoint is None:
         return True
-    return node not in read_cib_status(viewpoint.cib, int(world.now), world.timezone).resources.get(name, ())
+    status = read_cib_status(viewpoint.cib, int(world.now), world.timezone)
+    return node not in status.resources.get(name, ())
 
 
 def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[str]:
     """Describe what fails or cannot run among the actions of a primitive and those that they wait for."""
-    search, lang = BlockerSearch(context.decision, context.facts), context.lang
-    own_leaves = [leaf for leaf in search.cluster.leaves() if leaf.configured_id == name]
+    search = BlockerSearch(context.decision, context.facts)
+    lang = context.lang
+    own_leaves = select_instances(search.cluster, name)
     own_actions = [action for action in search.decision.actions if action.resource in own_leaves]
     for action in _list_awaited(own_actions):
         leaf = action.resource
@@ -90,7 +95,7 @@ def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[s
         else:
             # The obstacle is another resource's, so say first that this one waits for it.
             dependency = ResourceDependency("waits", name, leaf.name).describe(lang)
-            yield dependency + translate("why.separator", lang) + obstacle
+            yield join_clauses([dependency, obstacle], lang)
     if own_leaves:
         for cause in search.find_unmanaged_parent(own_leaves[0]):
             yield cause.describe(lang)
@@ -100,12 +105,12 @@ def _describe_obstacle(
     leaf: Primitive, task: str, node: str, search: BlockerSearch, trial: Trial, lang: str
 ) -> str | None:
     """Say that an operation failed in a trial, or that it never ran because its resource is unmanaged."""
-    results = trial.list_results(leaf.configured_id, node)
-    result = next((result for result in results if result.operation == task), None)
-    if result is None:
-        return next((cause.describe(lang) for cause in search.find_unmanaged_causes(leaf)), None)
-    if result.failed:
-        return translate("plan.fails", lang, operation=task, resource=leaf.name, node=result.node)
+    results = [result for result in trial.list_results(leaf.configured_id, node) if result.operation == task]
+    if not results:
+        cause = next(search.find_unmanaged_causes(leaf), None)
+        return cause.describe(lang) if cause else None
+    if results[0].failed:
+        return translate("plan.fails", lang, operation=task, resource=leaf.name, node=results[0].node)
     return None
 
 

@@ -9,12 +9,13 @@ from datetime import datetime, tzinfo
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.unpack.colocation import list_this_with
+from hasim.explain.cause import select_causes
 from hasim.explain.causes.node import explain_fencing
 from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_enabled_unit
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.transition_prediction import resolve_primitives, select_instances, strip_instance
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import translate
 from hasim.replay.history.episodes import Fencing, Outcome
@@ -28,10 +29,18 @@ from hasim.simulator.stack.status.records import (
 )
 from hasim.simulator.stack.world import World
 
+STOP_OUTCOMES = ("stopped", "demoted")
+"""The kinds of outcome in which a resource gives up a node or a role."""
+
+
+def find_last_transition(records: Sequence[EventRecord]) -> TransitionRecord | None:
+    """Return the latest transition among the records, if any."""
+    return next((record for record in reversed(records) if isinstance(record, TransitionRecord)), None)
+
 
 def find_last_placement(outcomes: Iterable[Outcome], resource: str, nodes: Sequence[str] = ()) -> Outcome | None:
     """Return the outcome that last started, moved, or promoted a primitive on one of `nodes`, or on any node."""
-    placements = [each for each in outcomes if each.resource == resource and each.kind not in ("stopped", "demoted")]
+    placements = [each for each in outcomes if each.resource == resource and each.kind not in STOP_OUTCOMES]
     return next((each for each in reversed(placements) if not nodes or each.node in nodes), None)
 
 
@@ -47,7 +56,8 @@ def find_tied_nodes(records: Sequence[EventRecord], resource: str, start: float,
             if record.resource == resource and record.operation in ("start", "promote", "migrate_from"):
                 start_node = record.node
         elif isinstance(record, TransitionRecord) and start_node:
-            cib, now = record.cib, int(start + record.time / 1000)
+            cib = record.cib
+            now = int(start + record.time / 1000)
             leaf = schedule(cib, now, explain=True, zone=zone).cluster.resource(resource)
             if not isinstance(leaf, Primitive) or leaf.assigned is None or leaf.assigned.name != start_node:
                 continue  # This transition did not assign the primitive to that node.
@@ -62,27 +72,30 @@ def find_colocation_root(leaf: Primitive) -> Primitive:
     """Follow mandatory colocations to the primitive that was placed first, such as a group's first member."""
     chain = [leaf]
     while True:
-        primaries = (item.primary for item in list_this_with(chain[-1]) if item.mandatory and item.score > 0)
-        first_leaves = (next(primary.leaves(), None) for primary in primaries)
-        following = next((first for first in first_leaves if first and first not in chain), None)
-        if following is None:
+        colocations = [item for item in list_this_with(chain[-1]) if item.mandatory and item.score > 0]
+        primaries = [next(colocation.primary.leaves(), None) for colocation in colocations]
+        unvisited = [primary for primary in primaries if primary and primary not in chain]
+        if not unvisited:
             return chain[-1]
-        chain.append(following)
+        chain.append(unvisited[0])
 
 
 def add_past_mistakes(explanation: Explanation, context: Context) -> Explanation:
-    """Name what made the cluster restart or move a resource and is still wrong, although it no longer decides."""
+    """Add the mistake that caused a resource's last restart or move, if that mistake still exists."""
     outcome = find_last_placement(context.outcomes, explanation.primitive, explanation.nodes)
     if outcome is None or not (outcome.kind == "restarted" or explanation.warnings):
         return explanation
-    cib, decided = outcome.decision.cib, to_epoch(context.world, outcome.decision.time)
+    cib = outcome.decision.cib
+    decided = to_epoch(context.world, outcome.decision.time)
     past = explain_resource(cib, decided, outcome.resource, lang=context.lang, zone=context.zone)
     # It was active on several nodes then, which an enabled systemd unit may explain.
     if "multiple-active" in past.cause_keys and not explanation.hidden_cause:
-        leaf = resolve_primitives(unpack_cached(cib, decided, context.world.timezone), past.primitive)[0]
+        past_cluster = unpack_cached(cib, decided, context.world.timezone)
+        leaf = resolve_primitives(past_cluster, past.primitive)[0]
         explanation = add_statements(explanation, find_enabled_unit(context.world, leaf, context.lang))
     for mistake in select_statements(past, MISTAKE):
-        if mistake in explanation.statements and not explanation.mistake:  # Only a warning now, but it decided then.
+        is_still_present = mistake in explanation.statements  # It may be only a warning now.
+        if is_still_present and not explanation.mistake:
             explanation = add_statements(explanation, mistake)
     return explanation
 
@@ -97,7 +110,7 @@ def find_wait(explanation: Explanation, records: Sequence[EventRecord]) -> State
     for item in reversed(records):
         if isinstance(item, TransitionRecord):
             # If the running transition includes the resource, it does not wait for that transition to end.
-            is_planned = any(row.resource.partition(":")[0] == explanation.primitive for row in item.actions)
+            is_planned = any(strip_instance(row.resource) == explanation.primitive for row in item.actions)
             return None if is_planned else wait
         if isinstance(item, OperationRecord):
             finished.add((item.node, item.resource))
@@ -109,7 +122,7 @@ def find_wait(explanation: Explanation, records: Sequence[EventRecord]) -> State
 
 def add_restart(explanation: Explanation, context: Context) -> Explanation:
     """Give the reason for a restart if the latest transition has stopped the resource that is about to start."""
-    latest = next((record for record in reversed(context.records) if isinstance(record, TransitionRecord)), None)
+    latest = find_last_transition(context.records)
     if latest is None:
         return explanation
     verbs = {row.verb for row in latest.actions if row.resource == explanation.subject}
@@ -119,7 +132,7 @@ def add_restart(explanation: Explanation, context: Context) -> Explanation:
     past = explain_resource(latest.cib, decided, explanation.subject, lang=context.lang, zone=context.zone)
     # A plain stop is only explained if it ended one of several copies.
     if "Stop" in verbs:
-        causes = [cause for cause in past.causes if cause.key == "multiple-active"]
+        causes = select_causes(past.causes, "multiple-active")
         stop = Statement(HIDDEN_CAUSE, "hidden_cause.stopped", {"cause": causes[0]}) if causes else None
         return add_statements(explanation, stop, first=True)
     # The transition planned a restart, so its reason replaces the present one.
@@ -131,10 +144,10 @@ def add_restart(explanation: Explanation, context: Context) -> Explanation:
 
 def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:
     """Name the missing nodes that were fenced after their instance of a cloned primitive failed to stop."""
-    if not any(leaf.configured_id == name and leaf.in_clone for leaf in context.cluster.leaves()):
+    if not any(leaf.in_clone for leaf in select_instances(context.cluster, name)):
         return
     operations = (record for record in context.records if isinstance(record, OperationRecord))
-    last_operations = {record.node: record for record in operations if record.resource.partition(":")[0] == name}
+    last_operations = {record.node: record for record in operations if strip_instance(record.resource) == name}
     for node in context.facts.missing_nodes:
         last = last_operations.get(node)
         has_failed_to_stop = last is not None and last.operation == "stop" and last.rc
@@ -148,7 +161,8 @@ def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:
 def find_past_fencing(context: Context, node: str, *, is_unclean: bool) -> Iterator[Statement]:
     """State the time and reason of a node's last fencing, and why Pacemaker exited on it."""
     # On an unclean node, an earlier fencing would be mistaken for the one that is due.
-    if not is_unclean and (fencing := _find_last_fencing(context, node)):
+    fencing = {} if is_unclean else _find_last_fencing(context, node)
+    if fencing:
         key = "actual_state.fenced" if fencing["reason"] else "actual_state.fenced.no_reason"
         yield Statement(ACTUAL_STATE, key, {"subject": node, **fencing})
     yield from _explain_exit_after_fencing(context, node)
@@ -157,9 +171,11 @@ def find_past_fencing(context: Context, node: str, *, is_unclean: bool) -> Itera
 def _explain_exit_after_fencing(context: Context, node: str) -> Iterator[Statement]:
     """State why Pacemaker is down on a running machine, if it has learned of its own fencing since the boot."""
     machine = context.world.machines[node]
-    last_times = {record.kind: record.time for record in context.records if getattr(record, "target", "") == node}
+    targeting_node = (record for record in context.records if getattr(record, "target", "") == node)
+    last_times = {record.kind: record.time for record in targeting_node}
     was_notified = last_times.get("fenced-alive", machine.booted) > machine.booted
-    if not was_notified or not machine.on or context.world.stacks[node].launcher is not None:
+    has_exited = machine.on and context.world.stacks[node].launcher is None
+    if not was_notified or not has_exited:
         return
     if machine.storage_fenced:
         kind = "storage"  # The device only cut off the shared storage.
@@ -179,13 +195,15 @@ def describe_fencing_reason(fencing: Fencing, world: World, lang: str) -> str:
     """Return the scheduler's reason for a fencing as a clause, or "" if the scheduler did not request it."""
     if fencing.decision is None:
         return ""
-    decided, zone = to_epoch(world, fencing.decision.time), get_timezone(world.timezone)
+    decided = to_epoch(world, fencing.decision.time)
+    zone = get_timezone(world.timezone)
     return explain_fencing(fencing.decision.cib, decided, fencing.node, lang, zone=zone)
 
 
 def _find_last_fencing(context: Context, node: str) -> dict[str, str]:
     """Return the fields "when" and "reason" of a node's last fencing, if any. An unknown reason is empty."""
-    if (fencing := context.fencings.get(node)) is None:
+    fencing = context.fencings.get(node)
+    if fencing is None:
         return {}
     reason = describe_fencing_reason(fencing, context.world, context.lang)
     return {"when": format_time(context.world, fencing.time), "reason": reason}

@@ -7,6 +7,7 @@ import shlex
 
 from hasim.core.cib import Cib
 from hasim.explain.remedies import RemedyChange, changes, cib_edits
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.replay.editing.settings import SWITCH_AGENT, build_switch_parameters
 from hasim.simulator.linux.packages.catalog import get_catalog
 from hasim.simulator.linux.packages.distributions import get_package_name
@@ -16,7 +17,7 @@ from hasim.simulator.stack.world import World
 
 
 def suggest_installation(world: World, node: str, text: str) -> tuple[RemedyChange, ...]:
-    """Install on all nodes the package that `node` lacks, and whose unit or else whose program a text names."""
+    """Return the changes that install a package that `node` lacks, if `text` names one of its units or programs."""
     machine = world.machines[node]
     words = set(re.findall(r"[\w-]+", text))
     words |= {get_package_name(machine.os, word) for word in words}
@@ -31,6 +32,7 @@ def suggest_installation(world: World, node: str, text: str) -> tuple[RemedyChan
 
 
 def _install_everywhere(world: World, package: Package) -> tuple[RemedyChange, ...]:
+    """Return a change for each running node that lacks a package."""
     steps = []
     for node in world.nodes:
         machine = world.machines[node]
@@ -40,7 +42,7 @@ def _install_everywhere(world: World, package: Package) -> tuple[RemedyChange, .
         if package.started:  # Only the cluster may start the service.
             command += f" && systemctl disable --now {shlex.join(package.started)}"
         fields = {"node": node, "package": package.name}
-        steps.append(changes.advise("install.package", fields, lambda cib: cib, command))
+        steps.append(changes.advise("install.package", fields, keep_cib, command))
     return tuple(steps)
 
 
@@ -50,7 +52,7 @@ def suggest_power_switch(world: World, cib: Cib, node: str) -> tuple[RemedyChang
     parameters = " ".join(f"{name}={shlex.quote(value)}" for name, value in build_switch_parameters(world).items())
     crm = f"crm configure primitive {id_} stonith:{SWITCH_AGENT} params {parameters}"
     pcs = f"pcs stonith create {id_} {SWITCH_AGENT} {parameters}"
-    device = RemedyChange("fence-device.simulated", crm, crm, lambda cib: cib, pcs=pcs)
+    device = RemedyChange("fence-device.simulated", crm, crm, keep_cib, pcs=pcs)
     if lacks_fence_agent(world.machines[node], SWITCH_AGENT):
         return *suggest_installation(world, node, SWITCH_AGENT), device
     return (device,)

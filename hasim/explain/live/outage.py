@@ -7,15 +7,16 @@ from dataclasses import replace
 
 from hasim.core.resource import Primitive
 from hasim.explain.context import Context
-from hasim.explain.explanation import Explanation, add_statements, select_statements
+from hasim.explain.explanation import RUNNING_SITUATIONS, Explanation, add_statements, select_statements
 from hasim.explain.live.subject import explain_in_context
+from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, MISTAKE, SYMPTOM, Statement
 from hasim.i18n import format_list
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.network.reachability import accept_connection
 from hasim.simulator.linux.services.httpd import HttpRequest, find_listeners
 from hasim.simulator.stack.status import http_client
-from hasim.simulator.stack.status.cluster_status import find_running, unpack_cached
+from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.service_availability import WEB_AGENT_PREFIXES, find_website
 from hasim.simulator.stack.status.viewpoint import Viewpoint
 from hasim.simulator.stack.world import Simulation, World
@@ -24,12 +25,20 @@ _APACHE_FAULTS = {0: "silent", 403: "denied", 404: "no-root"}
 """The kind of outage for each HTTP status of Apache that has its own message."""
 
 
+def is_website_up(world: World) -> bool:
+    """Return whether there is a website, and its client gets the page."""
+    response = http_client.probe_website(Simulation(world))
+    return response is not None and response.seen == http_client.OK
+
+
 def find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitive, http_client.ClientResponse] | None:
     """Return the address, the web server, and the response if there is a website whose client gets no page."""
-    if (website := find_website(viewpoint.cib)) is None:
+    website = find_website(viewpoint.cib)
+    if website is None:
         return None
-    sim, running = Simulation(world), find_running(world)
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
+    sim = Simulation(world)
+    running = find_running(world)
+    cluster = unpack_now(viewpoint.cib, world)
     leaves = [leaf for leaf in cluster.leaves() if not leaf.removed]
     web_servers = [leaf for leaf in leaves if leaf.type.startswith(http_client.WEB_SERVER_PREFIXES)]
     address = _find_first(leaves, [website.address_id])
@@ -56,7 +65,8 @@ def explain_outage(context: Context) -> Explanation | None:
 
     The first suspect that is not running, or that has a fault, is blamed.
     """
-    if (outage := find_outage(context.world, context.viewpoint)) is None:
+    outage = find_outage(context.world, context.viewpoint)
+    if outage is None:
         return None
     address, server, response = outage
     nodes = format_list(list(response.servers), context.lang)
@@ -67,7 +77,7 @@ def explain_outage(context: Context) -> Explanation | None:
         if leaf is address and explanation.is_requested:
             explanation = _prefer_broken_server(context, explanation, server)
         has_fault = select_statements(explanation, MISTAKE, HIDDEN_CAUSE, ACTUAL_STATE)
-        if explanation.situation.startswith("running") and not has_fault:
+        if explanation.situation in RUNNING_SITUATIONS and not has_fault:
             continue
         if explanation.situation == "running" and explanation.hidden_cause and not explanation.actual_state:
             explanation = replace(explanation, situation="running.brief")  # Its placement is not to blame.
@@ -117,7 +127,8 @@ def _list_suspects(
     # Another server may be the one that clients connect to, as a proxy is.
     others = {}
     for leaf in context.cluster.leaves():
-        if leaf.type.startswith(WEB_AGENT_PREFIXES) and not leaf.removed and leaf.configured_id != server.configured_id:
+        is_web_server = leaf.type.startswith(WEB_AGENT_PREFIXES) and not leaf.removed
+        if is_web_server and leaf.configured_id != server.configured_id:
             others[leaf.configured_id] = leaf
     return [server, address, *others.values()]
 
@@ -137,16 +148,18 @@ def _inspect_machine(world: World, machine: Machine, address: str, lang: str) ->
     target = (address, http_client.PORT)
     if machine.is_blocking(f"{http_client.PORT}/tcp", source=http_client.ADDRESS):
         return "firewall", {}
-    if not (listeners := find_listeners(machine, *target)):
+    listeners = find_listeners(machine, *target)
+    if not listeners:
         # Nothing listens there, so a web server either uses another socket or does not run.
         sockets = _list_sockets(machine)
         kind = "port" if sockets else "no-server"
         return kind, {"sockets": format_list(sockets, lang)}
     request = HttpRequest(http_client.PATH, is_logged=False)
     connection = accept_connection(Simulation(world), machine.name, target, http_client.ADDRESS, request)
-    if connection is None or (page := connection.response) is None:
+    if connection is None or connection.response is None:
         return "unknown", {}
-    # The server has answered, but not with the page.
+    # The server has answered, but not with the expected page.
+    page = connection.response
     config = listeners[0].data["server"]
     fields = {"root": config.site_root or config.document_root, "status": f"{page.status} {page.reason}".strip()}
     if page.lacks_index:

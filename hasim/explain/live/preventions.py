@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 
 from hasim.explain.live.fence_race import find_fence_race, has_fencing, select_racing_devices
 from hasim.explain.remedies import RemedyChange, changes
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.replay.editing.settings import choose_fence_delay
 from hasim.replay.sandbox import Sandbox
 from hasim.replay.scenarios.site_network import QNETD_ADDRESS
@@ -55,9 +56,11 @@ def run_commands(world: World, lines: Sequence[tuple[str, str]]) -> World | None
 
     An empty node name selects any member.
     """
-    sandbox, member = Sandbox(world), next(iter(read_statuses(world)), "")
+    sandbox = Sandbox(world)
+    any_member = next(iter(read_statuses(world)), "")
     for node, line in lines:
-        if not (node or member) or not sandbox.apply({"at": node or member, "run": line}):
+        target = node or any_member
+        if not target or not sandbox.apply({"at": target, "run": line}):
             return None
         sandbox.settle()
     return sandbox.world
@@ -71,7 +74,7 @@ def prevent_with(change: RemedyChange) -> Prevention:
 
 def _advise(key: str, *lines: str) -> Prevention:
     """Return a prevention that is only described, and that `lines` apply to a simulated cluster."""
-    change = changes.advise(f"prevent.{key}", {}, lambda cib: cib)
+    change = changes.advise(f"prevent.{key}", {}, keep_cib)
     return Prevention(change, partial(run_commands, lines=[("", line) for line in lines]))
 
 
@@ -104,7 +107,8 @@ def _list_fencing_commands(world: World) -> list[str]:
 
 def prevent_fence_race(world: World) -> Iterator[Prevention]:
     """Yield a fencing delay if two nodes could fence each other at the same time."""
-    if race := find_fence_race(world):
+    race = find_fence_race(world)
+    if race:
         first, second = race
         device = select_racing_devices(Simulation(world), second, first)[0]
         yield prevent_with(changes.delay_fencing(device.id, *choose_fence_delay(world, first, second)))
@@ -114,7 +118,7 @@ def prevent_quorum_loss(world: World) -> Prevention:
     """Add a quorum device."""
     key = "prevent.quorum-device.sbd" if _has_fast_watchdog(world) else "prevent.quorum-device"
     fields = {"watchdog": str(QDEVICE_WATCHDOG_SECONDS), "timeout": str(2 * QDEVICE_WATCHDOG_SECONDS)}
-    return Prevention(changes.advise(key, fields, lambda cib: cib), _add_quorum_device)
+    return Prevention(changes.advise(key, fields, keep_cib), _add_quorum_device)
 
 
 def _add_quorum_device(world: World) -> World | None:
@@ -124,19 +128,21 @@ def _add_quorum_device(world: World) -> World | None:
     """
     if len(read_statuses(world)) < len(world.nodes):
         return None
-    files = {name: world.machines[name].files.read(PATH).partition("quorum {")[0] for name in world.nodes}
+    confs = {}
+    for name in world.nodes:
+        before_quorum, _, _ = world.machines[name].files.read(PATH).partition("quorum {")
+        confs[name] = before_quorum + QUORUM_DEVICE
     sandbox = Sandbox(world)
     if _has_fast_watchdog(world):
         sandbox.run(world.nodes[0], f"crm_attribute -n stonith-watchdog-timeout -v {2 * QDEVICE_WATCHDOG_SECONDS}")
         for name in world.nodes:
             sandbox.run(name, f"echo SBD_WATCHDOG_TIMEOUT={QDEVICE_WATCHDOG_SECONDS} >> {SBD_PATH}")
-    succeeded = sandbox.apply(
-        *({"at": name, "run": f"{world.machines[name].os.installer} install -y {QDEVICE}"} for name in world.nodes),
-        *({"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes),
-        *({"at": name, "write": PATH, "text": text + QUORUM_DEVICE} for name, text in files.items()),
-        *({"at": name, "run": f"systemctl enable --now {QDEVICE} pacemaker"} for name in world.nodes),
-        {"settle": True},
-    )
+    installers = {name: world.machines[name].os.installer for name in world.nodes}
+    install = [{"at": name, "run": f"{installers[name]} install -y {QDEVICE}"} for name in world.nodes]
+    stop = [{"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes]
+    configure = [{"at": name, "write": PATH, "text": confs[name]} for name in world.nodes]
+    start = [{"at": name, "run": f"systemctl enable --now {QDEVICE} pacemaker"} for name in world.nodes]
+    succeeded = sandbox.apply(*install, *stop, *configure, *start, {"settle": True})
     return sandbox.world if succeeded else None
 
 

@@ -9,15 +9,16 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from hasim.core.roles import OnFail
 from hasim.explain import categories
-from hasim.explain.cause import format_names
+from hasim.explain.cause import format_names, select_causes
 from hasim.explain.causes.membership import diagnose_link
-from hasim.explain.explanation import Explanation, Reaction
+from hasim.explain.explanation import NODE_SITUATIONS, Explanation, Reaction
 from hasim.explain.live.deciders import DeciderFinder, find_previous_hosts
 from hasim.explain.live.history import describe_fencing_reason, find_last_placement, format_time
 from hasim.explain.live.triggers import describe_trigger
 from hasim.explain.live.wording import Clause
+from hasim.explain.runtime_facts import is_running
+from hasim.explain.scheduling.transition_prediction import strip_instance
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import KILLS, NODE_LOSSES, Episode, Outcome
 from hasim.simulator.stack.status import records
@@ -43,7 +44,7 @@ _PAST_FENCINGS: Final = ("actual_state.fenced", "actual_state.fenced.no_reason")
 def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: World) -> Explanation:
     """Start the explanation of a resource or node with the reaction that led to its state, if one was recorded."""
     explainer = ReactionExplainer(episodes, world, explanation.lang)
-    if explanation.situation.startswith(("node", "missing")):
+    if explanation.situation in NODE_SITUATIONS:
         reaction = explainer.explain_fencing(explanation.subject, is_present=explanation.is_problem)
         if reaction:
             # The reaction already tells when and why the node was fenced.
@@ -60,19 +61,23 @@ def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: W
 
 def _select_instance_outcome(outcomes: Sequence[Outcome], ran: Sequence[str], running: Sequence[str]) -> Outcome | None:
     """Return the outcome of a clone that most needs explaining. It was on the nodes `ran`, and is now on `running`."""
-    lost = [each for each in outcomes if each.kind == "stopped" and each.node in ran and each.node not in running]
-    placed = [each for each in outcomes if each.kind not in ("stopped", "demoted") and each.node in running]
-    for kinds in (("promoted",), ("stopped",), ("restarted",), ("started", "moved")):
-        if matching := [each for each in (*lost, *placed) if each.kind in kinds]:
-            return matching[-1]
+    lost_nodes = set(ran).difference(running)
+    stops = [outcome for outcome in outcomes if outcome.kind == "stopped" and outcome.node in lost_nodes]
+    current = [outcome for outcome in outcomes if outcome.node in running]
+    promotions = [outcome for outcome in current if outcome.kind == "promoted"]
+    restarts = [outcome for outcome in current if outcome.kind == "restarted"]
+    starts = [outcome for outcome in current if outcome.kind in ("started", "moved")]
+    for candidates in (promotions, stops, restarts, starts):
+        if candidates:
+            return candidates[-1]
     return None
 
 
 def _was_active(episode: Episode, name: str) -> bool:
     """Return whether a primitive ran at the beginning of an episode, or the cluster tried to start it."""
     starts = (each for each in episode.select(records.OperationStartRecord) if each.operation == "start")
-    was_started = any(each.resource.partition(":")[0] == name for each in starts)
-    return was_started or bool(find_running(episode.before).get(name))
+    was_started = any(strip_instance(each.resource) == name for each in starts)
+    return was_started or is_running(episode.before, name)
 
 
 class ReactionExplainer(DeciderFinder):
@@ -81,66 +86,81 @@ class ReactionExplainer(DeciderFinder):
     def explain_placement(self, present: Explanation) -> Reaction | None:
         """Explain how a running resource came to be where it is, or return None if the episodes do not tell.
 
-        The reason is that of the decision. The present matters only if that reason is gone or has been challenged.
+        It gives the reason that the scheduler had at the time, unless that no longer explains why the resource stays.
         """
         running = find_running(self.world).get(present.primitive, [])
-        if request := self._find_vain_move(present):
+        request = self._find_ineffective_move(present)
+        if request:
             return self.explain_stay(present, request)
-        if (placement := self._find_placement(present.primitive, running)) is None:
+        placement = self._find_placement(present.primitive, running)
+        if placement is None:
             return None
         episode, outcome = placement
         is_clone = self._is_clone(outcome)
         if not is_clone and len(running) > 1:
             return self._explain_duplicate(episode, outcome, running)
-        if outcome.kind != "stopped" and (present.actual_state or present.hidden_cause or present.symptom):
-            return None  # The cluster's reasons matter less than what it does not know.
+        has_undetected_problem = present.actual_state or present.hidden_cause or present.symptom
+        if has_undetected_problem and outcome.kind != "stopped":
+            return None  # That problem matters more than the placement.
         clauses = self._list_deciders(episode, outcome)
-        changed = self._find_changed_constraint(outcome, clauses)
+        changed_id = self._find_changed_constraint(outcome, clauses)
         if is_clone:
-            return None if changed else self._tell_outcome(episode, outcome, clauses)
-        if reasons := self._list_later_reasons(present, episode, outcome):
-            # A failure that drove the resource away still explains the move after it has been cleaned up.
-            past = [clause for clause in clauses if clause.setting == "migration-threshold" and outcome.origin]
-            reason = reasons[0].brief if past else reasons[0].text
-            clauses = [
-                *past[:1],
-                self._word("stays", reasons[0].setting, node=outcome.node, reason=reason),
-                *reasons[1:],
-            ]
-        elif changed:
-            clauses = [self._word("outdated", id=changed, resource=outcome.resource)]
-        return self._tell_outcome(episode, outcome, clauses)
+            return None if changed_id else self._describe_outcome(episode, outcome, clauses)
+        later_reasons = self._list_later_reasons(present, episode, outcome)
+        if later_reasons:
+            clauses = self._update_reasons(outcome, clauses, later_reasons)
+        elif changed_id:
+            clauses = [self._build_clause("outdated", id=changed_id, resource=outcome.resource)]
+        return self._describe_outcome(episode, outcome, clauses)
 
-    def _find_vain_move(self, present: Explanation) -> Effect | None:
+    def _update_reasons(self, outcome: Outcome, original: Sequence[Clause], later: Sequence[Clause]) -> list[Clause]:
+        """Replace the original reasons for a placement with the later reasons why the resource stays there."""
+        main, *others = later
+        # A failure that drove the resource away still explains the move after it has been cleaned up.
+        failures = [clause for clause in original if clause.setting == "migration-threshold" and outcome.origin]
+        reason = main.brief if failures else main.text
+        stay = self._build_clause("stays", main.setting, node=outcome.node, reason=reason)
+        return [*failures[:1], stay, *others]
+
+    def _find_ineffective_move(self, present: Explanation) -> Effect | None:
         """Return the last trigger if it asked to move a healthy resource to a node on which that does not run."""
         cib = get_current_cib(self.world)
         if cib is None or not self.episodes or present.actual_state or present.symptom:
             return None
         episode = self.episodes[-1]
-        for trigger in episode.triggers[-1:]:
-            if trigger.kind == "move_requested" and not episode.outcomes and trigger.nodes[0] not in present.nodes:
-                moved = cib.by_id(trigger.resources[0])
-                if moved is not None and any(each.id == present.primitive for each in moved.walk()):
-                    return trigger
-        return None
+        if episode.outcomes or not episode.triggers:
+            return None
+        trigger = episode.triggers[-1]
+        if trigger.kind != "move_requested" or trigger.nodes[0] in present.nodes:
+            return None
+        moved = cib.by_id(trigger.resources[0])  # This may be a group that contains the primitive.
+        includes_primitive = moved is not None and any(element.id == present.primitive for element in moved.walk())
+        return trigger if includes_primitive else None
 
     def explain_stay(self, present: Explanation, trigger: Effect) -> Reaction:
         """Explain why a trigger has not moved a running resource."""
         node = present.nodes[0]
-        if trigger.kind.startswith((*NODE_LOSSES, "node.standby.on")) and trigger.kind != "fault.unreachable":
+        removes_node = trigger.kind.startswith((*NODE_LOSSES, "node.standby.on"))
+        if removes_node and trigger.kind != "fault.unreachable":
             # The scores do not matter. The resource only needs its node, and that node needs quorum.
-            key, clauses = "unaffected", self.describe_quorum(node)
+            key = "unaffected"
+            clauses = self.describe_quorum(node)
         else:
             target = trigger.nodes[0] if trigger.kind == "move_requested" else ""
-            key, clauses = "stayed", self.list_reasons_to_stay(present, target)
-        event = self._say(key, resource=present.subject, node=node, trigger=describe_trigger(trigger, self.lang))
+            key = "stayed"
+            clauses = self.list_reasons_to_stay(present, target)
+        event = self._translate(key, resource=present.subject, node=node, trigger=describe_trigger(trigger, self.lang))
         return replace(self.tell(event, (), clauses), event=event)
 
     def explain_start(self, name: str, running: Sequence[str], *, is_duplicate: bool) -> Reaction | None:
         """Explain the outcome that left a primitive on the nodes `running`, regardless of what followed."""
-        if (placement := self._find_placement(name, running)) is None:
+        placement = self._find_placement(name, running)
+        if placement is None:
             return None
-        return self._explain_duplicate(*placement, running) if is_duplicate else self.explain_outcome(*placement)
+        episode, outcome = placement
+        if is_duplicate:
+            return self._explain_duplicate(episode, outcome, running)
+        return self.explain_outcome(episode, outcome)
 
     def _list_later_reasons(self, present: Explanation, episode: Episode, outcome: Outcome) -> list[Clause]:
         """Say why a resource stays although it prefers another node, or although its previous node is back."""
@@ -149,13 +169,22 @@ class ReactionExplainer(DeciderFinder):
         is_held_back = "sticky" in present.cause_keys and present.cause_keys & {"outweighed", "tied"}
         if was_premature or (is_held_back and outcome.kind != "restarted"):
             return self.list_reasons_to_stay(present)
-        later = (each for past in self.episodes for each in past.triggers if each.time > outcome.time)
-        returned = {node for each in later if each.kind.startswith(_RETURNS) for node in each.nodes}
+        returned = self._find_returned_nodes(since_ms=outcome.time)
+        reasons_to_stay = select_causes(present.causes, "sticky", *categories.EQUAL_SCORES)
         for host in find_previous_hosts(episode, outcome):
-            for cause in present.causes:
-                if host in returned and host in cause.nodes and cause.key in {"sticky", *categories.EQUAL_SCORES}:
+            for cause in reasons_to_stay:
+                if host in returned and host in cause.nodes:
                     return [self._describe_cause(replace(cause, nodes=(host,)))]
         return []
+
+    def _find_returned_nodes(self, since_ms: int) -> set[str]:
+        """Return the nodes that a later trigger, such as a power-on or a cleanup, may have made eligible again."""
+        nodes: set[str] = set()
+        for episode in self.episodes:
+            for trigger in episode.triggers:
+                if trigger.time > since_ms and trigger.kind.startswith(_RETURNS):
+                    nodes.update(trigger.nodes)
+        return nodes
 
     def _find_placement(self, name: str, running: Sequence[str]) -> tuple[Episode, Outcome] | None:
         """Return the outcome that left a primitive on the nodes `running`, and its episode."""
@@ -167,7 +196,8 @@ class ReactionExplainer(DeciderFinder):
             else:
                 outcome = find_last_placement(outcomes, name)
             if outcome:
-                return (episode, outcome) if outcome.kind == "stopped" or outcome.node in running else None
+                is_still_in_effect = outcome.kind == "stopped" or outcome.node in running
+                return (episode, outcome) if is_still_in_effect else None
             if len(ran) > len(running) and not outcomes:
                 return None  # An instance was lost with its node, which no earlier outcome explains.
         return None
@@ -176,28 +206,31 @@ class ReactionExplainer(DeciderFinder):
         """Return a constraint that decided an outcome and has since been changed or removed, or ""."""
         cib = get_current_cib(self.world)
         ids = {name for clause in clauses for name in clause.elements}
-        constraints = (each for each in outcome.decision.cib.constraints.children if each.id in ids)
-        return next((each.id for each in constraints if cib and cib.by_id(each.id) != each), "")
+        for constraint in outcome.decision.cib.constraints.children:
+            if cib and constraint.id in ids and cib.by_id(constraint.id) != constraint:
+                return constraint.id
+        return ""
 
     def explain_outcome(self, episode: Episode, outcome: Outcome) -> Reaction:
         """Explain an outcome with the reason that the scheduler had for it."""
-        return self._tell_outcome(episode, outcome, self._list_deciders(episode, outcome))
+        return self._describe_outcome(episode, outcome, self._list_deciders(episode, outcome))
 
     def explain_loss(self, present: Explanation) -> Reaction | None:
         """Say what took a resource down, and what keeps it down."""
         name = present.primitive
         episode = next((each for each in reversed(self.episodes) if _was_active(each, name)), None)
-        if episode is None or not episode.triggers or find_running(self.world).get(name):
+        if episode is None or not episode.triggers or is_running(self.world, name):
             return None
-        if not find_running(episode.before).get(name):
+        if not is_running(episode.before, name):
             return None  # It was already down, and an attempt to start it has failed.
         obstacles = self.list_obstacles(present, episode.triggers)
         stops = [outcome for outcome in episode.outcomes if (outcome.resource, outcome.kind) == (name, "stopped")]
         if stops:
-            return self._tell_outcome(episode, stops[0], obstacles)
-        # It went down without a stop by the cluster. An episode that is stuck also collects the later actions.
+            return self._describe_outcome(episode, stops[0], obstacles)
+        # The cluster did not stop it. Prefer the faults, because the episode may also contain later commands.
         faults = [trigger for trigger in episode.triggers if trigger.kind.startswith((*KILLS, *NODE_LOSSES))]
-        return self.tell(self._say("event.down", resource=name), faults or episode.triggers, obstacles, about=(name,))
+        event = self._translate("event.down", resource=name)
+        return self.tell(event, faults or episode.triggers, obstacles, about=(name,))
 
     def explain_fencing(self, node: str, *, is_present: bool = False) -> Reaction | None:
         """Explain a node's last fencing, or return None if it was never fenced.
@@ -210,33 +243,37 @@ class ReactionExplainer(DeciderFinder):
         episode, fencing = fencings[-1]
         if fencing.request is None:
             return None  # An administrator only declared the node to be off.
-        memberships = (record for each in self.episodes for record in each.select(records.MembershipRecord))
-        if is_present and any(record.node == node and record.time > fencing.time for record in memberships):
+        if is_present and self._has_rejoined(node, since_ms=fencing.time):
             return None
-        event = self._say("event.fenced", node=node, when=format_time(self.world, fencing.time))
+        event = self._translate("event.fenced", node=node, when=format_time(self.world, fencing.time))
         triggers = [trigger for trigger in episode.triggers if trigger.time <= fencing.request.time]
         reason = describe_fencing_reason(fencing, self.world, self.lang)
-        failures = self._unpack(fencing.decision).failures if fencing.decision else []
-        if reason and any(each.node.name == node and each.on_fail is OnFail.FENCE for each in failures):
+        if reason and self._list_fenced_operations(fencing):
             # The trigger, such as a standby, would not have led to fencing without the failed operation.
-            first = self._say("because", event=event, trigger=self._join([Clause(reason)]))
-            decider = self.format_sentence([self._word("fenced.necessary", node=node)])
+            first = self._translate("because", event=event, trigger=self._join([Clause(reason)]))
+            decider = self.format_sentence([self._build_clause("fenced.necessary", node=node)])
             return Reaction(first, decider, (self._name_setting(fencing),), tuple(triggers))
         return self.tell(event, triggers, self._list_fencing_deciders(episode, fencing, triggers), about=(node,))
+
+    def _has_rejoined(self, node: str, since_ms: int) -> bool:
+        """Return whether a node has recorded a membership after a given time."""
+        memberships = (record for episode in self.episodes for record in episode.select(records.MembershipRecord))
+        return any(record.node == node and record.time > since_ms for record in memberships)
+
+    def _list_membership_triggers(self, node: str) -> list[Effect]:
+        """Return the triggers that preceded the last change of a node's membership in the same episode."""
+        for episode in reversed(self.episodes):
+            times = [record.time for record in episode.select(records.MembershipRecord) if record.node == node]
+            if times:
+                return [trigger for trigger in episode.triggers if trigger.time <= times[-1]]
+        return []
 
     def explain_membership(self, event: str, node: str, kinds: tuple[str, ...]) -> Reaction:
         """Explain the last change of a node's membership or quorum.
 
         `event` is the clause that states the change. Only the triggers whose kind starts with one of `kinds` are named.
         """
-        # Take the triggers that preceded the last change.
-        triggers = []
-        for episode in reversed(self.episodes):
-            change_times = [each.time for each in episode.select(records.MembershipRecord) if each.node == node]
-            if change_times:
-                earlier = (trigger for trigger in episode.triggers if trigger.time <= change_times[-1])
-                triggers = [trigger for trigger in earlier if trigger.kind.startswith(kinds)]
-                break
+        triggers = [trigger for trigger in self._list_membership_triggers(node) if trigger.kind.startswith(kinds)]
         clauses = self.describe_quorum(node)
         # If quorum is missing, a faulty link to another node comes before the count of votes.
         ring = self.world.stacks[node].corosync
@@ -251,20 +288,19 @@ class ReactionExplainer(DeciderFinder):
         old_node = next(node for node in running if node != outcome.node)
         options = self._unpack(outcome.decision).options
         ring = self.world.stacks[old_node].corosync
-        nodes = format_names(running, self.lang)
+        fields = {"node": old_node, "resource": outcome.resource, "nodes": format_names(running, self.lang)}
         was_declared_off = any(fencing.node == old_node and fencing.request is None for fencing in episode.fencings)
         if was_declared_off:
-            return self._tell_outcome(
-                episode,
-                outcome,
-                [self._word("split_brain.confirmed", node=old_node, resource=outcome.resource, nodes=nodes)],
-            )
-        is_frozen = "corosync" in self.world.stacks[old_node].frozen  # It still has the members and votes of the past.
+            return self._describe_outcome(episode, outcome, [self._build_clause("split_brain.confirmed", **fields)])
         # The only other case to explain is a node that is cut off while fencing is disabled.
-        if options.fencing_enabled or ring is None or (outcome.node in ring.members and not is_frozen):
+        if options.fencing_enabled or ring is None:
             return None
-        clauses = [self._word("split_brain", "stonith-enabled", node=old_node, resource=outcome.resource, nodes=nodes)]
+        is_frozen = "corosync" in self.world.stacks[old_node].frozen  # Its members and votes are then out of date.
+        is_cut_off = is_frozen or outcome.node not in ring.members
+        if not is_cut_off:
+            return None
+        clauses = [self._build_clause("split_brain", "stonith-enabled", **fields)]
         is_quorum_irrelevant = is_frozen or (ring.quorate and options.no_quorum_policy == "ignore")
         if not is_quorum_irrelevant:
             clauses += self.describe_quorum(old_node)
-        return self._tell_outcome(episode, outcome, clauses)
+        return self._describe_outcome(episode, outcome, clauses)

@@ -13,6 +13,7 @@ from hasim.explain.live.retest import retest_failure
 from hasim.explain.live.trial import list_start_steps, run_trial
 from hasim.explain.remedies import RemedyChange
 from hasim.explain.scheduling.reason_text import TIMED_OUT
+from hasim.explain.scheduling.transition_prediction import strip_instance
 from hasim.replay.history.episodes import list_fencings
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack import Simulation, World, apply_fault
@@ -30,7 +31,7 @@ def find_fencing_prevention(
     The fencing must be due to a stop that timed out, or to a fence race.
     """
     stops = (item for item in records if isinstance(item, OperationRecord) and item.operation == "stop")
-    last_stops = {(item.resource.partition(":")[0], item.node): item for item in stops}
+    last_stops = {(strip_instance(item.resource), item.node): item for item in stops}
     fencings = {fencing.node: fencing for fencing in list_fencings(records)}
     for (resource, node), stop in last_stops.items():
         has_caused_fencing = stop.status == TIMED_OUT and node in fencings and fencings[node].time > stop.time
@@ -38,18 +39,30 @@ def find_fencing_prevention(
             return _find_longer_timeout(_restore_cluster(world), resource, node)
     for node, fencing in fencings.items():
         if fencing.rival is not None and node in names:
-            restored = _restore_cluster(world)
-            for change, apply in prevent_fence_race(restored):
-                if (delayed := apply(restored)) and _is_race_decided(delayed, node):
-                    return change
+            delay = _find_fencing_delay(_restore_cluster(world), node)
+            if delay:
+                return delay
+    return None
+
+
+def _find_fencing_delay(world: World, node: str) -> RemedyChange | None:
+    """Return the delay with which only one side is fenced when a node is cut off, if there is one."""
+    for change, apply in prevent_fence_race(world):
+        delayed = apply(world)
+        if delayed and _is_race_decided(delayed, node):
+            return change
     return None
 
 
 def _find_longer_timeout(world: World, resource: str, node: str) -> RemedyChange | None:
+    """Return the longer timeout with which a primitive stops on a node, or None if that is not the repair."""
     viewpoint = find_viewpoint(world)
-    retest = retest_failure(world, viewpoint, resource, node, must_stop=True) if viewpoint else None
-    repair = retest.repairs[0] if retest and retest.repairs else None
-    return repair if repair and repair.key.startswith("timeout") else None
+    if viewpoint is None:
+        return None
+    retest = retest_failure(world, viewpoint, resource, node, must_stop=True)
+    if retest and retest.repairs and retest.repairs[0].category == "timeout":
+        return retest.repairs[0]
+    return None
 
 
 def _is_race_decided(world: World, node: str) -> bool:
@@ -61,7 +74,11 @@ def find_split_brain_prevention(world: World, resource: str, node: str) -> Remed
     """Return the change with which a primitive runs only once when a node is cut off."""
     restored = _restore_cluster(world)
     for change, apply in prevent_split_brain(restored):
-        if (protected := apply(restored)) and len(find_running(_isolate(protected, node)).get(resource, ())) == 1:
+        protected = apply(restored)
+        if protected is None:
+            continue
+        running = find_running(_isolate(protected, node))
+        if len(running.get(resource, ())) == 1:
             return change
     return None
 
@@ -74,7 +91,8 @@ def _restore_cluster(world: World) -> World:
     for pair in sorted(map(sorted, world.network.cuts)):
         apply_fault(sim, "heal", {"between": pair})
     missing = (node for node in list_cluster_nodes(world) if world.stacks[node].launcher is None)
-    return run_trial(sim.freeze(), [step for node in missing for step in list_start_steps(node)]).world
+    steps = [step for node in missing for step in list_start_steps(node)]
+    return run_trial(sim.freeze(), steps).world
 
 
 def _isolate(world: World, node: str) -> World:

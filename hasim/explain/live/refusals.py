@@ -3,26 +3,35 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, lru_cache, partial
+from functools import partial
 from itertools import chain, product
 
 from hasim.core.cib import Cib, write_xml_line
 from hasim.core.cib.secrets import MASK, find_secrets, mask_text, replace_spans
-from hasim.data import load_toml
 from hasim.explain import categories
 from hasim.explain.cause import Cause
 from hasim.explain.causes.membership import diagnose_hosts, diagnose_node, diagnose_peer_pcsd
 from hasim.explain.explanation import Explanation, add_statements
+from hasim.explain.live.changing_commands import (
+    CommandChange,
+    is_changing_command,
+    is_typo,
+    list_pattern_words,
+    mentions_any,
+    parse_line,
+)
 from hasim.explain.mistakes.machine_hazards import AGENT_UNITS
 from hasim.explain.remedies import Remedy, changes
+from hasim.explain.runtime_facts import unpack_now
+from hasim.explain.scheduling.transition_prediction import is_active_on
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n.display import truncate
 from hasim.i18n.notices import translate_notices
 from hasim.simulator.linux.programs.real_names import is_within_one_edit
-from hasim.simulator.linux.shell.inspection import list_pipelines, split_line
-from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.simulator.linux.shell.inspection import split_line
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import Simulation, World
 from hasim.simulator.tools.runtime.shell_runner import INTERRUPTED, CommandResult, run_line
@@ -32,8 +41,6 @@ MAX_REFUSALS = 5
 MAX_TRIALS = 6
 """The number of corrections to try for one command."""
 MAX_ERROR_LENGTH = 300
-_FILTERS = ("tail", "head", "tee", "cat")
-_OPTIONS_WITH_VALUE = ("-f", "-u", "-p", "-t", "--name")
 _KEYWORDS = ("op", "meta", "params", "interval")
 PREPARATIONS = ("package", "unit", "firewall", "password", "file")
 """The topics of the commands that every node needs."""
@@ -52,36 +59,10 @@ class PastCommand:
     result: CommandResult
     before: World
 
-
-@dataclass(frozen=True, slots=True)
-class _CommandEffect:
-    """What a simple command sets. `topic` is a table of ``changing_commands.toml``."""
-
-    topic: str
-    verbs: tuple[str, ...]
-    operands: tuple[str, ...]
-    edits_file: bool = False
-    """Whether it edits a copy of the CIB."""
-
-    def has_flag(self, name: str) -> bool:
-        """Return whether the topic's table sets a flag."""
-        return bool(load_toml("changing_commands")[self.topic].get(name))
-
     @property
-    def defines_resource(self) -> bool:
-        """Whether it gives the whole definition of a primitive."""
-        return "create" in self.verbs or "primitive" in self.verbs
-
-
-def is_changing_command(line: str) -> bool:
-    """Return whether a command line consists of commands that are meant to change something.
-
-    Examples
-    --------
-    >>> is_changing_command("crm node online node2"), is_changing_command("crm status")
-    (True, False)
-    """
-    return bool(_parse_line(line))
+    def change(self) -> CommandChange:
+        """What the first command of the line is meant to change. The line must be a changing command."""
+        return parse_line(self.line)[0]
 
 
 def explain_refusals(
@@ -123,7 +104,7 @@ def _classify_commands(commands: Sequence[PastCommand], world: World) -> tuple[l
 
 def _build_explanation(command: PastCommand, working_line: str, obstacle: Cause | None, lang: str) -> Explanation:
     """Return the explanation of a refusal. It suggests `working_line` unless that is risky or contains a secret."""
-    parsed = _parse_line(command.line)
+    parsed = parse_line(command.line)
     masked_line = mask_text(command.line)
     has_secret = masked_line != command.line
     is_risky = any(change.has_flag("is_risky") for change in parsed)
@@ -135,8 +116,9 @@ def _build_explanation(command: PastCommand, working_line: str, obstacle: Cause 
 
 
 def _find_reason(command: PastCommand, obstacle: Cause | None, world: World) -> Statement | None:
-    """Return the most telling fact about why a command was refused, if any."""
-    if group := _find_incomplete_group(command, world):
+    """Return the most specific fact about why a command was refused, if any."""
+    group = _find_incomplete_group(command, world)
+    if group:
         return Statement(ACTUAL_STATE, "actual_state.missing-member", {"group": group})
     if obstacle:
         return Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": obstacle})
@@ -177,15 +159,9 @@ def _replay_chains(whole: PastCommand, chains: Sequence[Sequence[str]]) -> Itera
             yield part
 
 
-def mentions_any(line: str, names: Iterable[str]) -> bool:
-    """Return whether one of the names, perhaps misspelled, is an operand of a command."""
-    operands = [word for change in _parse_line(line) for word in change.operands]
-    return any(word == name or _is_typo(word, name) for name in names for word in operands)
-
-
 def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
     """Yield what keeps a command from starting Corosync or from reaching the machines that it names."""
-    change = _parse_line(command.line)[0]
+    change = command.change
     if change.topic in ("unit", "cluster-services") and CLUSTER_SERVICES.search(command.line):
         if _START_FAILURE.search(command.result.stderr) or change.topic == "cluster-services":
             # That the node is offline is the result of the refusal, not its cause.
@@ -202,13 +178,14 @@ def _list_nodes_to_resolve(command: PastCommand, world: World) -> list[str]:
     """Return the nodes whose names a command has to resolve, as in ``node2`` or ``node2:/etc/hosts``."""
     if "addr=" in command.line:  # A host that is given with its address needs no entry.
         return []
-    hosts = {word.partition(":")[0] for word in _parse_line(command.line)[0].operands}
+    hosts = {word.partition(":")[0] for word in command.change.operands}
     return [node for node in world.nodes if node in hosts]
 
 
 def _find_incomplete_group(command: PastCommand, world: World) -> str:
     """Return the group that crmsh created without an unknown member, if that member is still missing."""
-    if command.result.exit or (viewpoint := find_viewpoint(world)) is None:
+    viewpoint = find_viewpoint(world)
+    if command.result.exit or viewpoint is None:
         return ""
     for name, missing in _MISSING_MEMBER.findall(command.result.stderr):
         group = viewpoint.cib.by_id(name)
@@ -226,13 +203,14 @@ def _find_missing_key(command: PastCommand, world: World) -> Statement | None:
 
 
 def _find_manager(command: PastCommand, world: World) -> Statement | None:
-    """Name the resource as which the cluster runs the service that a command gave to systemd."""
-    change, viewpoint = _parse_line(command.line)[0], find_viewpoint(world)
+    """Name the resource that manages a service, if a command tried to control that service through systemd."""
+    change = command.change
+    viewpoint = find_viewpoint(world)
     if change.topic != "unit" or viewpoint is None:
         return None
     units = {name.removesuffix(".service") for name in change.operands}
-    for leaf in unpack_cached(viewpoint.cib, int(world.now), world.timezone).leaves():
-        is_here = any(node.name == command.node for node in leaf.active_on)
+    for leaf in unpack_now(viewpoint.cib, world).leaves():
+        is_here = is_active_on([leaf], command.node)
         own_units = {leaf.type, *AGENT_UNITS.get(leaf.type, ())}
         if is_here and leaf.managed and units & own_units:
             return Statement(ACTUAL_STATE, "actual_state.managed", {"resource": leaf.name, "node": command.node})
@@ -241,11 +219,12 @@ def _find_manager(command: PastCommand, world: World) -> Statement | None:
 
 def _is_redundant_test(command: PastCommand, world: World) -> bool:
     """Return whether a command is a test that confirmed a known failure or would have another result now."""
-    change, viewpoint = _parse_line(command.line)[0], find_viewpoint(world)
+    change = command.change
+    viewpoint = find_viewpoint(world)
     if not change.has_flag("is_test"):
         return False
     if viewpoint is not None:
-        for failure in unpack_cached(viewpoint.cib, int(world.now), world.timezone).failures:
+        for failure in unpack_now(viewpoint.cib, world).failures:
             if failure.node.name == command.node and failure.resource.configured_id in change.operands:
                 return True
     result = run_line(Simulation(world), command.node, command.line)
@@ -268,7 +247,7 @@ def _find_missing_copy(command: PastCommand) -> Statement | None:
 def _find_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], world: World) -> Statement | None:
     """Name a command that one node lacks, if the refused command succeeds after it on a copy of the world."""
     done = {(past.node, past.line) for past in succeeded}
-    preparations = [past for past in succeeded if _parse_line(past.line)[0].topic in PREPARATIONS]
+    preparations = [past for past in succeeded if past.change.topic in PREPARATIONS]
     # The preparations that succeeded on one node, paired with each node on which they did not.
     omitted = [(past, node) for past, node in product(preparations, world.nodes) if (node, past.line) not in done]
     for past, node in omitted[-MAX_TRIALS:]:
@@ -294,7 +273,7 @@ def _list_remedies(command: PastCommand, line: str, obstacle: Cause | None, lang
     """Return the remedy that runs `line` or, if that is empty, the remedies for the obstacle."""
     if line:
         key = "repair.retry" if line == command.line else "repair.respell"
-        change = changes.advise(key, {"node": command.node}, lambda cib: cib, line)
+        change = changes.advise(key, {"node": command.node}, keep_cib, line)
         return [Remedy((change,), risk=changes.assess_command_risk(line), lang=lang)]
     if obstacle:
         return [Remedy((change,), lang=lang) for change in obstacle.remedies]
@@ -335,18 +314,13 @@ def _was_refused(command: PastCommand) -> bool:
 
 def _is_repetition(command: PastCommand, succeeded: Sequence[PastCommand]) -> bool:
     """Return whether the last successful command on the same topic was the same command."""
-    change = _parse_line(command.line)[0]
+    change = command.change
     for past in reversed(succeeded):
-        if _is_local(change) and past.node != command.node:
+        if change.is_local and past.node != command.node:
             continue
-        if _parse_line(past.line)[0].topic == change.topic:
+        if past.change.topic == change.topic:
             return past.line.split() == command.line.split()
     return False
-
-
-def _is_local(change: _CommandEffect) -> bool:
-    """Return whether a change affects only the node on which it is made."""
-    return change.has_flag("is_local") or change.edits_file
 
 
 def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[PastCommand], world: World) -> bool:
@@ -354,8 +328,8 @@ def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[
     names = _list_names(world)
     # Whether no other change has succeeded between the two commands.
     is_next_success = not succeeded or succeeded[-1].before.time <= refused.before.time
-    for new, old in product(_parse_line(command.line), _parse_line(refused.line)):
-        if _is_local(old) and command.node != refused.node:
+    for new, old in product(parse_line(command.line), parse_line(refused.line)):
+        if old.is_local and command.node != refused.node:
             continue  # A local change can only be made up for on its own node.
         if _deletes_subject(new, old):
             return True
@@ -368,22 +342,23 @@ def _supersedes(command: PastCommand, refused: PastCommand, succeeded: Sequence[
     return False
 
 
-def _deletes_subject(new: _CommandEffect, old: _CommandEffect) -> bool:
+def _deletes_subject(new: CommandChange, old: CommandChange) -> bool:
     """Return whether a change deletes the first operand of an earlier one."""
     return new.topic == "deletion" and bool(old.operands) and old.operands[0] in new.operands
 
 
 def _makes_same_change(
-    new: _CommandEffect, old: _CommandEffect, new_line: str, old_line: str, names: Collection[str]
+    new: CommandChange, old: CommandChange, new_line: str, old_line: str, names: Collection[str]
 ) -> bool:
-    """Return whether a change stands in for an earlier one on the same topic. `names` are the existing names."""
+    """Return whether a change replaces an earlier one on the same topic. `names` are the existing names."""
     has_operands = bool(old.operands or new.operands)
     if new_line == old_line or old.topic == "signal" or not has_operands:
         return True
     was_edit = "set" in old.verbs or ("update" in old.verbs and "=" in old_line)
     if old.topic == "resource" and was_edit and new.defines_resource:
-        # The edit came too early, so the new definition must include it.
-        return _read_arguments(old_line) - {"set"} <= _read_arguments(new_line)
+        # The resource was edited before it existed, so its definition must include the edited settings.
+        edited = _read_arguments(old_line) - {"set"}
+        return edited <= _read_arguments(new_line)
     return _has_same_target(new, old, names)
 
 
@@ -392,7 +367,7 @@ def _read_arguments(line: str) -> set[str]:
     return set(re.findall(r"[\w./-]+", line)[3:])
 
 
-def _has_same_target(new: _CommandEffect, old: _CommandEffect, names: Collection[str]) -> bool:
+def _has_same_target(new: CommandChange, old: CommandChange, names: Collection[str]) -> bool:
     """Return whether a change repeats enough operands of an earlier one to be about the same thing.
 
     Usually the first operand must recur. Resources, new elements, and units have their own rules.
@@ -416,15 +391,16 @@ def _is_among(word: str, operands: Sequence[str], names: Collection[str]) -> boo
     """Return whether a word is one of the operands or a misspelling of one. An existing name is not misspelled."""
     if word in operands:
         return True
-    return word not in names and any(_is_typo(word, operand) for operand in operands)
+    return word not in names and any(is_typo(word, operand) for operand in operands)
 
 
 def _is_in_place(command: PastCommand, world: World) -> bool:
     """Return whether the machine or the cluster is already in the state that a command asked for."""
-    change = _parse_line(command.line)[0]
+    change = command.change
     if change.topic == "unit" and change.verbs[-1] in ("start", "stop") and change.operands:
+        # An unknown unit is inactive too, but a command that names one has not achieved anything.
         is_unknown_unit = "not " in command.result.stderr
-        if not is_unknown_unit:  # An unknown unit is inactive too.
+        if not is_unknown_unit:
             machine = world.machines[command.node]
             should_be_active = change.verbs[-1] == "start"
             units = (name if "." in name else f"{name}.service" for name in change.operands)
@@ -434,7 +410,7 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
     return _is_in_cluster(command, change, world)
 
 
-def _is_in_cluster(command: PastCommand, change: _CommandEffect, world: World) -> bool:
+def _is_in_cluster(command: PastCommand, change: CommandChange, world: World) -> bool:
     """Return whether the running cluster already has the members or the configuration that a command asked for."""
     viewpoint = find_viewpoint(world)
     if viewpoint is None or change.edits_file:
@@ -454,7 +430,7 @@ def _is_in_cluster(command: PastCommand, change: _CommandEffect, world: World) -
     return change.topic != "resource" and bool(re.search(r"already|[Dd]uplicate", command.result.stderr))
 
 
-def _matches_element(line: str, change: _CommandEffect, cib: Cib) -> bool:
+def _matches_element(line: str, change: CommandChange, cib: Cib) -> bool:
     """Return whether the element that a command defines exists and has all of the command's names and values."""
     name = change.operands[0]
     element = cib.by_id(name)
@@ -474,13 +450,13 @@ def _find_working_line(command: PastCommand, world: World) -> tuple[str, World |
 
     Return the first line that succeeds and the world after it, or ``("", None)``.
     """
-    vocabulary = _list_names(world) | _list_pattern_words()
+    vocabulary = _list_names(world) | list_pattern_words()
     candidates = [command.line]
     for match in re.finditer(r"[A-Za-z][\w-]+", command.line):
         typed = match.group()
         if typed in vocabulary:
             continue
-        similar = [word for word in vocabulary if _is_typo(typed, word)]
+        similar = [word for word in vocabulary if is_typo(typed, word)]
         if len(similar) == 1:  # The correction is unambiguous.
             candidates.append(command.line[: match.start()] + similar[0] + command.line[match.end() :])
     for line in candidates[:MAX_TRIALS]:
@@ -493,7 +469,7 @@ def _find_working_line(command: PastCommand, world: World) -> tuple[str, World |
 def _edits_cib(command: PastCommand) -> bool:
     """Return whether a command line only changes the configuration in the live CIB."""
     topics = ("resource", "group", "constraint", "setting", "target-role", "management", "placement", "standby")
-    return all(change.topic in topics and not change.edits_file for change in _parse_line(command.line))
+    return all(change.topic in topics and not change.edits_file for change in parse_line(command.line))
 
 
 def _read_cib(world: World | Simulation) -> list[str]:
@@ -503,103 +479,9 @@ def _read_cib(world: World | Simulation) -> list[str]:
 
 def _list_names(world: World) -> set[str]:
     """Return the names of the nodes, resources, and constraints."""
-    viewpoint, names = find_viewpoint(world), set(world.nodes)
+    viewpoint = find_viewpoint(world)
+    names = set(world.nodes)
     if viewpoint is not None:
         names |= {item.id for item in viewpoint.cib.resources.walk() if item.tag in ("primitive", "group", "clone")}
         names |= {item.id for item in viewpoint.cib.constraints.children}
     return names
-
-
-def _is_typo(typed: str, word: str) -> bool:
-    """Return whether a word of three or more characters has one character added, dropped, changed, or transposed."""
-    return typed != word and len(word) > 2 and is_within_one_edit(typed, word)
-
-
-@cache
-def _list_patterns() -> list[tuple[str, list[list[str]]]]:
-    """Return the topic and the alternatives for each word of every pattern, longest pattern first."""
-    patterns = []
-    for topic, table in load_toml("changing_commands").items():
-        for text in table["commands"]:
-            patterns.append((topic, [word.split("|") for word in text.split()]))
-    return sorted(patterns, key=lambda item: -len(item[1]))
-
-
-@cache
-def _list_pattern_words() -> frozenset[str]:
-    """Return every word that occurs in a pattern."""
-    words: set[str] = set()
-    for _, pattern in _list_patterns():
-        words.update(*pattern)
-    return frozenset(words)
-
-
-@lru_cache(maxsize=1024)
-def _parse_line(line: str) -> tuple[_CommandEffect, ...]:
-    """Return the change of each pipeline, or nothing if a failure could come from a command that only reads."""
-    found = []
-    for pipeline in list_pipelines(line):
-        commands = [words for words in pipeline if words[0] not in _FILTERS]
-        if not commands or (change := _parse_command(commands[-1])) is None:
-            return ()
-        found.append(change)
-    return tuple(found)
-
-
-def _parse_command(words: Sequence[str]) -> _CommandEffect | None:
-    """Return the change that a simple command is meant to make, or None if it matches no pattern."""
-    edits_file = words[0].startswith("CIB_file=") or list(words[:2]) == ["pcs", "-f"]
-    # Skip sudo and the assignments of environment variables.
-    while words and (words[0] == "sudo" or "=" in words[0]):
-        words = words[1:]
-    if "--help" in words:
-        return None
-    redirect = next((index for index, word in enumerate(words) if word in (">", ">>")), None)
-    if redirect is not None:
-        # A command that changes something by itself does so wherever its output goes.
-        if redirect > 0 and (change := _parse_command(words[:redirect])):
-            return change
-        words = [words[0], *words[redirect:]]  # Only the redirection can change something, as in "echo > FILE".
-    return _match_patterns(_drop_options(words), edits_file=edits_file)
-
-
-def _drop_options(words: Sequence[str]) -> list[str]:
-    """Return the words without options, except for those in patterns. Of ``name=value``, only the name is kept."""
-    kept = []
-    previous = ""
-    for word in words:
-        name, _, value = word.partition("=")
-        if not word.startswith("-"):
-            if previous not in _OPTIONS_WITH_VALUE:  # Otherwise, it is the value of that option.
-                kept.append(name)
-        elif name in _list_pattern_words():  # It acts as a verb, and its value as an operand.
-            kept.append(name)
-            if value:
-                kept.append(value)
-        previous = word
-    return kept
-
-
-def _match_patterns(words: Sequence[str], *, edits_file: bool) -> _CommandEffect | None:
-    """Return the change of the longest pattern that the words start with, exactly or else with one typo."""
-    for allowed_typos in (0, 1):
-        for topic, pattern in _list_patterns():
-            if len(words) < len(pattern):
-                continue
-            verbs, operands, typos = [], [], 0
-            for word, choices in zip(words, pattern, strict=False):
-                if choices == ["*"]:  # A wildcard stands for an operand between the verbs.
-                    verbs.append("*")
-                    operands.append(word)
-                elif word in choices:
-                    verbs.append(word)
-                elif intended := next((choice for choice in choices if _is_typo(word, choice)), None):
-                    verbs.append(intended)
-                    typos += 1
-                else:
-                    break
-            has_matched = len(verbs) == len(pattern)
-            if has_matched and typos == allowed_typos:
-                operands += words[len(pattern) :]
-                return _CommandEffect(topic, tuple(verbs), tuple(operands), edits_file)
-    return None

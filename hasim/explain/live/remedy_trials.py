@@ -17,30 +17,29 @@ from itertools import chain, takewhile
 from hasim.core.cib import Cib
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
-from hasim.core.scheduler import Decision, schedule
 from hasim.explain import categories
-from hasim.explain.cause import Cause, format_names
+from hasim.explain.cause import format_names, list_cause_changes, list_cause_nodes
 from hasim.explain.causes.resource import list_single_remedies
 from hasim.explain.context import Context
-from hasim.explain.explanation import Explanation, add_statements, select_statements
+from hasim.explain.explanation import NODE_SITUATIONS, Explanation, add_statements, select_statements
 from hasim.explain.live.forecast import PLANS, verify_plan
 from hasim.explain.live.installation import suggest_power_switch
-from hasim.explain.live.outage import explain_outage
+from hasim.explain.live.outage import explain_outage, is_website_up
 from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
-from hasim.explain.live.trial import Trial, TrialStep, is_failure, list_start_steps, run_trial
+from hasim.explain.live.trial import Trial, TrialStep, is_failure, list_start_steps, run_scheduler, run_trial
 from hasim.explain.mistakes.checks import find_config_errors
-from hasim.explain.remedies import Remedy, RemedyChange, changes
+from hasim.explain.remedies import Remedy, RemedyChange, SideEffect, changes
 from hasim.explain.remedies.candidates import CandidateGenerator
 from hasim.explain.remedies.search import find_side_effects
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.runtime_facts import unpack_now
+from hasim.explain.scheduling.transition_prediction import is_active_on, resolve_primitives, strip_instance
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.network.reachability import can_ping, resolve
-from hasim.simulator.linux.time_formats import get_timezone
-from hasim.simulator.stack.status import http_client
-from hasim.simulator.stack.status.cluster_status import find_running, unpack_cached
+from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import Simulation, World
@@ -52,7 +51,7 @@ MAX_FOLLOW_UPS = 2
 _CLEANUPS = ("cleanup", "repair", "install")
 _CORRECTIONS = frozenset({"cleanup.all", "colocate", "repair.order", "timeout"})
 """The steps that show that a remedy corrects the configuration behind a failure."""
-_NODE_SITUATIONS = ("node", "missing", "no-cluster", "electing")
+_MEMBERSHIP_SITUATIONS = NODE_SITUATIONS | {"no-cluster", "no-cluster.starting", "electing", "electing.blocked"}
 _UNMONITORED = frozenset({"unmonitored", "monitor-disabled", "monitor-idle"})
 _PLACEHOLDER = re.compile(r"[=:]PLUG\b")
 
@@ -71,13 +70,16 @@ class Verifier:
         seen_from: str | None = None,
         follow_ups: int = MAX_FOLLOW_UPS,
     ) -> None:
-        self._world, self._records, self._lang, self._follow_ups = world, records, lang, follow_ups
+        self._world = world
+        self._records = records
+        self._lang = lang
+        self._follow_ups = follow_ups
         self._viewpoint = find_viewpoint(world, seen_from)
         self._trials: dict[tuple[TrialStep, ...], Trial] = {}
         self._retests: dict[tuple[str, str], Retest | None] = {}
 
     def verify(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> Explanation:
-        """Say which of an explanation's faults still exist and whether its plan works, and keep the remedies that do.
+        """Return an explanation whose faults, planned action, and remedies are tested on copies of the world.
 
         If it explains an outage that its own remedies do not end, those of `others` are tried too.
         """
@@ -86,14 +88,14 @@ class Verifier:
         updated = self._add_masked_fault(self._update_faults(explanation))
         if self._viewpoint is not None and updated.situation in PLANS:
             updated = verify_plan(updated, Context(self._world, self._records, self._viewpoint, self._lang))
-        return replace(updated, find_remedies=partial(self._select, explanation, others))
+        return replace(updated, find_remedies=partial(self._select_remedies, explanation, others))
 
     def verify_placement(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
         """Return the remedies that leave a resource running on a node, without their needless changes."""
 
         def is_placed(_: Remedy, trial: Trial) -> bool:
             leaves = _list_leaves(trial.world, resource)
-            is_reported = any(host.name == node for leaf in leaves for host in leaf.active_on)
+            is_reported = is_active_on(leaves, node)
             # For bundles and fence devices, the cluster's report is enough. Others must really run there.
             if any(leaf.bundle is not None or leaf.is_fence_device for leaf in leaves):
                 return is_reported
@@ -101,7 +103,7 @@ class Verifier:
             return is_reported and all(node in running.get(leaf.configured_id, ()) for leaf in leaves)
 
         shortest: dict[frozenset[RemedyChange], Remedy] = {}
-        for remedy in self._filter(self._prepare(remedies), is_placed, resource):
+        for remedy in self._select_working(self._prepare(remedies), is_placed, resource):
             shortened = self._shorten(remedy, is_placed, resource)
             shortest.setdefault(frozenset(shortened.changes), shortened)
         return sorted(shortest.values(), key=lambda remedy: remedy.is_destructive)
@@ -118,27 +120,30 @@ class Verifier:
                 continue  # Overriding the constraint works too, but would leave it behind.
             rest = tuple(other for other in remedy.changes if other is not change)
             shorter = replace(remedy, changes=rest, risk=changes.assess_risk(self._viewpoint.cib, rest))
-            if verified := self._filter([shorter], goal, resource):
+            verified = self._select_working([shorter], goal, resource)
+            if verified:
                 return self._shorten(verified[0], goal, resource)
         return remedy
 
     # -- recorded failures --
 
     @cached_property
-    def _witnessed(self) -> set[tuple[str, str]]:
+    def _simulated_failures(self) -> set[tuple[str, str]]:
         """The failures that happened in the simulation. An imported one says nothing about the simulated machines."""
         records = (*self._world.setup_transitions, *self._records)
         failed = (item for item in records if isinstance(item, OperationResultRecord) and is_failure(item))
-        return {(item.resource.partition(":")[0], item.node) for item in failed}
+        return {(strip_instance(item.resource), item.node) for item in failed}
 
     def _retest(self, change: RemedyChange) -> Retest | None:
         """Test the failure that a change cleans up. Return None for other changes, and if the test tells nothing."""
-        key = change.fields.get("resource", ""), change.fields.get("node", "")
-        if change.key not in _CLEANUPS or key not in self._witnessed or self._viewpoint is None:
+        resource = change.fields.get("resource", "")
+        node = change.fields.get("node", "")
+        is_testable = change.key in _CLEANUPS and (resource, node) in self._simulated_failures
+        if not is_testable or self._viewpoint is None:
             return None
-        if key not in self._retests:
-            self._retests[key] = retest_failure(self._world, self._viewpoint, *key)
-        return self._retests[key]
+        if (resource, node) not in self._retests:
+            self._retests[resource, node] = retest_failure(self._world, self._viewpoint, resource, node)
+        return self._retests[resource, node]
 
     def _update_faults(self, explanation: Explanation) -> Explanation:
         """Replace the error of a past failure with the one that occurs now, and name the nodes that work again."""
@@ -147,7 +152,7 @@ class Verifier:
         may_have_fault = explanation.is_problem or explanation.agent_error or cannot_start
         if explanation.mistake or not may_have_fault:
             return explanation
-        cleanups = [change for cause in causes for change in _list_cleanups(cause)]
+        cleanups = [change for change in list_cause_changes(causes) if change.key in _CLEANUPS]
         errors = self._state_current_errors(explanation, cleanups)
         recoveries = self._state_recoveries(cleanups)
         return add_statements(explanation, *errors, *recoveries, replacing=AGENT_ERROR)
@@ -156,13 +161,16 @@ class Verifier:
         """State the first error that a retest shows. Without one, the recorded errors stay unless all were tested."""
         tested_count = 0
         for cleanup in cleanups[:MAX_RETESTS]:
-            if (retest := self._retest(cleanup)) is None:
+            retest = self._retest(cleanup)
+            if retest is None:
                 continue
             if retest.error:
-                names = {name: cleanup.fields[name] for name in ("resource", "node")}
-                return [
-                    Statement(AGENT_ERROR, f"hidden_cause.{retest.error.kind}", names | {"text": retest.error.text})
-                ]
+                fields = {
+                    "resource": cleanup.fields["resource"],
+                    "node": cleanup.fields["node"],
+                    "text": retest.error.text,
+                }
+                return [Statement(AGENT_ERROR, f"hidden_cause.{retest.error.kind}", fields)]
             tested_count += 1
         if cleanups and tested_count == len(cleanups):
             return []  # No retest shows an error, so the recorded ones are out of date.
@@ -182,11 +190,11 @@ class Verifier:
         return statements
 
     def _add_masked_fault(self, explanation: Explanation) -> Explanation:
-        """Start with the error of a resource whose failure was cleared while the cluster may not start it."""
+        """Add the error with which a deliberately stopped resource would fail again if it were started."""
         name = explanation.primitive
         if explanation.situation != "stopped" or not explanation.is_requested or self._viewpoint is None:
             return explanation
-        failed_nodes = sorted(node for resource, node in self._witnessed if resource == name)
+        failed_nodes = sorted(node for resource, node in self._simulated_failures if resource == name)
         for node in failed_nodes[:MAX_RETESTS]:
             retest = self._retest(changes.clean_up(name, node, {}, ()))
             if retest and retest.error and retest.error.kind == "error":
@@ -204,18 +212,19 @@ class Verifier:
         """
         prepared: dict[Hashable, Remedy] = {}  # The key is whatever the merged remedies have in common.
         for remedy in remedies:
-            converted = chain.from_iterable(map(self._convert, remedy.changes))
+            converted = chain.from_iterable(map(self._adapt_to_machines, remedy.changes))
             steps = tuple(dict.fromkeys(converted))
             if not steps:
                 continue
-            manual_repairs = [step for step in steps if not step.crm and step.key.startswith(_CLEANUPS)]
+            manual_repairs = [step for step in steps if not step.crm and step.category in _CLEANUPS]
+            step_key = self._identify_shared_step(steps[0])
             if manual_repairs:
                 # One step names all nodes that need the repair, and replaces the cleanups.
                 repair_key = _identify_repair(manual_repairs[0])
                 repair = self._join_repairs(manual_repairs, prepared.get(repair_key))
-                others = [step for step in steps if not step.key.startswith(_CLEANUPS)]
+                others = [step for step in steps if step.category not in _CLEANUPS]
                 prepared[repair_key] = replace(remedy, changes=(repair, *others))
-            elif len(steps) == 1 and (step_key := self._identify_shared_step(steps[0])):
+            elif len(steps) == 1 and step_key:
                 # One remedy collects the step of each node.
                 prepared[step_key] = replace(remedy, changes=_append_step(prepared.get(step_key), steps[0]))
             else:
@@ -233,16 +242,17 @@ class Verifier:
 
     def _identify_shared_step(self, step: RemedyChange) -> str:
         """Return a key that is equal for the steps that several nodes take in one remedy, or "" for other steps."""
-        if step.key.startswith("join.") and step.crm and step.key != "join.packaged":
+        if step.category == "join" and step.crm and step.key != "join.packaged":
             return step.key
         if self._viewpoint is None and step.key in ("start-node", "power-on"):
             return "start"
         return ""
 
-    def _convert(self, change: RemedyChange) -> tuple[RemedyChange, ...]:
-        """Return the steps that a change stands for, given what only the machines show."""
+    def _adapt_to_machines(self, change: RemedyChange) -> tuple[RemedyChange, ...]:
+        """Return the steps that replace a change, which was derived from the CIB, given the state of the machines."""
         # A recorded failure needs a cleanup or a repair, depending on whether it recurs.
-        if retest := self._retest(change):
+        retest = self._retest(change)
+        if retest:
             return convert_cleanup(change, retest)
         if change.key == "start-node" and change.node in self._world.nodes:
             if not self._world.machines[change.node].on:
@@ -250,11 +260,13 @@ class Verifier:
             launcher = self._world.stacks[change.node].launcher
             if launcher is not None and not launcher.stopping:
                 return ()  # Pacemaker has already been started.
-        # Reconnecting does not help if a host does not exist, or if the firewall blocks it.
-        if change.key == "reconnect" and (unknown := self._list_unknown_hosts(change.fields["hosts"])):
-            return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
-        if change.key == "reconnect" and self._is_firewalled(change.fields["node"], change.fields["hosts"]):
-            return (replace(change, key="reconnect.firewall"),)
+        if change.key == "reconnect":
+            # Reconnecting does not help if a host does not exist, or if the firewall blocks it.
+            unknown = self._list_unknown_hosts(change.fields["hosts"])
+            if unknown:
+                return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
+            if self._is_firewalled(change.fields["node"], change.fields["hosts"]):
+                return (replace(change, key="reconnect.firewall"),)
         if change.key == "fence-device" and self._viewpoint:
             return suggest_power_switch(self._world, self._viewpoint.cib, self._viewpoint.node)
         if _PLACEHOLDER.search(change.crm):  # The user has to fill in a value.
@@ -263,31 +275,36 @@ class Verifier:
 
     def _list_unknown_hosts(self, names: str) -> list[str]:
         """Return those of the hosts that do not exist, as opposed to being unreachable."""
-        sim, network = Simulation(self._world), self._world.network
+        sim = Simulation(self._world)
+        network = self._world.network
         known = {*network.hosts, *network.addresses.values()}
         return [name for name in names.split() if resolve(sim, self._world.nodes[0], name) not in known]
 
     def _is_firewalled(self, node: str, names: str) -> bool:
         """Return whether a node could ping more of these hosts without its firewall."""
-        sim, opened = Simulation(self._world), Simulation(self._world)
+        sim = Simulation(self._world)
+        opened = Simulation(self._world)
         opened.machines[node] = replace(sim.machines[node], chains={})
         addresses = filter(None, (resolve(sim, node, name) for name in names.split()))
         return any(can_ping(opened, node, address) and not can_ping(sim, node, address) for address in addresses)
 
-    def _select(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> list[Remedy]:
+    def _select_remedies(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> list[Remedy]:
         """Return the remedies that work, with the destructive ones last, and with what prevents a recurrence."""
         remedies = sorted(self._select_repairs(explanation, others), key=lambda remedy: remedy.is_destructive)
-        if (view := self._viewpoint) is None:
+        view = self._viewpoint
+        if view is None:
             return remedies
         name = explanation.primitive
-        missing = {node for cause in explanation.causes for node in cause.nodes if node not in view.members}
-        if change := find_fencing_prevention(self._world, self._records, {explanation.subject, name, *missing}):
-            # A node that is merely brought back would be fenced again, so the first repair follows the prevention.
-            steps = changes.adapt_changes([change], view.cib)
-            if remedies and not remedies[0].is_manual and not remedies[0].is_destructive:
-                steps = tuple(dict.fromkeys((*steps, *remedies[0].changes)))
-            return [*self._filter([Remedy(steps, lang=self._lang)], _accept_any, name), *remedies]
-        return remedies or self._end_split_brain(name, view)
+        missing = {node for node in list_cause_nodes(explanation.causes) if node not in view.members}
+        prevention = find_fencing_prevention(self._world, self._records, {explanation.subject, name, *missing})
+        if prevention is None:
+            return remedies or self._end_split_brain(name, view)
+        # A node that is merely brought back would be fenced again, so the first repair follows the prevention.
+        steps = changes.adapt_changes([prevention], view.cib)
+        if remedies and not _is_last_resort(remedies[0]):
+            steps = tuple(dict.fromkeys(steps + remedies[0].changes))
+        preventive = self._select_working([Remedy(steps, lang=self._lang)], _accept_any, name)
+        return preventive + remedies
 
     def _end_split_brain(self, name: str, view: Viewpoint) -> list[Remedy]:
         """Return the remedy for a primitive that also runs on a node outside the cluster."""
@@ -296,24 +313,25 @@ class Verifier:
         if outsider is None or len(nodes) < 2 or not _must_run_once(self._world, name):
             return []
         if not self._world.network.is_connected(view.node, outsider):
-            reconnect = changes.advise("reconnect", {"node": outsider, "hosts": view.node}, lambda cib: cib)
+            reconnect = changes.advise("reconnect", {"node": outsider, "hosts": view.node}, keep_cib)
             prevention = find_split_brain_prevention(self._world, name, outsider)
             return [Remedy((reconnect, prevention), lang=self._lang)] if prevention else []
 
         def runs_once(_: Remedy, trial: Trial) -> bool:
             return len(find_running(trial.world).get(name, ())) == 1
 
-        return self._filter([Remedy((changes.start_node(outsider),), lang=self._lang)], runs_once, name)
+        return self._select_working([Remedy((changes.start_node(outsider),), lang=self._lang)], runs_once, name)
 
     def _list_detections(self, explanation: Explanation) -> list[Remedy]:
         """Return the changes that let the cluster detect a fault that it has missed, and therefore recover from it."""
         leaves = _list_leaves(self._world, explanation.primitive)
         if self._viewpoint is None or not leaves:
             return []
-        cib, found = self._viewpoint.cib, []
+        cib = self._viewpoint.cib
+        found = []
         if explanation.cause_keys & _UNMONITORED:
-            dead = (leaf for leaf in leaves if any(node.name in explanation.nodes for node in leaf.active_on))
-            is_promoted = any(leaf.role is Role.PROMOTED for leaf in dead)
+            promoted = [leaf for leaf in leaves if leaf.role is Role.PROMOTED]
+            is_promoted = any(is_active_on(promoted, node) for node in explanation.nodes)
             found.append(changes.add_monitor(cib, explanation.primitive, promoted=is_promoted))
         if any(statement.key == "hidden_cause.network" for statement in explanation.statements):
             found.append(changes.add_ping(self._world.network.gateway, [leaves[0].top.id]))
@@ -322,37 +340,44 @@ class Verifier:
     def _select_repairs(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
         candidates = self._prepare([*self._list_detections(explanation), *explanation.remedies])
-        if "no-fence-device" in explanation.cause_keys and (decision := _run_scheduler(self._world)):
-            for change in CandidateGenerator(decision.cluster).suggest_disabling_fencing():
-                candidates.append(Remedy((replace(change, key="property.lab"),), risk="data", lang=self._lang))
+        if "no-fence-device" in explanation.cause_keys:
+            candidates += self._suggest_disabling_fencing()
         name = explanation.primitive
         if explanation.symptom and self._viewpoint:
-            found = self._filter(candidates, _is_served, name)
-            # Manual and destructive steps are last resorts, so look for a better remedy.
-            lacks_good_remedy = all(item.is_manual or item.is_destructive for item in found)
-            if lacks_good_remedy:
-                borrowed = self._borrow(explanation, others, self._viewpoint.cib)
-                found = [*self._filter(borrowed, _is_served, name), *found]
+            found = self._select_working(candidates, _is_served, name)
+            if all(_is_last_resort(remedy) for remedy in found):
+                further = self._list_further_remedies(explanation, others, self._viewpoint.cib)
+                found = self._select_working(further, _is_served, name) + found
             if not found:
-                found = self._extend(explanation, candidates, _is_served)
+                found = self._add_follow_up(explanation, candidates, _is_served)
             if found or not explanation.is_problem:
                 return found
         # There is no outage, or nothing ends it.
         is_solved = partial(self._is_solved, explanation)
-        return self._filter(candidates, is_solved, name) or self._extend(explanation, candidates, is_solved)
+        found = self._select_working(candidates, is_solved, name)
+        return found or self._add_follow_up(explanation, candidates, is_solved)
 
-    def _borrow(self, explanation: Explanation, others: Sequence[Explanation], cib: Cib) -> list[Remedy]:
+    def _suggest_disabling_fencing(self) -> list[Remedy]:
+        """Return the remedy that lets a test cluster without shared data run without a fence device, if it applies."""
+        decision = run_scheduler(self._world)
+        if decision is None:
+            return []
+        suggestions = CandidateGenerator(decision.cluster).suggest_disabling_fencing()
+        return [Remedy((replace(change, key="property.lab"),), risk="data", lang=self._lang) for change in suggestions]
+
+    def _list_further_remedies(self, explanation: Explanation, others: Sequence[Explanation], cib: Cib) -> list[Remedy]:
         """Return further remedies to try for an outage, taken from the causes of all explanations."""
         causes = [cause for item in (explanation, *others) for cause in item.causes]
         remedies = self._prepare(list_single_remedies(causes, cib, self._lang))
         return [remedy for remedy in remedies if _is_promising(remedy, explanation)]
 
-    def _extend(self, explanation: Explanation, candidates: Sequence[Remedy], goal: Goal) -> list[Remedy]:
-        """Continue the first remedy that only uncovers another problem with the remedy for that problem."""
+    def _add_follow_up(self, explanation: Explanation, candidates: Sequence[Remedy], goal: Goal) -> list[Remedy]:
+        """Return a two-part remedy: a candidate that uncovers a second problem, then the remedy for that problem."""
         if not self._follow_ups:
             return []
         for remedy in candidates[:2]:
-            if (attempt := self._try_tools(remedy, _accept_any)) is None:
+            attempt = self._try_tools(remedy, _accept_any)
+            if attempt is None:
                 continue
             tried, trial = attempt
             after = self._explain_again(explanation, trial, is_outage=goal is _is_served)
@@ -361,10 +386,7 @@ class Verifier:
             has_removed_cause = not _list_causes(explanation) <= _list_causes(after)
             if not has_removed_cause or self._does_harm(trial):
                 continue
-            # Find a remedy for the uncovered problem in the world after the trial, and then try both together.
-            records = [*self._records, *trial.world.records]
-            verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups - 1)
-            follow_ups = verifier.verify(after).remedies
+            follow_ups = self._verify_after(trial, after).remedies
             if not follow_ups and tried.changes[0].key == "install.package":
                 return [tried]  # The package is needed, even if its server still has to be set up.
             if not follow_ups:
@@ -372,13 +394,20 @@ class Verifier:
             follow_up = follow_ups[0]
             steps = (*tried.changes, *follow_up.changes)
             combined = replace(tried, changes=steps, risk=tried.risk or follow_up.risk)
-            if found := self._filter([combined], goal, explanation.primitive):
+            found = self._select_working([combined], goal, explanation.primitive)
+            if found:
                 return found
         return []
 
+    def _verify_after(self, trial: Trial, explanation: Explanation) -> Explanation:
+        """Verify an explanation of the world after a trial, allowing one follow-up fewer."""
+        records = [*self._records, *trial.world.records]
+        verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups - 1)
+        return verifier.verify(explanation)
+
     # -- trials --
 
-    def _filter(self, remedies: Iterable[Remedy], goal: Goal, resource: str) -> list[Remedy]:
+    def _select_working(self, remedies: Iterable[Remedy], goal: Goal, resource: str) -> list[Remedy]:
         """Return the manual remedies, and those that reach the goal, with their side effects."""
 
         def is_safe_success(remedy: Remedy, trial: Trial) -> bool:
@@ -386,27 +415,36 @@ class Verifier:
 
         kept: list[Remedy] = []
         for remedy in remedies:
-            if remedy.changes[0].key == "timeout" and any(item.changes[0].key == "timeout" for item in kept):
+            has_timeout_remedy = any(item.changes[0].key == "timeout" for item in kept)
+            if remedy.changes[0].key == "timeout" and has_timeout_remedy:
                 continue  # A shorter timeout was enough.
             if remedy.is_manual:
                 kept.append(self._try_until_manual(remedy))
-            elif attempt := self._try_tools(remedy, is_safe_success):
+                continue
+            attempt = self._try_tools(remedy, is_safe_success)
+            if attempt:
                 tried, trial = attempt
-                # A side effect is a difference from doing nothing, for a resource other than the explained one.
-                before, after = _read_placement(self._baseline), _read_placement(trial.world)
-                own_primitives = {leaf.configured_id for leaf in _list_leaves(self._world, resource)}
-                kept.append(replace(tried, effects=tuple(find_side_effects(before, after, own_primitives))))
+                kept.append(replace(tried, effects=self._list_side_effects(trial, resource)))
         return kept
 
+    def _list_side_effects(self, trial: Trial, resource: str) -> tuple[SideEffect, ...]:
+        """Return how a trial differs from doing nothing, for the resources other than `resource`."""
+        before = _read_placement(self._baseline)
+        after = _read_placement(trial.world)
+        own_primitives = {leaf.configured_id for leaf in _list_leaves(self._world, resource)}
+        return tuple(find_side_effects(before, after, own_primitives))
+
     def _try_until_manual(self, remedy: Remedy) -> Remedy:
-        """Return a remedy without the commands from its first manual step on, or without any if earlier ones fail."""
-        head = tuple(takewhile(lambda change: not change.is_manual, remedy.changes))
+        """Try the steps before a remedy's first manual step. Return the remedy with only the commands that worked."""
+        automatic = tuple(takewhile(lambda change: not change.is_manual, remedy.changes))
         verified: tuple[RemedyChange, ...] = ()
-        if head and (attempt := self._try_tools(replace(remedy, changes=head), _accept_any)):
-            tried, _ = attempt
-            verified = tried.changes
-        rest = map(_remove_commands, remedy.changes[len(verified) :])
-        return replace(remedy, changes=(*verified, *rest), effects=())
+        if automatic:
+            attempt = self._try_tools(replace(remedy, changes=automatic), _accept_any)
+            if attempt:
+                tried, _ = attempt
+                verified = tried.changes
+        unverified = [_remove_commands(change) for change in remedy.changes[len(verified) :]]
+        return replace(remedy, changes=(*verified, *unverified), effects=())
 
     def _try_tools(self, remedy: Remedy, goal: Goal) -> tuple[Remedy, Trial] | None:
         """Return a remedy with the lines that worked, and its trial. A tool that fails gets the lines of another.
@@ -423,7 +461,7 @@ class Verifier:
         crm_lines, trial = best
         pcs_lines, _ = with_pcs or best
         steps = (
-            replace(change, node=self._place(change), crm=crm, pcs=pcs)
+            replace(change, node=self._choose_node(change), crm=crm, pcs=pcs)
             for change, crm, pcs in zip(remedy.changes, crm_lines, pcs_lines, strict=True)
         )
         return replace(remedy, changes=tuple(steps)), trial
@@ -441,14 +479,16 @@ class Verifier:
 
     def _is_as_described(self, remedy: Remedy, trial: Trial) -> bool:
         """Return whether a trial has left the location constraints that a remedy describes."""
-        before, after = self._viewpoint, find_viewpoint(trial.world)
+        before = self._viewpoint
+        after = find_viewpoint(trial.world)
         if before is None or after is None or after.is_partitioned:  # Another partition has not seen the commands.
             return True
         return changes.has_described_locations(remedy.changes, before.cib, after.cib)
 
-    def _place(self, change: RemedyChange) -> str:
+    def _choose_node(self, change: RemedyChange) -> str:
         """Return the node for a change's command, or "" if every node would do."""
-        view, world = self._viewpoint, self._world
+        view = self._viewpoint
+        world = self._world
         if change.node or not change.crm or view is None:
             return change.node
         # The node matters if the cluster is split, or if a running machine has no Pacemaker.
@@ -458,7 +498,7 @@ class Verifier:
     def _list_steps(self, change: RemedyChange, line: str) -> list[TrialStep]:
         if change.key == "power-on":
             return list_start_steps(change.fields["node"])
-        return [TrialStep(self._place(change), line)]
+        return [TrialStep(self._choose_node(change), line)]
 
     def _run(self, steps: tuple[TrialStep, ...]) -> Trial:
         if steps not in self._trials:
@@ -472,7 +512,8 @@ class Verifier:
 
     def _does_harm(self, trial: Trial) -> bool:
         """Return whether a trial stops the website or an enabled resource, or makes a resource run twice."""
-        before, after = find_running(self._baseline), find_running(trial.world)
+        before = find_running(self._baseline)
+        after = find_running(trial.world)
         for name, nodes in before.items():
             if nodes and not after.get(name) and self._is_meant_to_run(name):
                 return True
@@ -480,7 +521,7 @@ class Verifier:
             has_more_copies = len(nodes) > max(1, len(before.get(name, ())))
             if has_more_copies and _must_run_once(trial.world, name):
                 return True
-        return _has_website(self._baseline) and not _has_website(trial.world)
+        return is_website_up(self._baseline) and not is_website_up(trial.world)
 
     def _is_meant_to_run(self, name: str) -> bool:
         """Return whether a resource is enabled, and the scheduler does not want to stop it anyway."""
@@ -489,7 +530,8 @@ class Verifier:
 
     def _is_leaving(self, leaf: Primitive) -> bool:
         """Return whether the scheduler already wants to stop a resource, which something prevents."""
-        if (decision := _run_scheduler(self._baseline)) is None:
+        decision = run_scheduler(self._baseline)
+        if decision is None:
             return False
         return any(row.resource == leaf.id and row.verb == "Stop" for row in decision.summary.resources)
 
@@ -497,7 +539,8 @@ class Verifier:
 
     def _explain_again(self, explanation: Explanation, trial: Trial, *, is_outage: bool = False) -> Explanation | None:
         """Explain the same subject, or the outage, after a trial. Return None if it no longer exists."""
-        world, lang = trial.world, self._lang
+        world = trial.world
+        lang = self._lang
         name = explanation.primitive or explanation.subject
         records = [*self._records, *world.records]
         viewpoint = find_viewpoint(world)
@@ -514,7 +557,7 @@ class Verifier:
         after = self._explain_again(explanation, trial)
         remaining = _list_causes(after) if after else set()
         # A node must have joined.
-        if explanation.situation.startswith(_NODE_SITUATIONS):
+        if explanation.situation in _MEMBERSHIP_SITUATIONS:
             return _have_nodes_joined(remedy, trial.world) and remaining.isdisjoint(addressed)
         # A resource with a problem must have recovered.
         if explanation.primitive and explanation.is_problem:
@@ -527,6 +570,10 @@ class Verifier:
             return False
         has_new_problem = after is not None and explanation.primitive and after.is_problem
         return remaining.isdisjoint(addressed) and not has_new_problem
+
+
+def _is_last_resort(remedy: Remedy) -> bool:
+    return remedy.is_manual or remedy.is_destructive
 
 
 def _rank_candidate(remedy: Remedy) -> int:
@@ -550,17 +597,13 @@ def _list_addressed_causes(explanation: Explanation, remedy: Remedy) -> set[tupl
 
 def _have_nodes_joined(remedy: Remedy, world: World) -> bool:
     """Return whether every node that a remedy starts is a member and runs Pacemaker."""
-    started = [change.fields["node"] for change in remedy.changes if change.key in ("start-node", "power-on")]
     view = find_viewpoint(world)
-    return all(view and node in view.members and world.stacks[node].launcher for node in started)
+    members = view.members if view else ()
+    return all(node in members and world.stacks[node].launcher for node in changes.list_started_nodes(remedy.changes))
 
 
 def _must_run_once(world: World, name: str) -> bool:
     return any(not (leaf.in_clone or leaf.bundle or leaf.is_fence_device) for leaf in _list_leaves(world, name))
-
-
-def _list_cleanups(cause: Cause) -> list[RemedyChange]:
-    return [change for change in cause.remedies if change.key in _CLEANUPS]
 
 
 def _append_step(known: Remedy | None, step: RemedyChange) -> tuple[RemedyChange, ...]:
@@ -587,7 +630,8 @@ def _is_promising(remedy: Remedy, explanation: Explanation) -> bool:
     is_new = all(remedy.changes != known.changes for known in explanation.remedies)
     is_own = any(remedy.changes[0] in cause.remedies for cause in explanation.causes)
     is_undoing = remedy.changes[0].key in ("cleanup", "start", "online", "manage")
-    return is_new and not remedy.is_manual and (is_undoing or (is_own and not explanation.is_problem))
+    moves_healthy_resource = is_own and not explanation.is_problem
+    return is_new and not remedy.is_manual and (is_undoing or moves_healthy_resource)
 
 
 def _has_recovered(before: Explanation, after: Explanation, trial: Trial) -> bool:
@@ -603,12 +647,7 @@ def _accept_any(_remedy: Remedy, _trial: Trial) -> bool:
 
 
 def _is_served(_: Remedy, trial: Trial) -> bool:
-    return _has_website(trial.world)
-
-
-def _has_website(world: World) -> bool:
-    response = http_client.probe_website(Simulation(world))
-    return response is not None and response.seen == http_client.OK
+    return is_website_up(trial.world)
 
 
 def _list_causes(explanation: Explanation) -> set[tuple[str, str]]:
@@ -620,21 +659,15 @@ def _list_causes(explanation: Explanation) -> set[tuple[str, str]]:
 
 def _list_leaves(world: World, resource: str) -> list[Primitive]:
     view = find_viewpoint(world)
-    return resolve_primitives(unpack_cached(view.cib, int(world.now), world.timezone), resource) if view else []
+    return resolve_primitives(unpack_now(view.cib, world), resource) if view else []
 
 
 def _list_fixes(world: World) -> list[tuple[str, object]]:
     """Return the corrections that the configuration still needs."""
-    if (decision := _run_scheduler(world)) is None:
+    decision = run_scheduler(world)
+    if decision is None:
         return []
     return [(error.fix.key, error.fix.fields) for error in find_config_errors(decision) if error.fix]
-
-
-def _run_scheduler(world: World) -> Decision | None:
-    """Return the scheduler's decision for the present CIB, or None if no node runs the cluster."""
-    if (view := find_viewpoint(world)) is None:
-        return None
-    return schedule(view.cib, int(world.now), zone=get_timezone(world.timezone))
 
 
 def _read_placement(world: World) -> dict[str, tuple[str, ...]]:

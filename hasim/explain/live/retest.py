@@ -21,12 +21,13 @@ from hasim.explain.live.trial import Trial, TrialStep, run_trial
 from hasim.explain.mistakes.dependencies import find_later_storage
 from hasim.explain.remedies import RemedyChange, changes
 from hasim.explain.remedies.candidates import iter_lineage
+from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.transition_prediction import resolve_primitives, select_instances
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.simulator.stack.agents import ocf
 from hasim.simulator.stack.agents.base import find_agent
 from hasim.simulator.stack.observation import Observation
-from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.simulator.stack.status.viewpoint import Viewpoint
@@ -56,11 +57,12 @@ def retest_failure(
 
     With `must_stop`, or if it has failed to stop on that node, the stop is tested instead of the start.
     """
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
-    leaf = next((leaf for leaf in cluster.leaves() if leaf.configured_id == resource), None)
+    cluster = unpack_now(viewpoint.cib, world)
+    instances = select_instances(cluster, resource)
     host = cluster.node(node)
-    if leaf is None or host is None or not host.online:
+    if not instances or host is None or not host.online:
         return None
+    leaf = instances[0]
     must_stop = must_stop or _has_failed_to_stop(leaf, host)
     steps = _list_retest_steps(leaf, host, viewpoint.node, must_stop=must_stop)
     trial = run_trial(world, steps)
@@ -69,6 +71,7 @@ def retest_failure(
         return Retest() if _has_run(trial, resource, node, must_stop=must_stop) else None
     failed = failures[0]
     error = _find_error(trial.world, leaf, failed)
+    # The fault persists. Repeat the trial after each change of the configuration that may repair it.
     was_probe = failed.operation == "monitor" and not failed.interval
     for change, reason in _iter_repairs(leaf, failed, error):
         (repair,) = changes.adapt_changes([change], viewpoint.cib)
@@ -90,10 +93,12 @@ def _has_failed_to_stop(leaf: Primitive, host: Node) -> bool:
 
 def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_stop: bool) -> list[TrialStep]:
     """Return the steps that clean up a primitive, force it onto a node and, if `must_stop`, stop it there."""
-    lines = [f"crm_resource --cleanup --resource {leaf.configured_id} --node {host.name}"]
-    for failure in leaf.cluster.failures:  # This error on any node keeps all instances of a clone stopped.
-        if leaf.in_clone and failure.resource.top is leaf.top and failure.operation.rc == ocf.NOT_CONFIGURED:
-            lines = [f"crm_resource --cleanup --resource {leaf.configured_id}"]
+    cleanup = f"crm_resource --cleanup --resource {leaf.configured_id}"
+    exit_statuses = [failure.operation.rc for failure in leaf.cluster.failures if failure.resource.top is leaf.top]
+    is_stopped_everywhere = leaf.in_clone and ocf.NOT_CONFIGURED in exit_statuses
+    if not is_stopped_everywhere:
+        cleanup += f" --node {host.name}"
+    lines = [cleanup]
     if host.standby:
         lines.append(f"crm_standby --node {host.name} --delete")
     if not _has_failed_to_stop(leaf, host):
@@ -117,14 +122,16 @@ def _iter_repairs(
     # A timeout without an error from the agent may only mean that the operation needs more time.
     if error is None and failed.status == TIMED_OUT:
         change, setting = _extend_timeout(leaf, failed)
-        yield change, Observation("timeout", setting) if setting else None
+        too_short = Observation("timeout", setting) if setting else None
+        yield change, too_short
     for other, reason in _iter_prerequisites(leaf, failed, error):
-        name, cib = leaf.configured_id, leaf.cluster.cib
+        name = leaf.configured_id
+        cib = leaf.cluster.cib
         if isinstance(leaf.parent, Group) and other.parent is leaf.parent:
             yield changes.move_before(leaf.parent.configured_id, other.configured_id, name), reason
         elif other.top is not leaf.top:
             missing = list_missing_constraints(cib, leaf, other)
-            yield changes.add_dependency(cib, leaf.top.id, other.top.id, missing, name, lambda cib: cib), reason
+            yield changes.add_dependency(cib, leaf.top.id, other.top.id, missing, name, keep_cib), reason
 
 
 def _iter_prerequisites(
@@ -132,12 +139,16 @@ def _iter_prerequisites(
 ) -> Iterator[tuple[Primitive, Observation]]:
     """Yield the floating address or the storage that may have been missing when a primitive failed."""
     if error and "Cannot assign requested address" in error.text:
-        named = re.findall(r"\d+(?:\.\d+){3}", error.text)  # Not every server says which address it wanted.
-        for other in leaf.cluster.leaves():
-            if other.type in FLOATING_IPV4_AGENTS and (not named or get_parameters(other).get("ip") in named):
-                yield other, Observation("bind", other.configured_id)
-    if failed.operation == "start" and (storage := find_later_storage(leaf, failed.rc)):
-        yield resolve_primitives(leaf.cluster, storage)[0], Observation("storage-order", storage)
+        wanted = re.findall(r"\d+(?:\.\d+){3}", error.text)
+        addresses = [other for other in leaf.cluster.leaves() if other.type in FLOATING_IPV4_AGENTS]
+        for address in addresses:
+            # Not every server says which address it wanted.
+            if not wanted or get_parameters(address).get("ip") in wanted:
+                yield address, Observation("bind", address.configured_id)
+    if failed.operation == "start":
+        storage = find_later_storage(leaf, failed.rc)
+        if storage:
+            yield resolve_primitives(leaf.cluster, storage)[0], Observation("storage-order", storage)
 
 
 def _extend_timeout(leaf: Primitive, failed: OperationResultRecord) -> tuple[RemedyChange, str]:
@@ -181,7 +192,7 @@ def _choose_timeout_s(current: str | None) -> int:
 
 
 def _list_enabling_commands(leaf: Primitive, host: Node) -> list[str]:
-    """Return the commands that lift the requests under which the cluster would not start a primitive on a node."""
+    """Return the commands that undo the settings, such as maintenance, that keep a primitive from being started."""
     options = leaf.cluster.options
     properties = {"maintenance-mode": options.maintenance_mode, "stop-all-resources": options.stop_all_resources}
     lines = [f"crm_attribute --name {name} --update false" for name, is_set in properties.items() if is_set]
@@ -200,7 +211,7 @@ def _list_enabling_commands(leaf: Primitive, host: Node) -> list[str]:
 
 
 def _list_decisive_failures(trial: Trial, resource: str, node: str, *, must_stop: bool) -> list[OperationResultRecord]:
-    """Return the failures that decide a retest. After a failed stop, a probe may only trip over what the stop left."""
+    """Return a retest's failures. A test of the stop ignores probe errors, which the earlier failed stop may cause."""
     failures = trial.list_failures(resource, node)
     if not must_stop:
         return failures
@@ -227,12 +238,13 @@ def _suggest_repair(world: World, leaf: Primitive, failed: OperationResultRecord
 
     def advise(key: str, text: str, command: str = "") -> tuple[RemedyChange]:
         fields = {"node": failed.node, "resource": leaf.configured_id, "text": text}
-        return (changes.advise(key, fields, lambda cib: cib, command),)
+        return (changes.advise(key, fields, keep_cib, command),)
 
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
     if failed.rc == NOT_INSTALLED or failed.status == AGENT_MISSING:
         missing = leaf.type if failed.status == AGENT_MISSING else text
-        if installation := suggest_installation(world, failed.node, missing):
+        installation = suggest_installation(world, failed.node, missing)
+        if installation:
             return Retest(installation, error)
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
         return Retest(advise("install.agent", f"ocf:{leaf.provider}:{leaf.type}"), error)
@@ -241,11 +253,13 @@ def _suggest_repair(world: World, leaf: Primitive, failed: OperationResultRecord
     if len(reasons) == 1:
         (reason,) = reasons
         return Retest(advise("repair.order", reason.text), reason)
-    if error and error.kind == "directory":
+    error_kind = error.kind if error else ""
+    if error_kind == "directory":
         return Retest(advise("repair.directory", text, f"mkdir -p {quote(text)}"), error)
-    if error and error.kind == "status.200":
+    if error_kind == "status.200":
         return Retest(advise("repair.testregex", text), error)
-    if error and (kind := error.kind.partition(".")[0]) in ("status", "subnet", "unit-timeout"):
+    kind, _, _ = error_kind.partition(".")
+    if kind in ("status", "subnet", "unit-timeout"):
         return Retest(advise(f"repair.{kind}", text), error)
     return Retest(_suggest_clone(leaf) or advise("repair.manually", text), error)
 
@@ -265,7 +279,8 @@ def _suggest_clone(leaf: Primitive) -> tuple[RemedyChange, ...]:
 
 def convert_cleanup(change: RemedyChange, retest: Retest) -> tuple[RemedyChange, ...]:
     """Return what a cleanup or repair has to be: the cleanup alone, a manual repair, or a repair and the cleanup."""
-    cleanup = replace(change, key="cleanup", fields={name: change.fields[name] for name in ("resource", "node")})
+    fields = {"resource": change.fields["resource"], "node": change.fields["node"]}
+    cleanup = replace(change, key="cleanup", fields=fields)
     if not retest.repairs:
         return (cleanup,)
     if all(repair.is_manual or repair.key == "colocate" for repair in retest.repairs):  # These include the cleanup.

@@ -7,7 +7,14 @@ from dataclasses import replace
 
 from hasim.core.resource import Group
 from hasim.explain import categories
-from hasim.explain.cause import Cause, merge_causes
+from hasim.explain.cause import (
+    Cause,
+    find_cited_elements,
+    list_cause_changes,
+    list_cause_nodes,
+    merge_causes,
+    select_causes,
+)
 from hasim.explain.causes import unnoticed_failure as unnoticed
 from hasim.explain.causes.agent_error import state_agent_error
 from hasim.explain.causes.blockers import BlockerSearch
@@ -32,11 +39,11 @@ from hasim.explain.explanation import Explanation, add_statements, note_omitted
 from hasim.explain.live import history
 from hasim.explain.remedies import Remedy
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import ACTUAL_STATE, GROUP_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
-from hasim.simulator.stack.status.records import TransitionRecord
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import World
 
@@ -45,7 +52,8 @@ def explain_subject(
     world: World, records: Sequence[EventRecord], name: str, lang: str, seen_from: str | None = None
 ) -> Explanation:
     """Explain a resource or node. Raises KeyError if the name is unknown or no CIB manager is running."""
-    if (viewpoint := find_viewpoint(world, seen_from)) is None:
+    viewpoint = find_viewpoint(world, seen_from)
+    if viewpoint is None:
         raise KeyError("no configuration is available because the cluster is not running on any node")
     context = Context(world, records, viewpoint, lang)
     return add_statements(explain_in_context(context, name), _state_group(context, name))
@@ -58,13 +66,18 @@ def _state_group(context: Context, name: str) -> Statement | None:
         return None
     places = [context.facts.running.get(leaf.configured_id) for leaf in group.leaves()]
     if all(places):
-        return Statement(GROUP_STATE, "situation.group.running", {"group": name})
-    return Statement(GROUP_STATE, "situation.group.partial" if any(places) else "situation.group.down", {"group": name})
+        key = "situation.group.running"
+    elif any(places):
+        key = "situation.group.partial"
+    else:
+        key = "situation.group.down"
+    return Statement(GROUP_STATE, key, {"group": name})
 
 
 def explain_in_context(context: Context, name: str) -> Explanation:
     """Explain a resource or node, reusing what the context has computed. Raises KeyError if the name is unknown."""
-    world, view = context.world, context.viewpoint
+    world = context.world
+    view = context.viewpoint
     obstacles = _find_obstacles(context, name)
     if is_starting(world, view):  # The status means nothing yet.
         explanation = Explanation(name, "electing.blocked" if obstacles else "electing", lang=context.lang)
@@ -91,7 +104,7 @@ def explain_in_context(context: Context, name: str) -> Explanation:
 def _explain_node(context: Context, name: str) -> Explanation:
     """Explain the state of a node, including its last fencing."""
     if context.cluster.node(name) is None:
-        absent = Cause("absent", {"peer": context.viewpoint.node}, lambda cib: cib, (name,))
+        absent = Cause("absent", {"peer": context.viewpoint.node}, keep_cib, (name,))
         return Explanation(name, "node", causes=(absent,), lang=context.lang)
     explanation = explain_scheduled_node(context.decision, name, context.lang, context.facts, context.zone)
     is_unclean = bool(explanation.cause_keys & categories.AWAITS_FENCING)
@@ -115,7 +128,8 @@ def _explain_resource(context: Context, name: str) -> Explanation:
     if explanation.situation != "running":
         return _add_ping_problem(explanation, context)
     # The cluster reports it as running. Look for what the cluster does not know.
-    if failure := unnoticed.find_unnoticed_failure(context.world, context.cib, name, context.lang):
+    failure = unnoticed.find_unnoticed_failure(context.world, context.cib, name, context.lang)
+    if failure:
         return failure
     hidden = unnoticed.find_hidden_cause(context, name) or _find_stray_copy(explanation, context)
     explanation = add_statements(explanation, hidden)
@@ -154,17 +168,16 @@ def _would_be_fenced(context: Context, nodes: Sequence[str]) -> bool:
 
 
 def _add_operation_facts(explanation: Explanation, context: Context) -> Explanation:
-    """Add the unit behind a second copy, and the error of a failed operation or else the operation that is awaited."""
+    """Add a systemd unit that started a second copy, and the agent's error or else the pending operation."""
     if explanation.situation == "blocked" and "multiple-active" in explanation.cause_keys:
         leaf = resolve_primitives(context.cluster, explanation.primitive)[0]
         explanation = add_statements(explanation, unnoticed.find_enabled_unit(context.world, leaf, context.lang))
-    # Only a failure that one of the causes cites, by its element ID and node, is relevant.
-    blamed: set[tuple[str, str]] = set()
-    for cause in explanation.causes:
-        blamed.update((element_id, node) for element_id in cause.elements for node in cause.nodes)
+    cited = find_cited_elements(explanation.causes)
     for failure in context.cluster.failures:
-        if (failure.operation.id, failure.node.name) in blamed and (error := state_agent_error(context, failure)):
-            return add_statements(explanation, error)
+        if (failure.operation.id, failure.node.name) in cited:
+            error = state_agent_error(context, failure)
+            if error:
+                return add_statements(explanation, error)
     return add_statements(explanation, history.find_wait(explanation, context.records))
 
 
@@ -192,14 +205,14 @@ def _add_ping_problem(explanation: Explanation, context: Context) -> Explanation
 
     That resource is called the writer. Its problem starts the explanation, and its remedies come first.
     """
-    unwritten = [cause for cause in explanation.causes if cause.key == "attribute-unwritten"]
+    unwritten = select_causes(explanation.causes, "attribute-unwritten")
     writer = unwritten[0].fields["writer"] if unwritten else ""
     if not explanation.is_problem or writer in ("", explanation.primitive):
         return explanation
     about_writer = _explain_decision(context, writer)
     if not about_writer.is_problem:  # It runs, but on other nodes.
         search = BlockerSearch(context.decision, context.facts)
-        nodes = (node for cause in unwritten for node in cause.nodes)
+        nodes = list_cause_nodes(unwritten)
         leaf = resolve_primitives(search.cluster, writer)[0]
         return add_statements(explanation, find_missing_instance(search, leaf, nodes, context.lang))
     result = replace(explanation, find_remedies=lambda: [*about_writer.remedies, *explanation.remedies])
@@ -217,7 +230,8 @@ def add_root_cause(explanation: Explanation, root: Explanation) -> Explanation:
 
 def explain_problems(context: Context) -> list[Explanation]:
     """Explain every resource and node that has a problem."""
-    world, states = context.world, context.status.nodes
+    world = context.world
+    states = context.status.nodes
     if is_starting(world, context.viewpoint):
         return [explain_in_context(context, context.viewpoint.node)]
     names = find_unsettled_resources(context.decision)
@@ -238,10 +252,12 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
     explanation = Explanation(name, "no-cluster" if causes else "no-cluster.starting", lang=lang)
     explanation = _add_obstacles(explanation, causes)
     # The last transition shows whether the node that computed it had to fence itself.
-    last = next((record for record in reversed(records) if isinstance(record, TransitionRecord)), None)
+    last = history.find_last_transition(records)
     if last is not None:
-        decided, zone = history.to_epoch(world, last.time), get_timezone(world.timezone)
-        if reason := explain_fencing(last.cib, decided, last.node, lang, zone=zone):
+        decided = history.to_epoch(world, last.time)
+        zone = get_timezone(world.timezone)
+        reason = explain_fencing(last.cib, decided, last.node, lang, zone=zone)
+        if reason:
             fencing = Statement(HIDDEN_CAUSE, "hidden_cause.self-fenced", {"node": last.node, "reason": reason})
             explanation = add_statements(explanation, fencing)
         explanation = add_device_fault(explanation, world, records, last.cib, world.nodes)
@@ -251,7 +267,10 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
 def needs_setup(world: World, records: Sequence[EventRecord], viewpoint: Viewpoint, node: str) -> bool:
     """Return whether a machine is not in the CIB, or needs time or a repair before it can join the partition."""
     context = Context(world, records, viewpoint, "en")
-    if is_starting(world, viewpoint) or ((loop := find_fencing_loop(context)) and node in loop.nodes):
+    if is_starting(world, viewpoint):
+        return True
+    loop = find_fencing_loop(context)
+    if loop and node in loop.nodes:
         return True
     if node not in world.nodes or node in viewpoint.members:
         return False
@@ -260,8 +279,9 @@ def needs_setup(world: World, records: Sequence[EventRecord], viewpoint: Viewpoi
 
 def _find_obstacles(context: Context, name: str) -> list[Cause]:
     """Return what keeps other machines out of a partition, except for what the cluster's own view explains."""
-    world, viewpoint = context.world, context.viewpoint
-    causes = [cause for cause in diagnose_pcsd(world) if cause.key == "join.pcsd"]
+    world = context.world
+    viewpoint = context.viewpoint
+    causes = select_causes(diagnose_pcsd(world), "join.pcsd")
     causes += diagnose_packaged(world)
     examined = list(list_cluster_nodes(world))
     if name in world.nodes and name not in viewpoint.members:  # The question is about this node alone.
@@ -292,7 +312,7 @@ def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Expl
     """Extend an explanation with the causes that keep nodes from joining, which come first if they are to blame."""
     if not obstacles:
         return explanation
-    fixes = [Remedy((change,), lang=explanation.lang) for cause in obstacles for change in cause.remedies]
+    fixes = [Remedy((change,), lang=explanation.lang) for change in list_cause_changes(obstacles)]
     lacks_node = bool(explanation.cause_keys & categories.MISSING_NODE)
     if explanation.is_problem and (lacks_node or not explanation.cause_keys):
         result = _blame_obstacles(explanation, obstacles, fixes)
@@ -328,5 +348,5 @@ def _is_superseded(cause: Cause, obstacles: Sequence[Cause]) -> bool:
     has_corosync_fault = any(obstacle.key in categories.COROSYNC_FAULT for obstacle in obstacles)
     if has_corosync_fault and cause.key in ("offline", "offline-network") and len(cause.nodes) <= 1:
         return True  # The network is not to blame.
-    idle = {node for obstacle in obstacles if obstacle.key in categories.PACEMAKER_DOWN for node in obstacle.nodes}
-    return cause.key in ("pending", "offline", "offline-software") and idle.issuperset(cause.nodes)
+    without_pacemaker = set(list_cause_nodes(select_causes(obstacles, *categories.PACEMAKER_DOWN)))
+    return cause.key in ("pending", "offline", "offline-software") and without_pacemaker.issuperset(cause.nodes)

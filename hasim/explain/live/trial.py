@@ -7,6 +7,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from hasim.core.scheduler import Decision, schedule
+from hasim.explain.scheduling.transition_prediction import strip_instance
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World, apply_fault, settle
 from hasim.simulator.stack.agents import ocf
 from hasim.simulator.stack.status.records import OperationResultRecord
@@ -23,6 +26,14 @@ class TrialStep(NamedTuple):
 
     node: str
     line: str
+
+
+def run_scheduler(world: World) -> Decision | None:
+    """Return the scheduler's decision for the present CIB, or None if no node runs the cluster."""
+    view = find_viewpoint(world)
+    if view is None:
+        return None
+    return schedule(view.cib, int(world.now), zone=get_timezone(world.timezone))
 
 
 def list_start_steps(node: str) -> list[TrialStep]:
@@ -44,7 +55,7 @@ class Trial:
     def list_results(self, resource: str, node: str = "") -> list[OperationResultRecord]:
         """Return the results of a primitive's operations on one node, or on all of them."""
         results = (record for record in self.world.records if isinstance(record, OperationResultRecord))
-        return [item for item in results if item.resource.partition(":")[0] == resource and node in ("", item.node)]
+        return [item for item in results if strip_instance(item.resource) == resource and node in ("", item.node)]
 
 
 def is_failure(record: OperationResultRecord) -> bool:
@@ -77,13 +88,14 @@ class _LimitedSimulation(Simulation):
 
 def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
     """Run steps on a copy of the world until one fails. The cluster settles after each, and once if there are none."""
-    sim, steps = _LimitedSimulation(world), list(steps)
+    sim = _LimitedSimulation(world)
+    steps = list(steps)
     for node, line in steps:
-        if line and node:
-            _wait_for_boot(sim, node)
         if not line:
             apply_fault(sim, "power-on", {"node": node})
         else:
+            if node:
+                _wait_for_boot(sim, node)
             result = run_line(sim, node or _choose_node(sim), line)
             if result.exit:
                 return Trial(sim.freeze(), has_succeeded=False)

@@ -17,10 +17,12 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
     for name, value in fields.items():
         if isinstance(value, tuple):
             fields[name] = format_names(value, lang)
-    what = format_names(trigger.resources, lang)
-    node = format_names(trigger.nodes, lang)
-    count = len(trigger.resources or trigger.nodes)
-    clause = translate(f"caption.{trigger.kind}", lang, **{"what": what, "node": node, "count": count, **fields})
+    defaults = {
+        "what": format_names(trigger.resources, lang),
+        "node": format_names(trigger.nodes, lang),
+        "count": len(trigger.resources or trigger.nodes),
+    }
+    clause = translate(f"caption.{trigger.kind}", lang, **{**defaults, **fields})
     return clause.replace("|", "")
 
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from hasim.explain import categories
-from hasim.explain.cause import Cause, format_names
+from hasim.explain.cause import Cause, format_names, join_clauses
 from hasim.explain.explanation import MAX_REACTION_WORDS, Reaction, describe_links
 from hasim.explain.live.history import format_time
 from hasim.explain.live.triggers import join_triggers, merge_triggers, select_triggers
@@ -49,17 +49,21 @@ class ReactionWriter:
         clauses: Sequence[Clause],
         about: Sequence[str] = (),
     ) -> Reaction:
-        """Compose the two sentences. Of many triggers, those that concern the names in `about` are kept."""
+        """Return a reaction with one sentence for an event and its triggers, and one for the reasons in `clauses`.
+
+        Of many triggers, those that concern the names in `about` are kept.
+        """
         merged = merge_triggers(triggers)
+        # Which of several triggers was necessary is not known, so only their order is stated.
         is_cause = len(merged) == 1 and merged[0].kind != "command"
-        # A second trigger, and then a second clause, is given only if there is room for it.
+        conjunction = "because" if is_cause else "after"
+        # Drop the second trigger, and then the second clause, until the text is short enough.
         for trigger_count, clause_count in ((2, 2), (1, 2), (1, 1)):
             named = select_triggers(merged, about, trigger_count)
-            first = self._say("without_trigger", event=event)
-            if named:  # Which of several triggers was necessary is not known, so only the order is stated.
-                first = self._say(
-                    "because" if is_cause else "after", event=event, trigger=join_triggers(named, self.lang)
-                )
+            if named:
+                first = self._translate(conjunction, event=event, trigger=join_triggers(named, self.lang))
+            else:
+                first = self._translate("without_trigger", event=event)
             decider = self.format_sentence(clauses[:clause_count])
             if count_words(f"{first} {decider}", self.lang) <= MAX_REACTION_WORDS:
                 break
@@ -77,28 +81,31 @@ class ReactionWriter:
             return ""
         return self._capitalize(self._join(clauses)) + translate("sentence.end", self.lang)
 
-    def _tell_outcome(self, episode: Episode, outcome: Outcome, clauses: Sequence[Clause]) -> Reaction:
+    def _describe_outcome(self, episode: Episode, outcome: Outcome, clauses: Sequence[Clause]) -> Reaction:
+        """Return the reaction that describes an outcome, its triggers, and the reasons in `clauses`."""
         when = format_time(self.world, outcome.time)
         triggers = episode.find_triggers(outcome)
-        lost = {node for trigger in triggers if trigger.kind.startswith(NODE_LOSSES) for node in trigger.nodes}
+        losses = [trigger for trigger in triggers if trigger.kind.startswith(NODE_LOSSES)]
+        lost_nodes = {node for trigger in losses for node in trigger.nodes}
         # A move away from a healthy node must not read as a failover from the lost one.
-        key = "moved.from" if outcome.origin and lost and outcome.origin not in lost else outcome.kind
+        has_left_healthy_node = outcome.origin and outcome.origin not in lost_nodes
+        key = "moved.from" if lost_nodes and has_left_healthy_node else outcome.kind
         fields = {"resource": outcome.resource, "node": outcome.node, "origin": outcome.origin, "when": when}
         about = (outcome.resource, outcome.node, outcome.origin)
-        return self.tell(self._say(f"event.{key}", **fields), triggers, clauses, about)
+        return self.tell(self._translate(f"event.{key}", **fields), triggers, clauses, about)
 
-    def _word(self, key: str, setting: str = "", **fields: object) -> Clause:
+    def _build_clause(self, key: str, setting: str = "", **fields: object) -> Clause:
         """Return the clause with the messages ``reaction.<key>`` and, if it exists, ``brief.<key>``."""
         brief_key = f"brief.{key.removeprefix('past_')}"  # One wording serves both tenses.
         brief = translate(brief_key, self.lang, **fields) if has_message(brief_key) else ""
-        return Clause(self._say(key, **fields), setting, brief=brief)
+        return Clause(self._translate(key, **fields), setting, brief=brief)
 
-    def _say(self, key: str, **fields: object) -> str:
+    def _translate(self, key: str, **fields: object) -> str:
         return translate(f"reaction.{key}", self.lang, **fields)
 
     def _join(self, clauses: Sequence[Clause]) -> str:
         texts = (_ORIGINAL_WORDING.sub("", clause.text) for clause in clauses)
-        return translate("why.separator", self.lang).join(texts)
+        return join_clauses(texts, self.lang)
 
     def _capitalize(self, text: str) -> str:
         """Capitalize the first word, unless it is the name of a node, resource, or option."""
@@ -114,21 +121,33 @@ class ReactionWriter:
 
         With `is_past`, what may have changed without a change of the configuration is put in the past tense.
         """
-        text = cause.describe(self.lang)
-        # The totals matter if the other node has a score too.
-        can_omit_totals = cause.fields.get("rival") == "0"
+        texts = describe_links([cause], self.lang)[:1]
+        is_tie_of_other_resource = cause.links and cause.key in _TIES
+        if not (is_past and is_tie_of_other_resource):
+            texts.append(self._describe_fully(cause, is_past=is_past))
+        constraint_ids = [link.id for link in cause.links]
+        return Clause(
+            text=join_clauses(texts, self.lang),
+            setting=cause.settings[0] if cause.settings else "",
+            elements=(*cause.elements, *constraint_ids),
+            brief=self._describe_briefly(cause, is_past=is_past),
+        )
+
+    def _describe_fully(self, cause: Cause, *, is_past: bool) -> str:
+        """Describe a cause, preferring a message without score totals or in the past tense where one applies."""
+        can_omit_totals = cause.fields.get("rival") == "0"  # The totals matter if the other node has a score too.
         key = f"reaction.cause.{cause.key}" if can_omit_totals else f"reaction.past.{cause.key}"
         if (can_omit_totals or is_past) and has_message(key):
-            text = translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
-        texts = describe_links([cause], self.lang)[:1]
-        if not (is_past and cause.links and cause.key in _TIES):  # How a tie placed the other resource is a detail.
-            texts.append(text)
-        setting = cause.settings[0] if cause.settings else ""
-        elements = (*cause.elements, *(link.id for link in cause.links))
-        separator = translate("why.separator", self.lang)
-        # The diagram shows groups, so the brief wording names only a dependency by a constraint.
-        briefs = [link.describe(self.lang) for link in cause.links[:1] if link.id and not link.id.startswith("#")]
-        briefs.append(cause.describe(self.lang, brief=True))
-        if is_past:  # Any other reason for a past decision is evident from its trigger.
-            briefs = briefs[-1:] if cause.key == "preferred" else []
-        return Clause(separator.join(texts), setting, elements, separator.join(briefs))
+            return translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
+        return cause.describe(self.lang)
+
+    def _describe_briefly(self, cause: Cause, *, is_past: bool) -> str:
+        """Describe a cause in a few words for a caption, or return "" if the trigger makes it evident."""
+        text = cause.describe(self.lang, brief=True)
+        if is_past:
+            return text if cause.key == "preferred" else ""
+        # The diagram shows groups, so only a dependency through a constraint is named.
+        link = cause.links[0] if cause.links else None
+        if link and link.id and not link.is_implicit:
+            return join_clauses([link.describe(self.lang), text], self.lang)
+        return text

@@ -17,7 +17,7 @@ from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
 from hasim.course.lessons.obstacles import can_solve, has_warned, list_blocking_warnings, record_warning
 from hasim.course.lessons.registry import list_ids, load_step
-from hasim.explain.live.refusals import is_changing_command
+from hasim.explain.live.changing_commands import is_changing_command
 from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import truncate
 from hasim.lab import kernel
