@@ -49,7 +49,8 @@ from hasim.simulator.tools.runtime.shell_runner import CommandResult
 if TYPE_CHECKING:
     from hasim.replay.history.episodes import Episode
     from hasim.replay.history.state_sampling import StateSampler
-    from hasim.replay.history.timeline import Timeline, TimelineBuilder
+    from hasim.replay.history.timeline import Timeline
+    from hasim.replay.history.timeline_builder import TimelineBuilder
     from hasim.simulator.engine import EventRecord
 
 
@@ -226,7 +227,8 @@ class Replay:
         """
         if node is not None:
             self._check_node(node)
-        if (viewpoint := find_viewpoint(self.world, node)) is None:
+        viewpoint = find_viewpoint(self.world, node)
+        if viewpoint is None:
             return None
         status = cluster_status.read_cib_status(viewpoint.cib, int(self.world.now), self.world.timezone)
         return replace(status, seen_from=viewpoint.label)
@@ -448,7 +450,8 @@ class Replay:
     def _open_transaction(self) -> Iterator[Self]:
         """Yield a fork, and take over its new inputs as one undo step unless the ``with`` block raises."""
         draft = self.fork()
-        draft._group_start, draft._sampler = self._group_start, self._sampler
+        draft._group_start = self._group_start
+        draft._sampler = self._sampler
         with draft.replay.undo_group():
             yield draft
         self._steps = draft._steps
@@ -477,11 +480,13 @@ class Replay:
         has_diverged = saved_fingerprint and saved_fingerprint != fingerprint
         if has_diverged and self._mismatch is None:
             self._mismatch = ReplayMismatch(len(self._steps) + 1, saved_version)
-        checked = replace(step, input=replace(session_input, checksum=f"{__version__} {fingerprint}"))
+        checked_input = replace(session_input, checksum=f"{__version__} {fingerprint}")
+        checked = replace(step, input=checked_input)
         checked._derived.update(step._derived)  # `replace` does not copy the cached samples.
         return checked
 
     def _append(self, step: Step) -> Step:
+        """Add a step to the history, discard the undone steps, and return the step."""
         self._steps.append(step)
         self._undone.clear()
         self._undone_adoption = None
@@ -511,7 +516,8 @@ class Replay:
         >>> session.undo(), session.view().failcounts
         (True, {})
         """
-        if (earlier := self._find_undo_target()) is not None:  # The last action was `adopt`.
+        earlier = self._find_undo_target()
+        if earlier is not None:  # The last action was `adopt`.
             adopted = self._take_over(earlier)
             self._undone_adoption = adopted, self.world
             self._notify_listeners()
@@ -535,7 +541,8 @@ class Replay:
         >>> session.undo(), session.redo(), session.time
         (True, True, 5.0)
         """
-        if (adopted := self._find_redo_target()) is not None:  # The last `undo` reverted an `adopt`.
+        adopted = self._find_redo_target()
+        if adopted is not None:  # The last `undo` reverted an `adopt`.
             self._take_over(adopted)
             self._notify_listeners()
             return True
@@ -560,24 +567,29 @@ class Replay:
     def _take_over(self, other: Replay) -> Replay:
         """Take the state of another session, keeping the name and the listeners, and return the previous state."""
         previous = self.__copy__()
-        previous._before_adoption, previous._undone_adoption = self._before_adoption, self._undone_adoption
+        previous._before_adoption = self._before_adoption
+        previous._undone_adoption = self._undone_adoption
         if not has_same_start(self._header, other._header):  # Otherwise, this header has the newer metadata.
             self._header = dict(other._header)
-        self._scenario_world, self._initial_world = other._scenario_world, other._initial_world
-        self._setup_steps, self._timeline = other._setup_steps, other._timeline
-        self._steps, self._undone = list(other._steps), list(other._undone)
-        self._before_adoption, self._undone_adoption = other._before_adoption, other._undone_adoption
+        self._scenario_world = other._scenario_world
+        self._initial_world = other._initial_world
+        self._setup_steps = other._setup_steps
+        self._timeline = other._timeline
+        self._steps = list(other._steps)
+        self._undone = list(other._undone)
+        self._before_adoption = other._before_adoption
+        self._undone_adoption = other._undone_adoption
         return previous
 
     def _find_undo_target(self) -> Replay | None:
-        """Return the session before the last adoption, unless a later action must be undone first."""
+        """Return the session that `adopt` replaced if that was the last action, or else None."""
         if self._before_adoption is None:
             return None
         earlier, adopted = self._before_adoption
-        # A running clock replaces its last wait with a longer one.
-        kept = [id(step) for step in adopted if not step.input.is_tick]
-        current = [id(step) for step in self._steps if not step.input.is_tick]
-        return earlier if kept == current else None
+        # Ticks are ignored, because a running clock replaces its last wait with a longer one.
+        adopted_ids = [id(step) for step in adopted if not step.input.is_tick]
+        current_ids = [id(step) for step in self._steps if not step.input.is_tick]
+        return earlier if adopted_ids == current_ids else None
 
     def _find_redo_target(self) -> Replay | None:
         """Return the adopted session that `undo` reverted, unless the world has changed since."""
@@ -608,7 +620,8 @@ class Replay:
         """
         duplicate = object.__new__(type(self))
         duplicate._header = dict(self._header)
-        duplicate.name, duplicate._tools = name, self._tools
+        duplicate.name = name
+        duplicate._tools = self._tools
         duplicate._allowed_mode = self._allowed_mode
         duplicate._scenario_world = self._scenario_world
         duplicate._setup_steps = self._setup_steps
@@ -645,7 +658,8 @@ class Replay:
 
         steps = self._steps[:moment]
         count = count_initial(steps)
-        return list_episodes(steps[count - 1].world if count else self._initial_world, steps[count:])
+        start = steps[count - 1].world if count else self._initial_world
+        return list_episodes(start, steps[count:])
 
     def _check_node(self, node: str) -> None:
         check_name("node", node, self.world.machines, self.lang)
@@ -813,11 +827,14 @@ class ReplayAccessor:
         >>> session.history
         (<Step wait=1.5, time=1.5s>,)
         """
-        session, steps = self._session, self._session._steps
-        step = session._run_input(parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, ()))
+        session = self._session
+        steps = self._session._steps
+        wait = parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, nodes=())
+        step = session._run_input(wait)
         # If the last step was a tick too, replace it with one that covers both.
         before = steps[-2].world if len(steps) > 1 else self.initial_world
-        if steps and (merged := merge_ticks(before, steps[-1], step)):
+        merged = merge_ticks(before, steps[-1], step) if steps else None
+        if merged:
             steps.pop()
             step = merged
         return session._append(step)
@@ -860,7 +877,8 @@ class ReplayAccessor:
         >>> session.time, len(session.replay.redo_stack)
         (5.0, 1)
         """
-        steps, undone = self._session._steps, self._session._undone
+        steps = self._session._steps
+        undone = self._session._undone
         before = len(steps)
         while len(steps) > max(position, 0):
             undone.append(steps.pop())
@@ -896,7 +914,8 @@ class ReplayAccessor:
             raise ValueError("checkpoint has another initial state; create it with fork()")
         session._steps = list(checkpoint.history)
         session._undone = []
-        session._before_adoption = session._undone_adoption = None
+        session._before_adoption = None
+        session._undone_adoption = None
         session._notify_listeners()
 
     def adopt(self, other: Replay) -> None:
@@ -940,12 +959,14 @@ class ReplayAccessor:
         >>> Session("tutorial").replay.timeline().services
         ('web',)
         """
-        from hasim.replay.history.timeline import TimelineBuilder
+        from hasim.replay.history.timeline_builder import TimelineBuilder
 
-        session, steps = self._session, self._session._steps
+        session = self._session
+        steps = self._session._steps
         session._timeline = session._timeline or TimelineBuilder()
         builder = session._timeline
-        if not self.setup_steps and (count := count_initial(steps)):
+        count = count_initial(steps)
+        if count and not self.setup_steps:
             # The timeline starts after the inputs that built the initial configuration.
             return builder.build(steps[count - 1].world, setup=(), history=steps, first=count, actions=actions)
         return builder.build(self.scenario_world, setup=self.setup_steps, history=steps, first=0, actions=actions)

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from hasim.replay.history.state_sampling import StateSampler
-from hasim.replay.history.timeline import WEBSITE, find_service_spans
+from hasim.replay.history.timeline import WEBSITE
+from hasim.replay.history.timeline_builder import find_service_spans
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 

@@ -1,7 +1,7 @@
 """What the user did.
 
-A click or a method call says so itself. A typed command gets a verb if its program and its effect agree on one, and is
-otherwise named by its program and subcommand.
+A click or a method call records its own verb. A typed command gets a verb, such as "kill", if both its program and its
+effect fit that verb. Otherwise, it is named by its program and subcommand.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from hasim.core.settings import get_settings
 from hasim.replay.history.effects import Effect, list_effects
+from hasim.replay.history.record_fields import is_requested_by_cluster, strip_instance_number
 from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import (
     CALL_KEY,
@@ -22,7 +23,7 @@ from hasim.replay.log.inputs import (
     WaitAction,
     WriteAction,
 )
-from hasim.replay.log.partitions import is_link_fault, read_sides
+from hasim.replay.log.partitions import Sides, is_link_fault, read_sides
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status import records
@@ -76,7 +77,10 @@ _CLUSTER_TOOLS: Final = frozenset({
     "crm_shadow", "crm_standby", "crm_ticket", "pcs", "stonith_admin",
 })  # fmt: skip
 """The programs whose effect is not limited to the node on which they run."""
-_MACHINE_EFFECTS: Final = ("interface", "killed", "machine", "packages", "quorum", "service", "software")
+_MACHINE_CATEGORIES: Final = ("interface", "killed", "machine", "packages", "quorum", "service", "software")
+"""The categories of the effects that are not changes to the configuration."""
+_KILL_VERBS: Final = ("kill", "freeze")
+_MAX_VICTIMS: Final = 3
 _MAX_COMMAND_CHARACTERS: Final = 20
 """The length above which a label omits the second word of a subcommand."""
 _CONSTRAINT_ENDS: Final = ("rsc", "with-rsc", "first", "then", "node")
@@ -135,9 +139,10 @@ def list_waits(before: World, step: Step, sampler: StateSampler) -> list[WaitInt
 def find_action_steps(history: Sequence[Step], start: int) -> range:
     """Return the positions of the steps of one call, or of simultaneous link faults, that begin at `start`."""
     for end in range(start + 1, len(history)):
-        are_link_faults = is_link_fault(history[start]) and is_link_fault(history[end])
-        is_same_partition = are_link_faults and not history[end].input.call
-        if not is_same_partition and history[end].input.metadata.get(CALL_KEY) is not True:
+        step = history[end]
+        continues_partition = is_link_fault(history[start]) and is_link_fault(step) and not step.input.call
+        continues_call = step.input.metadata.get(CALL_KEY) is True
+        if not continues_partition and not continues_call:
             return range(start, end)
     return range(start, len(history))
 
@@ -147,17 +152,17 @@ def describe_action(
 ) -> HistoryAction | None:
     """Return the action that some steps carried out, or None if they only waited, looked, or built the cluster.
 
-    A fault, a written file, and a successful call name themselves. Any other command is an action only if it changed
-    something.
+    A fault, a written file, and a successful call are always actions. Any other command is an action only if it
+    changed something.
     """
-    step, time = history[steps.start], before.time / 1000
+    step = history[steps.start]
+    time = before.time / 1000
     action = step.input.action
     if step.input.is_initial or step.input.is_instant:
         return None
-    if skipped := read_skipped(step.input):
-        names = tuple(map(str, skipped["targets"]))
-        is_kill = skipped["name"] in ("kill", "freeze") or skipped.get("is_kill") is True
-        return HistoryAction(time, skipped["name"], names, is_skipped=True, steps=steps, is_kill=is_kill)
+    skipped = read_skipped(step.input)
+    if skipped:
+        return _describe_skipped(skipped, time, steps)
     has_succeeded = not step.result.exit
     victims: list[str] = []
     if isinstance(action, FaultAction):
@@ -165,7 +170,8 @@ def describe_action(
         verb, *targets = _name_fault(action, history[steps[-1]].world, is_single=is_single)
     elif isinstance(action, WriteAction) and has_succeeded:
         # The configuration panel saves a file only in order to load it.
-        if len(steps) > 1 and (loading := describe_action(step.world, history, steps[1:], sampler)):
+        loading = describe_action(step.world, history, steps[1:], sampler) if len(steps) > 1 else None
+        if loading:
             return loading._replace(steps=steps)
         verb, targets = "edit", []
     elif not isinstance(action, RunAction):
@@ -178,12 +184,21 @@ def describe_action(
             return None
         victims = _list_victims(before, step, sampler)
         verb, *targets = _name_command(before, step, victims, sampler)
-    is_kill = verb in ("kill", "freeze") or (bool(victims) and targets == victims)
+    took_down_targets = bool(victims) and targets == victims
+    is_kill = verb in _KILL_VERBS or took_down_targets
     return HistoryAction(time, verb, tuple(targets), steps=steps, is_kill=is_kill)
 
 
+def _describe_skipped(skipped: Mapping[str, Any], time: float, steps: range) -> HistoryAction:
+    """Convert the result of `read_skipped` to an action."""
+    verb = skipped["name"]
+    targets = tuple(map(str, skipped["targets"]))
+    is_kill = verb in _KILL_VERBS or skipped.get("is_kill") is True
+    return HistoryAction(time, verb, targets, is_skipped=True, steps=steps, is_kill=is_kill)
+
+
 def read_skipped(session_input: SessionInput) -> Mapping[str, Any]:
-    """Return the record of the impossible action that an input stands for, or an empty mapping."""
+    """Return the data of the action that a what-if run had to replace with this input, or an empty mapping."""
     skipped: Mapping[str, Any] = session_input.metadata.get(SKIPPED_KEY, {})
     match skipped:
         case {"name": str(), "targets": list(), "input": dict()}:
@@ -197,7 +212,7 @@ def _list_constraint_ends(world: World, id: str) -> list[str]:
     constraint = cib.by_id(id) if cib else None
     if constraint is None:
         return []
-    return [name for key in _CONSTRAINT_ENDS if (name := constraint.get(key))]
+    return [name for name in map(constraint.get, _CONSTRAINT_ENDS) if name]
 
 
 def _list_victims(before: World, step: Step, sampler: StateSampler) -> list[str]:
@@ -205,28 +220,37 @@ def _list_victims(before: World, step: Step, sampler: StateSampler) -> list[str]
     start = sampler.sample_start(before, step)
     samples, _ = sampler.sample_step(before, step)
     # Killing a volume also takes down its file system, and the order does not tell which one was meant.
-    gone = [(name, node) for name, node in start.roles if (name, node) not in samples[0].roles]
-    names = [name for name, node in gone if step.world.machines[node].on]
+    names = []
+    for name, node in start.roles:
+        is_gone = (name, node) not in samples[0].roles
+        if is_gone and step.world.machines[node].on:
+            names.append(name)
     if not names:  # The kill may have followed a pause.
         (effects,) = list_effects(before, [step])
         names = [effect.resources[0] for effect in effects if effect.kind == "killed.resource"]
     # A fence device has no process, and disappears only together with Pacemaker.
-    return [name for name in dict.fromkeys(names) if name not in start.catalog.fence_devices][:3]
+    victims = [name for name in dict.fromkeys(names) if name not in start.catalog.fence_devices]
+    return victims[:_MAX_VICTIMS]
 
 
-# Each of the following functions returns a verb, followed by its targets.
+# Each `_name_*` function returns the label of an action: a verb followed by its targets, or () if it does not apply.
 
 
 def _name_fault(fault: FaultAction, after: World, *, is_single: bool) -> Sequence[str]:
-    """Name a partition by the node that it isolates, or else by the sizes of its sides, which fit on an axis."""
+    """Return the verb and targets of a fault, or of the partition that it creates together with other faults."""
     sides = () if is_single else read_sides(after)
-    if not sides:  # It is a single fault, or the links form no clear partition.
-        where = fault.where
-        if where.get("between"):
-            return fault.kind, *where["between"]
-        if "resource" in where:
-            return fault.kind, where["resource"], where["node"]
-        return fault.kind, where.get("node") or where["host"]
+    if sides:
+        return _name_partition(sides, after)
+    where = fault.where
+    if where.get("between"):
+        return fault.kind, *where["between"]
+    if "resource" in where:
+        return fault.kind, where["resource"], where["node"]
+    return fault.kind, where.get("node") or where["host"]
+
+
+def _name_partition(sides: Sides, after: World) -> Sequence[str]:
+    """Return the verb and targets of a partition: the isolated node, or else the sizes of the sides, as in "2 + 3"."""
     if len(sides) == 1:  # The network is intact again.
         return ["heal-all"]
     smallest = min(sides, key=len)
@@ -239,7 +263,7 @@ def _name_fault(fault: FaultAction, after: World, *, is_single: bool) -> Sequenc
 
 
 def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
-    """Name a click or a method call by its own verb and arguments."""
+    """Return the verb and targets of a click or a method call."""
     verb, target = call["verb"], call["target"]
     if verb == "kill" and target:
         return verb, target
@@ -258,33 +282,41 @@ def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
 
 
 def _name_command(before: World, step: Step, victims: Sequence[str], sampler: StateSampler) -> Sequence[str]:
-    """Name a typed line by a kill, by its effect on the cluster, or else by the last program that changed something."""
+    """Return the verb and targets of a typed command line. `victims` are the resources that it took down."""
     programs = [program for program in sampler.list_programs(before, step) if program.has_intervened]
     commands = [format_command_name(program.name, program.arguments, before.dialect) for program in programs]
     resources = sampler.sample_start(before, step).catalog.members
-    if _SIGNAL_COMMANDS.intersection(commands) and (named := _name_signal(before, step, victims, resources)):
-        return named
+
+    # Did it take down a process, a resource, or a node?
+    if _SIGNAL_COMMANDS.intersection(commands):
+        label = _name_signal(before, step, victims, resources)
+        if label:
+            return label
     if victims and _KILL_COMMANDS.intersection(commands):
         return "kill", *victims
-    if named := _name_node_loss(step):
-        return named
+    label = _name_node_loss(step)
+    if label:
+        return label
+
+    # Do its programs always mean the same?
     if all(command in _EDITORS for command in commands):  # The shell itself only writes files.
         return "edit", *victims
-    program, command = programs[-1], commands[-1]
+    last_program = programs[-1]
+    last_command = commands[-1]
     (effects,) = list_effects(before, [step])
-    if command in _COMMAND_VERBS:
-        return _COMMAND_VERBS[command], *_list_operands(program, [*resources, *before.machines])
-    if named := _name_cluster_control(command, effects):
-        return named
-    if any(each.name in _CLUSTER_TOOLS for each in programs):
-        named = _name_effects(effects) or _name_configuration(effects, before, step.world) or _name_cleanup(step)
-        if named:
-            return named
-    return _name_program(program, command, victims)
+    if last_command in _COMMAND_VERBS:
+        targets = _list_operands(last_program, [*resources, *before.machines])
+        return _COMMAND_VERBS[last_command], *targets
+
+    # Did it change the cluster?
+    label = _name_cluster_control(last_command, effects)
+    if not label and any(program.name in _CLUSTER_TOOLS for program in programs):
+        label = _name_effects(effects) or _name_configuration(effects, before, step.world) or _name_cleanup(step)
+    return label or _name_program(last_program, last_command, victims)
 
 
 def _name_program(program: ProgramRun, command: str, victims: Sequence[str]) -> Sequence[str]:
-    """Name a command by its program and subcommand, and by what it took down or else where it ran."""
+    """Return a command as the verb. Its targets are the resources that it took down, or else the node it ran on."""
     if len(command) > _MAX_COMMAND_CHARACTERS:
         command = " ".join(command.split()[:2])
     if victims or program.name in _CLUSTER_TOOLS:
@@ -301,10 +333,12 @@ def _list_operands(program: ProgramRun, names: Collection[str]) -> list[str]:
 
 
 def _name_signal(before: World, step: Step, victims: Sequence[str], resources: Collection[str]) -> Sequence[str]:
-    """Name a signal by its process, unless it killed resources, which are better known by their own names."""
+    """Return the verb and targets of a signal to a process, or () if there was none or it killed resources."""
     signal = _find_signal(before, step)
-    if signal is None or (victims and signal.verb == "kill" and not signal.is_cluster_daemon):
+    if signal is None:
         return ()
+    if victims and signal.verb == "kill" and not signal.is_cluster_daemon:
+        return ()  # The user knows the resources better than their processes.
     if signal.process in resources:
         return signal.verb, signal.process
     return signal.verb, signal.process, signal.node
@@ -331,7 +365,7 @@ def _find_signal(before: World, step: Step) -> _Signal | None:
 
 
 def _name_cluster_control(command: str, effects: Sequence[Effect]) -> Sequence[str]:
-    """Name a command that was meant to start, stop, or restart the cluster software, and did so."""
+    """Return the verb and targets of a command that started, stopped, or restarted the cluster software, or ()."""
     verb = command.split()[-1]
     kinds = ("software.started", "software.stopped", "software.restarted")
     nodes = [effect.nodes[0] for effect in effects if effect.kind in kinds]
@@ -343,25 +377,24 @@ def _name_cluster_control(command: str, effects: Sequence[Effect]) -> Sequence[s
 
 
 def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
-    """Name the first effect that `_EFFECT_VERBS` lists.
-
-    Its targets are up to two resources. Nodes are named where they matter, or if there is no other target.
-    """
+    """Return the verb and targets of the effect that comes first in `_EFFECT_VERBS`, or () if none is listed."""
+    banned = [effect.resources for effect in effects if effect.kind == "ban"]
     for kind, verb in _EFFECT_VERBS.items():
         matching = [effect for effect in effects if effect.kind == kind]
         if not matching:
             continue
         effect = matching[0]
-        if verb == "move" and any(each.kind == "ban" and each.resources == effect.resources for each in effects):
+        if verb == "move" and effect.resources in banned:
             return "force-move", *effect.resources, *effect.nodes
         if verb in ("move", "ban"):
             return verb, *effect.resources, *effect.nodes
-        return verb, *(effect.resources[:2] or effect.nodes)
+        targets = effect.resources[:2] or effect.nodes
+        return verb, *targets
     return ()
 
 
 def _name_configuration(effects: Sequence[Effect], before: World, after: World) -> Sequence[str]:
-    """Name a new constraint, which may have replaced another, or else the first change of the configuration."""
+    """Return the verb and targets of a new constraint, or else of the first configuration change, or ()."""
     for effect in effects:
         if effect.kind == "constraint.added":
             return effect.values["kind"], *_list_constraint_ends(after, effect.values["id"])
@@ -372,21 +405,22 @@ def _name_configuration(effects: Sequence[Effect], before: World, after: World) 
             return ["maintenance-on"]
         if effect.kind == "maintenance.off":
             return ["maintenance-off"]
-        if effect.kind.partition(".")[0] not in _MACHINE_EFFECTS:
-            resource = next(iter(effect.resources), "")
-            if subject := effect.values.get("id") or resource or effect.values.get("name"):
+        if effect.category not in _MACHINE_CATEGORIES:
+            resource = effect.resources[0] if effect.resources else ""
+            subject = effect.values.get("id") or resource or effect.values.get("name")
+            if subject:
                 return "configure", subject
             return "configure", *effect.nodes
     return ()
 
 
 def _name_node_loss(step: Step) -> Sequence[str]:
-    """Name a crash or a manual fencing, which only the records of a step show."""
+    """Return the verb and the node of a crash or a manual fencing during a step, or ()."""
     for record in step.records:
         match record:
             case records.FaultRecord(fault="crash"):
                 return "crash", record.node
-            case records.FenceRequestRecord() if not record.client.startswith(("pacemaker-controld", "crmd")):
+            case records.FenceRequestRecord() if not is_requested_by_cluster(record):
                 return "fence", record.target
             case records.AttributeRecord(name="terminate", value="true"):  # crmsh has the scheduler fence the node.
                 return "fence", record.node
@@ -394,10 +428,10 @@ def _name_node_loss(step: Step) -> Sequence[str]:
 
 
 def _name_cleanup(step: Step) -> Sequence[str]:
-    """Name a cleanup with a low-level tool, or in an interactive crm shell."""
+    """Return the verb and the resource of a cleanup during a step, or ()."""
     for record in step.records:
         if isinstance(record, records.FailCountRecord) and record.cause == "cleanup":
-            return "cleanup", record.resource.partition(":")[0]
+            return "cleanup", strip_instance_number(record.resource)
     if any(isinstance(record, records.CleanupRecord) for record in step.records):
         return ["cleanup"]
     return ()

@@ -8,9 +8,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, Final
+from typing import Any, Final, TypeAlias
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.cib.secrets import mask_value
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.moves import BAN_PREFIX, is_clearable
@@ -98,16 +99,27 @@ class Effect:
     side: str = ""
     is_transient: bool = False
 
+    @property
+    def category(self) -> str:
+        """The first part of `kind`, such as "fault" or "node"."""
+        category, _, _ = self.kind.partition(".")
+        return category
+
+
+_EffectFactory: TypeAlias = Callable[..., Effect]
+"""The constructor of `Effect`, with defaults such as the time of the step filled in."""
+
 
 def list_effects(before: World, steps: Sequence[Step]) -> list[Sequence[Effect]]:
-    """Return the effects of each step. The link faults of a partition have one effect, which the last of them gets."""
+    """Return the effects of each step. The link faults of a partition share one effect, listed for the last step."""
     worlds = [before, *(step.world for step in steps)]
     effects = [_get_step_effects(world, step) for world, step in zip(worlds, steps, strict=False)]
-    for run, sides in find_partition_changes(steps):
-        if partition := _describe_partition(worlds[run.start], worlds[run.stop], sides):
-            for index in run:
+    for positions, sides in find_partition_changes(steps):
+        partition = _describe_partition(worlds[positions.start], worlds[positions.stop], sides)
+        if partition:
+            for index in positions:
                 effects[index] = ()
-            effects[run[-1]] = (partition,)
+            effects[positions[-1]] = (partition,)
     return effects
 
 
@@ -122,13 +134,16 @@ def _get_step_effects(before: World, step: Step) -> Sequence[Effect]:
     """Return the effects of a step, which are cached in it."""
     if "effects" not in step._derived:
         make = partial(Effect, time=before.time, event_count=1 if step.records else None)
+        found = tuple(_find_changes(before, step, make))
         # Other changes, such as a new parameter or a stopped service, are better explanations of a dead resource.
-        step._derived["effects"] = tuple(_find_changes(before, step, make)) or tuple(_find_kills(before, step, make))
+        if not found:
+            found = tuple(_find_kills(before, step, make))
+        step._derived["effects"] = found
     effects: Sequence[Effect] = step._derived["effects"]
     return effects
 
 
-def _find_kills(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
+def _find_kills(before: World, step: Step, make: _EffectFactory) -> Iterator[Effect]:
     """Yield the resources that a command took down without the cluster's knowledge, unless a record reports it."""
     after = step.world
     if not isinstance(step.input.action, RunAction):
@@ -140,22 +155,29 @@ def _find_kills(before: World, step: Step, make: Callable[..., Effect]) -> Itera
         for node in was_running.get(name, ()):
             if node in nodes or not _has_died(before, after, name, node):
                 continue
-            if not any(node in status.settled.get(name, ()) for status in read_statuses(after).values()):
+            statuses = read_statuses(after).values()
+            is_reported_running = any(node in status.settled.get(name, ()) for status in statuses)
+            if not is_reported_running:
                 continue  # The cluster has stopped it, or is doing so.
-            time, count = _date_kill(before, step, name, node)
+            time, count = _find_kill_time(before, step, name, node)
             yield make("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
 
 
-def _date_kill(before: World, step: Step, resource: str, node: str) -> tuple[int, int | None]:
+def _find_kill_time(before: World, step: Step, resource: str, node: str) -> tuple[int, int | None]:
     """Return the `time` and the `event_count` of a kill. In a long command line, it may have followed a pause."""
     if step.world.time - before.time <= MAX_COMMAND_MS:
         return before.time, None
     samples, _ = StateSampler().sample_step(before, step)
     # The kill happened at the first sample in which the resource no longer runs there.
-    times_gone = (round(1000 * sample.time) for sample in samples if (resource, node) not in sample.roles)
-    time = next(times_gone, step.world.time)
-    later_counts = (count for count, record in enumerate(step.records, 1) if record.time > time)
-    return time, next(later_counts, None)
+    time = step.world.time
+    for sample in samples:
+        if (resource, node) not in sample.roles:
+            time = round(1000 * sample.time)
+            break
+    for event_count, record in enumerate(step.records, 1):
+        if record.time > time:
+            return time, event_count
+    return time, None
 
 
 def _is_same_boot(old: Machine, new: Machine) -> bool:
@@ -164,35 +186,41 @@ def _is_same_boot(old: Machine, new: Machine) -> bool:
 
 
 def _has_died(before: World, after: World, resource: str, node: str) -> bool:
-    """Return whether a resource no longer serves on a machine that stayed on. A daemon outlives its PID file."""
+    """Return whether a resource no longer serves on a machine that stayed on."""
     old, new = before.machines.get(node), after.machines.get(node)
     cib = get_current_cib(after)
     if old is None or new is None or cib is None or not _is_same_boot(old, new):
         return False
-    primitives = (each for each in primitive_lookup.list_primitives(cib) if each.id == resource)
-    parts = (read_part(after, cib, each, ()) for each in primitives)
-    return not any(part.is_serving(new) for part in parts if part)
+    for primitive in primitive_lookup.list_primitives(cib):
+        if primitive.id == resource:
+            part = read_part(after, cib, primitive, ())
+            if part and part.is_serving(new):  # For example, a daemon that has only lost its PID file.
+                return False
+    return True
 
 
-def _find_changes(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe a fault, or the changes to the machines and the configuration."""
-    action, after = step.input.action, step.world
-    if isinstance(action, FaultAction) and action.kind in RESOURCE_FAULTS:
-        yield from _describe_crash_loop(before, action, step, make)
-    elif isinstance(action, FaultAction) and _has_effect(before, action, after):
-        yield from _describe_fault(before, action, after, make)
+def _find_changes(before: World, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield the effects of a step: its fault, or its changes to the machines and the configuration."""
+    action = step.input.action
+    after = step.world
+    if isinstance(action, FaultAction):
+        if action.kind in RESOURCE_FAULTS:
+            yield from _describe_crash_loop(before, action, step, make)
+        elif _has_effect(before, action, after):
+            yield from _describe_fault(before, action, after, make)
     yield from _find_restarts(before, step, make)
     if not isinstance(action, RunAction):
         return
     yield from _find_freezes(before, action, after, make)
     yield from _find_node_changes(before, step, make)
-    if quorate := tuple(name for name in after.nodes if _has_gained_quorum_in_place(before, after, name)):
+    quorate = tuple(name for name in after.nodes if _has_gained_quorum_in_place(before, after, name))
+    if quorate:
         yield make("quorum.gained", nodes=quorate)
     yield from _find_cib_changes(before, step, action.node, make)
 
 
-def _find_node_changes(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe the changes to each node's machine and cluster software, except those that a kill explains."""
+def _find_node_changes(before: World, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield the changes to each node's machine and cluster software, except those that a kill caused."""
     after = step.world
     kills = [record for record in step.records if isinstance(record, records.KillRecord)]
     nodes_with_dead_daemon = {kill.node for kill in kills if kill.pid is None}
@@ -210,20 +238,20 @@ def _find_node_changes(before: World, step: Step, make: Callable[..., Effect]) -
             yield from _find_software_changes(before, after, name, make)
 
 
-def _find_software_changes(before: World, after: World, node: str, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe a start, stop, or restart of Pacemaker on a node."""
+def _find_software_changes(before: World, after: World, node: str, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield an effect if Pacemaker was started, stopped, or restarted on a node."""
     old, new = before.stacks[node].launcher, after.stacks[node].launcher
     is_on = after.machines[node].on
-    if old is None and new is not None and is_on:
+    if not old and new and is_on:
         yield make("software.started", nodes=(node,))
-    elif old is not None and new is None and is_on:
+    elif old and not new and is_on:
         yield make("software.stopped", nodes=(node,))
-    elif old is not None and new is not None and old.pid != new.pid:
+    elif old and new and old.pid != new.pid:
         yield make("software.restarted", nodes=(node,))
 
 
-def _find_cib_changes(before: World, step: Step, typed_on: str, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe the changes to the configuration of the main partition, or else of the node that ran the command."""
+def _find_cib_changes(before: World, step: Step, typed_on: str, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield the changes to the configuration of the main partition, or else of the node that ran the command."""
     viewpoint = find_viewpoint(before)
     main_node = viewpoint.node if viewpoint else typed_on
     # Each partition has its own CIB, so only copies of the same node can be compared.
@@ -231,23 +259,24 @@ def _find_cib_changes(before: World, step: Step, typed_on: str, make: Callable[.
         old, new = _read_cib(before, node), _read_cib(step.world, node)
         if old is not None and new is not None and old.configuration is not new.configuration:
             side = node if _is_cut_off(step.world, node) else ""
-            yield from _date_changes(before, step, node, (old, new), partial(make, side=side))
+            yield from _find_timed_changes(before, step, node, old, new, partial(make, side=side))
             return
 
 
-def _find_freezes(before: World, command: RunAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe the programs in `FREEZES` that a command froze or resumed."""
+def _find_freezes(before: World, command: RunAction, after: World, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield an effect for each program in `FREEZES` that a command froze or resumed."""
     for node, old in before.machines.items():
         new = after.machines[node]
         if old.processes is new.processes or not _is_same_boot(old, new):
             continue
-        for program, (frozen, resumed) in FREEZES.items():
-            old_pids, new_pids = _find_frozen_pids(old, program), _find_frozen_pids(new, program)
+        for program, (frozen_kind, resumed_kind) in FREEZES.items():
+            old_pids = _find_frozen_pids(old, program)
+            new_pids = _find_frozen_pids(new, program)
             if new_pids - old_pids:
-                yield make(frozen, nodes=(node,), values={"process": program})
+                yield make(frozen_kind, nodes=(node,), values={"process": program})
             # A resumed process exits if the cluster has tried to stop it, so only the signal tells this from a kill.
             elif old_pids - new_pids and "CONT" in command.line:
-                yield make(resumed, nodes=(node,), values={"process": program})
+                yield make(resumed_kind, nodes=(node,), values={"process": program})
 
 
 def _find_frozen_pids(machine: Machine, program: str) -> set[int]:
@@ -255,11 +284,13 @@ def _find_frozen_pids(machine: Machine, program: str) -> set[int]:
 
 
 def _describe_partition(before: World, after: World, sides: Sides) -> Effect | None:
-    """Return the effect of simultaneous link faults, or None if they concern one pair of nodes, which they name."""
-    links = zip(before.network.links, after.network.links, strict=True)
+    """Return the combined effect of simultaneous link faults, or None if they concern only one pair of nodes."""
     # Collect the pairs of nodes that were cut or healed, each with its link.
-    changed = [(new, pair) for old, new in links for pair in old.cuts ^ new.cuts]
-    if len({pair for _, pair in changed}) < 2:
+    changed = []
+    for old_link, new_link in zip(before.network.links, after.network.links, strict=True):
+        changed += [(new_link, pair) for pair in old_link.cuts ^ new_link.cuts]
+    node_pairs = {pair for _, pair in changed}
+    if len(node_pairs) < 2:
         return None
     make = partial(Effect, time=after.time)
     if len(sides) > 2:
@@ -274,28 +305,27 @@ def _describe_partition(before: World, after: World, sides: Sides) -> Effect | N
 
 def _is_cut_off(world: World, node: str) -> bool:
     """Return whether another node has a live CIB that the changes on this node do not reach."""
-    rings = {}
+    memberships = {}
     for name in world.nodes:
-        ring = world.stacks[name].corosync
-        if ring and get_node_cib(world, name):
-            rings[name] = ring
-    if node not in rings:
+        corosync = world.stacks[name].corosync
+        if corosync and get_node_cib(world, name):
+            memberships[name] = corosync.members
+    if node not in memberships:
         return False
-    return any(name not in rings[node].members for name in rings)
+    return any(name not in memberships[node] for name in memberships)
 
 
-def _date_changes(
-    before: World, step: Step, node: str, cibs: tuple[Cib, Cib], make: Callable[..., Effect]
+def _find_timed_changes(
+    before: World, step: Step, node: str, old: Cib, new: Cib, make: _EffectFactory
 ) -> Iterator[Effect]:
-    """Describe the changes to a node's CIB. One that followed a pause is dated at the first transition that saw it.
+    """Yield the changes from a node's `old` to its `new` CIB, each with the time at which it was made.
 
-    Changes are yielded in the order in which transitions saw them, followed by those that none saw. A change that a
-    transition saw but the final CIB lacks is marked as transient.
+    In a long command line, a change gets the time of the first transition that saw it. The changes that no transition
+    saw come last. A change that a transition saw but the final CIB lacks is marked as transient.
     """
-    old, new = cibs
     undated = _find_config_changes(old, new, make)
     reported: list[Effect] = []
-    for count, record in _list_informed_transitions(step, node, old):
+    for count, record in _list_transitions_with_new_config(step, node, old):
         is_late = record.time - before.time > MAX_COMMAND_MS
         for effect in _find_config_changes(old, record.cib, make):
             if effect in reported:
@@ -310,30 +340,37 @@ def _date_changes(
                 effect = replace(effect, time=record.time, event_count=count)
             yield effect
 
-    last_count, end = len(step.records), step.world.time
-    if undated and last_count and end - before.time > MAX_COMMAND_MS:
-        # No transition saw these changes, so they may have followed the last event.
-        at_last_event = replay_snapshots(before, step.input, [last_count]).get(last_count, step.world)
-        visible = _find_config_changes(old, _read_cib(at_last_event, node) or new, make)
-        undated = [
-            effect if effect in visible else replace(effect, time=end, event_count=last_count) for effect in undated
-        ]
-    yield from undated
+    is_long_command = step.world.time - before.time > MAX_COMMAND_MS
+    if not (undated and step.records and is_long_command):
+        yield from undated
+        return
+
+    # No transition saw these changes, so they may have followed the last event.
+    last_count = len(step.records)
+    snapshots = replay_snapshots(before, step.input, [last_count])
+    cib_at_last_event = _read_cib(snapshots.get(last_count, step.world), node) or new
+    already_visible = _find_config_changes(old, cib_at_last_event, make)
+    for effect in undated:
+        if effect in already_visible:
+            yield effect
+        else:
+            yield replace(effect, time=step.world.time, event_count=last_count)
 
 
 def _is_restart(effect: Effect, final: Cib) -> bool:
-    """Return whether an effect disabled a resource that is enabled again. A deletion also begins by disabling it."""
+    """Return whether an effect disabled a resource that still exists in the `final` CIB and is enabled again."""
     if effect.kind != "role.stopped":
         return False
     resource = final.by_id(effect.resources[0])
     if resource is None:
         return False
-    pairs = (pair for block in resource.all("meta_attributes") for pair in block.all("nvpair"))
-    roles = (pair.get("value") or "" for pair in pairs if pair.get("name") == "target-role")
-    return all(role.lower() != "stopped" for role in roles)
+    roles = find_pairs(resource, "meta_attributes", "target-role")
+    return all(role.value.lower() != "stopped" for role in roles)
 
 
-def _list_informed_transitions(step: Step, node: str, old: Cib) -> Iterator[tuple[int, records.TransitionRecord]]:
+def _list_transitions_with_new_config(
+    step: Step, node: str, old: Cib
+) -> Iterator[tuple[int, records.TransitionRecord]]:
     """Yield the event count and the record of each transition in a node's partition that saw a new configuration."""
     seen = old.configuration
     for count, record in enumerate(step.records, 1):
@@ -362,10 +399,8 @@ def _is_quorum_device(world: World, host: str) -> bool:
     return any(device and device.host == host for device in devices)
 
 
-def _describe_crash_loop(
-    before: World, fault: FaultAction, step: Step, make: Callable[..., Effect]
-) -> Iterator[Effect]:
-    """Describe the beginning or the end of a crash loop, unless the record of its first crash does."""
+def _describe_crash_loop(before: World, fault: FaultAction, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield an effect if a crash loop began or ended, unless the step already has a record of a crash."""
     node = fault.where["node"]
     has_changed = before.machines[node].crash_loops != step.world.machines[node].crash_loops
     if has_changed and not any(isinstance(record, records.CrashRecord) for record in step.records):
@@ -373,38 +408,40 @@ def _describe_crash_loop(
         yield make(kind, resources=(fault.where["resource"],), nodes=(node,))
 
 
-def _describe_fault(before: World, fault: FaultAction, after: World, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe a fault or its repair. Connectivity is said to be lost or restored only if no other fault masks that.
+def _describe_fault(before: World, fault: FaultAction, after: World, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield the effect of a fault or its repair.
 
     The kind is "fault.KIND", with the suffix ".gateway" or ".qdevice" for such a host, ".link" for one of two links,
     or ".masked" for a repair that restores nothing. Nothing is yielded if a host becomes reachable or unreachable for
     a node that is off, or becomes unreachable when it already was.
     """
-    where, key = fault.where, f"fault.{fault.kind}"
+    where = fault.where
+    kind = f"fault.{fault.kind}"
     nodes = (where["node"],) if "node" in where else tuple(where.get("between", ()))
     link = where.get("link") or 0
     values = {}
     if "host" in where:
         values["host"] = where["host"]
         if any(machine.gateway == where["host"] for machine in after.machines.values()):
-            key += ".gateway"
+            kind += ".gateway"
         elif fault.kind in HOST_FAULTS and _is_quorum_device(after, where["host"]):
-            key += ".qdevice"
+            kind += ".qdevice"
     elif fault.kind in ("cut", "heal", "unplug", "plug") and before.network.second is not None:
         values["link"] = link
-        key += ".link"
+        kind += ".link"
     if fault.kind == "heal" and not after.network.links[link].is_connected(*nodes):
-        key = "fault.heal.masked"
+        kind = "fault.heal.masked"
     elif fault.kind in ("unreachable", "reachable"):
-        node, host = where["node"], where["host"]
+        node = where["node"]
+        host = where["host"]
         if not after.machines[node].on:
             return
         is_masked = _can_reach(before, node, host) == _can_reach(after, node, host)
+        if is_masked and fault.kind == "unreachable":
+            return
         if is_masked:
-            if fault.kind == "unreachable":
-                return
-            key = "fault.reachable.masked"
-    yield make(key, nodes=nodes, values=values)
+            kind = "fault.reachable.masked"
+    yield make(kind, nodes=nodes, values=values)
 
 
 def _can_reach(world: World, node: str, host: str) -> bool:
@@ -413,28 +450,31 @@ def _can_reach(world: World, node: str, host: str) -> bool:
     return world.network.is_connected(node, other) if other else world.network.is_host_reachable(node, host)
 
 
-def _find_config_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -> list[Effect]:
-    """Describe the differences between two configurations. `make` constructs the effects."""
-    structural = _find_resource_changes(before, after, make)
+def _find_config_changes(before: Cib, after: Cib, make: _EffectFactory) -> list[Effect]:
+    """Return the differences between two configurations as effects."""
+    resource_effects = _find_resource_changes(before, after, make)
     described = (_describe_change(change, after, make) for change in diff_configurations(before, after))
     others = [effect for effect in described if effect]
     # Many changes are summed up as one, unless all of them add, or all of them remove, a constraint.
-    can_be_counted = {effect.kind for effect in others} in ({"constraint.added"}, {"constraint.removed"})
+    kinds = {effect.kind for effect in others}
+    can_be_counted = kinds in ({"constraint.added"}, {"constraint.removed"})
     if len(others) > MAX_DESCRIBED_CHANGES and not can_be_counted:
         others = [make("changed")]
-    if structural or any(effect.kind == "operation.set" for effect in others):
+    if resource_effects or any(effect.kind == "operation.set" for effect in others):
         # These effects already tell what the vague "changed" stands for.
         others = [effect for effect in others if effect.kind != "changed"]
-    return structural + others
+    return resource_effects + others
 
 
-def _find_resource_changes(before: Cib, after: Cib, make: Callable[..., Effect]) -> list[Effect]:
-    """Describe the primitives that were removed, added, or put into a group, clone, or bundle."""
+def _find_resource_changes(before: Cib, after: Cib, make: _EffectFactory) -> list[Effect]:
+    """Return the effects for the primitives that were removed, added, or put into a group, clone, or bundle."""
     old, new = _find_parents(before), _find_parents(after)
     effects = []
-    if removed := tuple(name for name in old if name not in new):
+    removed = tuple(name for name in old if name not in new)
+    if removed:
         effects.append(make("removed", resources=removed))
-    if added := tuple(name for name in new if name not in old):
+    added = tuple(name for name in new if name not in old)
+    if added:
         effects.append(make("added", resources=added))
     nested: dict[str, list[str]] = {}
     for name, parents in new.items():
@@ -448,7 +488,7 @@ def _find_resource_changes(before: Cib, after: Cib, make: Callable[..., Effect])
 
 def _find_parents(cib: Cib) -> dict[str, list[str]]:
     """Return the groups, clones, and bundles around each primitive, outermost first."""
-    parents: dict[str, list[str]] = {each.id: [] for each in cib.resources.walk() if each.tag == "primitive"}
+    parents: dict[str, list[str]] = {element.id: [] for element in cib.resources.walk() if element.tag == "primitive"}
     for container in cib.resources.walk():
         if container.tag in ("group", "clone", "master", "bundle"):
             for member in container.walk():
@@ -471,15 +511,15 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
     return machine.power == "off"
 
 
-def _find_restarts(before: World, step: Step, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe reboots and shutdowns by the user, which take effect some time after the command."""
+def _find_restarts(before: World, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield an effect for each machine that the user rebooted or shut down."""
     forced = _list_forced_nodes(step)
     for name, new in step.world.machines.items():
         old = before.machines.get(name)  # A bundle adds a machine for each container.
         if name in forced or old is None or not old.on or _is_same_boot(old, new):
             continue
-        key = "machine.off" if new.power == "off" else "machine.restarted"
-        effect = make(key, nodes=(name,))
+        kind = "machine.off" if new.power == "off" else "machine.restarted"
+        effect = make(kind, nodes=(name,))
         for count, record in enumerate(step.records, 1):
             # Date it at the moment when the node left the cluster.
             if isinstance(record, records.MembershipRecord) and name in record.left:
@@ -500,48 +540,41 @@ def _list_forced_nodes(step: Step) -> set[str]:
     return nodes
 
 
-def _find_machine_changes(name: str, old: Machine, new: Machine, make: Callable[..., Effect]) -> Iterator[Effect]:
-    """Describe installed packages, switched interfaces, and started or stopped services."""
+def _find_machine_changes(name: str, old: Machine, new: Machine, make: _EffectFactory) -> Iterator[Effect]:
+    """Yield the effects for installed packages, switched interfaces, and started or stopped services."""
     if old.on and _is_same_boot(old, new):
         was_up = {interface.name: interface.up for interface in old.interfaces}
         for interface in new.interfaces:
             if was_up.get(interface.name, interface.up) != interface.up:
-                key = "interface.up" if interface.up else "interface.down"
-                yield make(key, nodes=(name,), values={"device": interface.name})
+                kind = "interface.up" if interface.up else "interface.down"
+                yield make(kind, nodes=(name,), values={"device": interface.name})
     if new.packages.keys() - old.packages.keys():
         yield make("packages", nodes=(name,))
     if _is_same_boot(old, new):
         for unit, service in SERVICES.items():
             is_active = _is_unit_active(new, unit)
             if is_active != _is_unit_active(old, unit):
-                key = "service.started" if is_active else "service.stopped"
-                yield make(key, nodes=(name,), values={"service": service})
+                kind = "service.started" if is_active else "service.stopped"
+                yield make(kind, nodes=(name,), values={"service": service})
 
 
 def _is_unit_active(machine: Machine, unit: str) -> bool:
     return unit in machine.units and machine.units[unit].active == "active"
 
 
-def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Effect]) -> Effect | None:
-    """Describe one change of an option or a constraint. Any other change is reported without details."""
+def _describe_change(change: changes.Change, after: Cib, make: _EffectFactory) -> Effect | None:
+    """Return the effect of one configuration change, or None if it is not worth mentioning."""
     match change:
         case changes.AttributeChange():
             return _describe_option(change, after, make)
-        case changes.ObjectCreation("constraints", element) | changes.ObjectDeletion("constraints", element):
-            return _describe_constraint(element, make, new=isinstance(change, changes.ObjectCreation))
+        case changes.ObjectCreation("constraints", element):
+            return _describe_constraint(element, make, is_added=True)
+        case changes.ObjectDeletion("constraints", element):
+            return _describe_constraint(element, make, is_added=False)
         case changes.ObjectReplacement("constraints", _, element) if is_clearable(element):
-            return _describe_constraint(element, make, new=True)
+            return _describe_constraint(element, make, is_added=True)
         case changes.OperationChange(resource, old, new) if new is not None:
-            # An operation with another interval counts as a new one.
-            edited: dict[str, str | None] = {"interval": new.get("interval")}
-            if old is not None:
-                edited = dict(new.attributes.items() - old.attributes.items())
-            edited.pop("id", None)
-            # Only the change of a single option, or a new monitor, is described in detail.
-            if len(edited) == 1 and (old is not None or new.get("name") == "monitor"):
-                ((name, value),) = edited.items()
-                values = {"operation": new.get("name"), "name": name, "value": value}
-                return make("operation.set", resources=(resource,), values=values)
+            return _describe_operation(resource, old, new, make)
         case changes.ConstraintClearing(resource):
             return make("cleared", resources=(resource,))
         case changes.ObjectCreation("nodes") | changes.ObjectDeletion("nodes"):
@@ -549,8 +582,23 @@ def _describe_change(change: changes.Change, after: Cib, make: Callable[..., Eff
     return make("changed")
 
 
-def _describe_constraint(element: Element, make: Callable[..., Effect], *, new: bool) -> Effect:
-    """Describe an added or removed constraint."""
+def _describe_operation(resource: str, old: Element | None, new: Element, make: _EffectFactory) -> Effect:
+    """Return the effect of a changed operation. It has details only for a single changed option or a new monitor."""
+    edited: dict[str, str | None] = {}
+    if old is not None:
+        edited = dict(new.attributes.items() - old.attributes.items())
+        edited.pop("id", None)
+    elif new.get("name") == "monitor":  # A monitor with another interval also counts as a new one.
+        edited = {"interval": new.get("interval")}
+    if len(edited) != 1:
+        return make("changed")
+    name, value = edited.popitem()
+    values = {"operation": new.get("name"), "name": name, "value": value}
+    return make("operation.set", resources=(resource,), values=values)
+
+
+def _describe_constraint(element: Element, make: _EffectFactory, *, is_added: bool) -> Effect:
+    """Return the effect of adding or removing a constraint."""
     # The node is named either directly or in a rule.
     rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
     node = element.get("node") or next(rule_nodes, None)
@@ -560,15 +608,15 @@ def _describe_constraint(element: Element, make: Callable[..., Effect], *, new: 
     if is_clearable(element) and node and is_for_placement:
         resources = (element.get("rsc") or "",)
         if element.id.startswith(BAN_PREFIX):
-            return make("ban" if new else "ban_removed", resources=resources, nodes=(node,))
-        if new:
+            return make("ban" if is_added else "ban_removed", resources=resources, nodes=(node,))
+        if is_added:
             return make("move_requested", resources=resources, nodes=(node,))
     kind = element.tag.removeprefix("rsc_")
-    return make("constraint.added" if new else "constraint.removed", values={"kind": kind, "id": element.id})
+    return make("constraint.added" if is_added else "constraint.removed", values={"kind": kind, "id": element.id})
 
 
-def _describe_option(change: changes.AttributeChange, after: Cib, make: Callable[..., Effect]) -> Effect | None:
-    """Describe a changed option, or return None if it is not worth mentioning.
+def _describe_option(change: changes.AttributeChange, after: Cib, make: _EffectFactory) -> Effect | None:
+    """Return the effect of a changed option, or None if it is not worth mentioning.
 
     The first of these that applies is used: a stop, a start, or a switch such as standby; a removed option; an option
     with an unknown name; and a new value.
@@ -582,17 +630,20 @@ def _describe_option(change: changes.AttributeChange, after: Cib, make: Callable
     nodes: tuple[str, ...] = ()
     prefix = ""
     if change.kind.section == "resources":
-        prefix, resources = "resource.", (change.owner,)
+        prefix = "resource."
+        resources = (change.owner,)
     elif change.kind.section == "nodes":
         node_name = owner.get("uname") if owner else None
-        prefix, nodes = "node.", (node_name or change.owner,)
-    if key := _classify_role_change(change) or _classify_switch(change):
-        return make(key, resources=resources, nodes=nodes)
+        prefix = "node."
+        nodes = (node_name or change.owner,)
+    kind = _classify_role_change(change) or _classify_switch(change)
+    if kind:
+        return make(kind, resources=resources, nodes=nodes)
     if change.new is None:
         return make(f"{prefix}unset", resources=resources, nodes=nodes, values={"name": name})
-    if not _is_known(change, owner):
-        key = "set.unknown_parameter" if change.kind is changes.AttributeKind.PARAMETER else "set.unknown"
-        return make(key, resources=resources, values={"name": name})
+    if not _is_known_option(change, owner):
+        kind = "set.unknown_parameter" if change.kind is changes.AttributeKind.PARAMETER else "set.unknown"
+        return make(kind, resources=resources, values={"name": name})
     values = {"name": name, "value": mask_value(name, change.new)}
     return make(f"{prefix}set", resources=resources, nodes=nodes, values=values)
 
@@ -610,7 +661,8 @@ def _classify_role_change(change: changes.AttributeChange) -> str:
     """Return the kind of effect if a change of the target role stops or starts a resource, or else ""."""
     if not _is_target_role(change):
         return ""
-    old, new = (change.old or "").lower(), (change.new or "").lower()
+    old = (change.old or "").lower()
+    new = (change.new or "").lower()
     if new == "stopped":
         return "role.stopped"
     if old == "stopped" and new in ("", "started"):
@@ -632,9 +684,10 @@ def _classify_switch(change: changes.AttributeChange) -> str:
     return on_key if is_on else off_key
 
 
-def _is_known(change: changes.AttributeChange, owner: Element | None) -> bool:
+def _is_known_option(change: changes.AttributeChange, owner: Element | None) -> bool:
     """Return False if neither Pacemaker nor the OCF agent has an option with this name where it was set."""
-    if scope := SCOPES.get(change.kind):
+    scope = SCOPES.get(change.kind)
+    if scope:
         return SettingUse(scope, change.name, change.new or "").find_setting() is not None
     # Otherwise, only the parameters of an OCF agent whose parameters are on record can be checked.
     if change.kind is not changes.AttributeKind.PARAMETER or not owner:
@@ -643,4 +696,5 @@ def _is_known(change: changes.AttributeChange, owner: Element | None) -> bool:
     if not agent.startswith("ocf:") or agent not in split_toml("agents"):
         return True
     known = load_table("agents", agent).get("parameters", ())
-    return not known or change.name in known or change.name.startswith(("trace_", "OCF_", "CRM_"))
+    is_valid_for_any_agent = change.name.startswith(("trace_", "OCF_", "CRM_"))
+    return not known or change.name in known or is_valid_for_any_agent

@@ -11,8 +11,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final, NamedTuple, TypeVar
 
+from hasim.core.cib import Cib
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.replay.history.effects import MAX_COMMAND_MS, Effect, classify_reset, list_effects
+from hasim.replay.history.record_fields import is_requested_by_admin, is_requested_by_cluster, strip_instance_number
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.partitions import is_link_fault
 from hasim.replay.log.steps import Step
@@ -29,15 +31,15 @@ QUIET_MS: Final = 60_000
 """A transition that follows this much silence is the work of a timer, not a part of the earlier reaction."""
 KILLS: Final = ("killed", "killed.resource", "crashed", "service.stopped", "frozen")
 """The triggers that a monitor operation detects."""
-NETWORK_FAULTS: Final = (
-    "fault.unplug",
-    "fault.plug",
-    "fault.unreachable",
-    "fault.reachable",
-    "fault.host",
-    "interface",
-)
-"""The prefixes of the triggers that a ping resource reports as a node attribute."""
+NETWORK_FAULTS: Final = frozenset({
+    "fault.unplug", "fault.unplug.link", "fault.plug", "fault.plug.link",
+    "fault.unreachable", "fault.unreachable.gateway",
+    "fault.reachable", "fault.reachable.gateway", "fault.reachable.masked",
+    "fault.host-down", "fault.host-down.gateway", "fault.host-down.qdevice",
+    "fault.host-up", "fault.host-up.gateway", "fault.host-up.qdevice",
+    "interface.down", "interface.up",
+})  # fmt: skip
+"""The triggers that a ping resource reports as a node attribute."""
 SHUTDOWNS: Final = ("shutdown", "software.stopped", "software.restarted", "machine.off", "machine.restarted")
 """The triggers with which a node leaves the cluster cleanly."""
 NODE_LOSSES: Final = (
@@ -142,6 +144,11 @@ class Episode:
         return tuple(list_fencings(self.records))
 
     @property
+    def is_empty(self) -> bool:
+        """Whether nothing has happened in the episode yet."""
+        return not self.triggers and not self.records
+
+    @property
     def has_reacted(self) -> bool:
         """Whether the cluster has acted on a resource or a node."""
         return bool(self.select(records.OperationStartRecord, records.FenceRequestRecord))
@@ -171,37 +178,47 @@ class Episode:
         hosts = self._find_previous_hosts(outcome) - {outcome.node}
         if any(self._was_lost(host, outcome) for host in hosts):
             return True
-        related = {outcome.resource}
-        for group in outcome.decision.cib.resources.walk():
-            members = {child.id for child in group.children}
-            if group.tag == "group" and outcome.resource in members:
-                related = members
-        operations = [each for each in self.select(records.OperationRecord) if each.operation != "monitor"]
+        related = _find_group_members(outcome.decision.cib, outcome.resource)
+        operations = [record for record in self.select(records.OperationRecord) if record.operation != "monitor"]
         for result in (*self.select(records.MonitorFailureRecord), *operations):
-            if result.failed and result.resource in related and result.node in hosts and result.time < outcome.time:
+            failed_earlier = result.failed and result.time < outcome.time
+            if failed_earlier and result.resource in related and result.node in hosts:
                 return True
         return False
 
     def _was_lost(self, host: str, start: Outcome) -> bool:
-        """Return whether a node left the partition of a start before that partition had stopped the primitive there."""
+        """Return whether `host` was fenced, reset, or cut off before the primitive of `start` was stopped on it."""
         for stop in self.outcomes:
-            if (stop.resource, stop.kind, stop.node) == (start.resource, "stopped", host) and stop.time < start.time:
-                if not any(is_outside_partition(stop.decision.cib, node) for node in (host, start.node)):
-                    return False
+            is_stop_on_host = (stop.resource, stop.kind, stop.node) == (start.resource, "stopped", host)
+            if is_stop_on_host and stop.time < start.time:
+                cib = stop.decision.cib
+                if not is_outside_partition(cib, host) and not is_outside_partition(cib, start.node):
+                    return False  # It was an orderly move within one partition.
         resets: list[Fencing | EventRecord] = [*self.fencings]
         resets += self.select(records.PanicRecord, records.WatchdogRecord)
-        was_reset = any(each.node == host and each.time <= start.time for each in resets)
+        was_reset = any(reset.node == host and reset.time <= start.time for reset in resets)
         return was_reset or is_outside_partition(start.decision.cib, host)
 
     def _find_previous_hosts(self, outcome: Outcome) -> set[str]:
-        """Return the nodes on which the cluster last knew a primitive to run. A plan omits a node that has left."""
+        """Return the nodes on which the cluster last knew a primitive to run before an outcome."""
         if outcome.origin:
             return {outcome.origin}
         for earlier in reversed(self.outcomes):
             if earlier.resource == outcome.resource and earlier.time < outcome.time:
                 return {earlier.node}
+        # A plan omits a node that has left, so read the status from before the episode.
         statuses = read_statuses(self.before).values()
         return {node for status in statuses for node in status.resources.get(outcome.resource, ())}
+
+
+def _find_group_members(cib: Cib, primitive: str) -> set[str]:
+    """Return the IDs in the group that contains a primitive, or only its own ID if it is in no group."""
+    related = {primitive}
+    for element in cib.resources.walk():
+        members = {child.id for child in element.children}
+        if element.tag == "group" and primitive in members:
+            related = members
+    return related
 
 
 class _Plan(NamedTuple):
@@ -230,7 +247,7 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
             plans = _update_plans(plans, record)
         if not isinstance(record, records.OperationRecord):
             continue
-        name = record.resource.partition(":")[0]
+        name = strip_instance_number(record.resource)
         operation = "start" if record.operation == "migrate_from" else record.operation
         plan = plans.pop((name, record.node, operation), None)
         since_start.setdefault(name, []).append(record)
@@ -244,8 +261,11 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
             yield Outcome(name, _OUTCOME_KINDS[operation], record.node, record.time, plan.decision)
             continue
         # Find where it ran before: according to the plan, or else where it was last stopped.
-        origin, last_stop, results = plan.row.origin, stopped_on.pop(name, ""), since_start.pop(name)
-        if ":" not in plan.row.resource:  # Another instance of a clone may have been stopped.
+        origin = plan.row.origin
+        last_stop = stopped_on.pop(name, "")
+        results = since_start.pop(name)
+        is_clone_instance = ":" in plan.row.resource
+        if not is_clone_instance:  # In a clone, the last stop may have been that of another instance.
             origin = _correct_origin(origin or last_stop, record, plan.decision, results)
         if (name, origin) in failed_starts:  # It has only been tried there.
             origin = ""
@@ -262,30 +282,44 @@ def _correct_origin(
 
     The scheduler stops a primitive on every node where it may be active, but its plan names only one as the origin.
     """
-    stopped = [each.node for each in results if each.operation == "stop" and each.time >= decision.time]
-    if len(set(stopped)) < 2:
+    stopped_on = [result.node for result in results if result.operation == "stop" and result.time >= decision.time]
+    if len(set(stopped_on)) < 2:
         return origin
-    if sources := [each.node for each in results if each.operation == "migrate_to"]:
+    sources = [result.node for result in results if result.operation == "migrate_to"]
+    if sources:
         return sources[-1]  # A failed live migration is stopped at both ends.
     # ``crm_resource --fail`` also reports a failure on a node that does not run the primitive.
-    reported = set()
-    for state in decision.cib.status.children:
-        if any((each.id, each.get("operation")) == (f"{start.resource}_last_0", "asyncmon") for each in state.walk()):
-            reported.add(state.get("uname"))
-    hosts = [node for node in stopped if node not in reported] or stopped
+    reported = _find_manually_failed_nodes(decision.cib, start.resource)
+    hosts = [node for node in stopped_on if node not in reported] or stopped_on
     if start.node in hosts:
         return start.node
     return origin if origin in hosts else hosts[0]
 
 
+def _find_manually_failed_nodes(cib: Cib, resource: str) -> set[str | None]:
+    """Return the nodes on which the last result of a resource comes from ``crm_resource --fail``."""
+    nodes = set()
+    for node_state in cib.status.children:
+        for entry in node_state.walk():
+            if entry.id == f"{resource}_last_0" and entry.get("operation") == "asyncmon":
+                nodes.add(node_state.get("uname"))
+    return nodes
+
+
 def _update_plans(plans: _Plans, transition: records.TransitionRecord) -> _Plans:
     """Return the plans after a transition. An operation that is planned again keeps its earlier plan."""
-    planned = {key: _Plan(transition, row) for row in transition.actions for key in _list_planned_operations(row)}
-    # A node outside the partition follows the plans of its own DC.
-    planned = {key: plan for key, plan in planned.items() if not is_outside_partition(transition.cib, key[1])}
-    # Each partition has its own DC. What this one no longer plans has been dropped.
-    kept = {key: plan for key, plan in plans.items() if key in planned or plan.decision.node != transition.node}
-    return planned | kept
+    updated: _Plans = {}
+    for row in transition.actions:
+        for name, node, operation in _list_planned_operations(row):
+            # A node outside the partition follows the plans of its own DC.
+            if not is_outside_partition(transition.cib, node):
+                updated[name, node, operation] = _Plan(transition, row)
+    # Drop what this DC no longer plans, and keep the rest.
+    for key, earlier in plans.items():
+        is_from_other_dc = earlier.decision.node != transition.node
+        if key in updated or is_from_other_dc:
+            updated[key] = earlier
+    return updated
 
 
 def _describe_start(name: str, start: EventRecord, decision: records.TransitionRecord, origin: str) -> Outcome:
@@ -299,7 +333,7 @@ def _describe_start(name: str, start: EventRecord, decision: records.TransitionR
 
 def _list_planned_operations(row: ResourceRow) -> Iterator[tuple[str, str, str]]:
     """Yield the (primitive, node, operation) triples that a row of a transition summary can involve."""
-    name = row.resource.partition(":")[0]
+    name = strip_instance_number(row.resource)
     if row.origin:
         yield name, row.origin, "stop"
         yield name, row.origin, "demote"
@@ -318,8 +352,7 @@ def list_fencings(events: Iterable[EventRecord]) -> Iterator[Fencing]:
         if isinstance(record, records.TransitionRecord):
             last_transitions[record.node] = record
         elif isinstance(record, records.FenceRequestRecord) and record.action != "on":
-            is_by_cluster = record.client.startswith(("pacemaker-controld", "crmd"))
-            decision = last_transitions.get(record.asker) if is_by_cluster else None
+            decision = last_transitions.get(record.asker) if is_requested_by_cluster(record) else None
             requested[record.target] = Fencing(record.target, record.time, record, decision)
             pending[record.asker, record.target] = record
         elif isinstance(record, records.FenceResultRecord) and record.action != "on":
@@ -329,7 +362,7 @@ def list_fencings(events: Iterable[EventRecord]) -> Iterator[Fencing]:
             if not isinstance(record, records.FenceSuccessRecord):
                 continue
             # Without a device, an administrator has only declared the node to be off.
-            if record.client.startswith("stonith_admin") and not record.devices:
+            if is_requested_by_admin(record) and not record.devices:
                 yield Fencing(record.target, record.time)
             else:
                 rival = pending.pop((record.target, asker), None)  # A request in the opposite direction.
@@ -356,11 +389,16 @@ def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
     cached_count = len(steps)
     while cached_count and steps[cached_count - 1]._derived.get("episodes_from") is not before:
         cached_count -= 1
-    world, cached = before, ()
+    world = before
+    cached: tuple[Episode, ...] = ()
     if cached_count:
-        world, cached = steps[cached_count - 1].world, steps[cached_count - 1]._derived["episodes"]
+        last_cached_step = steps[cached_count - 1]
+        world = last_cached_step.world
+        cached = last_cached_step._derived["episodes"]
+
     builder = _EpisodeBuilder(cached)
-    for step, effects in zip(steps[cached_count:], list_effects(world, steps[cached_count:]), strict=True):
+    new_steps = steps[cached_count:]
+    for step, effects in zip(new_steps, list_effects(world, new_steps), strict=True):
         builder.add_step(world, step, effects)
         world = step.world
     episodes = tuple(builder.episodes)
@@ -370,13 +408,21 @@ def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
 
 
 def _find_waking_command(before: World, step: Step) -> Effect | None:
-    """Describe a short command after which the cluster is no longer at rest, such as one that opens a firewall."""
+    """Return an effect for a short command that left the cluster busy, such as one that opens a firewall, or None."""
     command = step.input.action
     if not isinstance(command, RunAction) or step.world.time - before.time > MAX_COMMAND_MS:
         return None
     if is_only_monitoring(Simulation(step.world)):
         return None
-    return Effect("command", (), (command.node,), time=before.time)
+    return Effect("command", nodes=(command.node,), time=before.time)
+
+
+def _may_have_hit(kill: Effect, resource: str, results: Iterable[records.OperationResultRecord]) -> bool:
+    """Return whether a kill may have hit a primitive, given the operation results of the kill's episode."""
+    if kill.resources:
+        return resource in kill.resources
+    # The kill of a process names no resource, so it is attributed to the first monitor that fails.
+    return not any(result.failed and result.time >= kill.time for result in results)
 
 
 class _EpisodeBuilder:
@@ -387,7 +433,8 @@ class _EpisodeBuilder:
 
     def add_step(self, before: World, step: Step, effects: Sequence[Effect]) -> None:
         """Add the effects and the records of a step in the order of their times."""
-        self._before, self._after = before, step.world
+        self._before = before
+        self._after = step.world
         if not self.episodes:
             self.episodes.append(Episode(before.time, before))
         if is_only_monitoring(Simulation(before)):
@@ -406,21 +453,21 @@ class _EpisodeBuilder:
         self.episodes[-1] = replace(self.episodes[-1], **fields)  # type: ignore[arg-type]
 
     def _is_finished(self) -> bool:
-        """Return whether a new disturbance meets a cluster that is done with the previous one."""
+        """Return whether the cluster has finished reacting to the current episode."""
         current = self.episodes[-1]
         transition_records = current.select(records.TransitionRecord, records.TransitionEndRecord)
-        is_complete = bool(transition_records) and getattr(transition_records[-1], "end", "") == "complete"
+        last = transition_records[-1] if transition_records else None
+        is_complete = isinstance(last, records.TransitionEndRecord) and last.end == "complete"
         return current.is_closed or (is_complete and current.has_reacted)
 
     def _begin(self, time: int) -> None:
         """Begin an episode, which replaces the current one if that is empty."""
-        current = self.episodes[-1]
-        if not current.triggers and not current.records:
+        if self.episodes[-1].is_empty:
             self.episodes.pop()
         self.episodes.append(Episode(time, self._before))
 
     def _begin_unexplained(self, time: int) -> None:
-        """Begin an episode for a reaction without a known cause, after the command that may have set it off."""
+        """Begin an episode without a known cause. A recent command, if there is one, becomes its trigger."""
         command = self.episodes[-1].command
         self._begin(time)
         if command and time - command.time <= QUIET_MS:
@@ -432,23 +479,26 @@ class _EpisodeBuilder:
 
     def _add_trigger(self, trigger: Effect, time: int) -> None:
         """Add a trigger to the current episode or, if that is finished or empty, to a new one that begins at `time`."""
-        current = self.episodes[-1]
-        is_empty = not current.triggers and not current.records
-        if self._is_finished() or is_empty:
+        if self._is_finished() or self.episodes[-1].is_empty:
             self._begin(time)
         self._continue(trigger)
+
+    def _replace_trigger(self, index: int, trigger: Effect) -> None:
+        """Replace one trigger of the current episode."""
+        triggers = [*self.episodes[-1].triggers]
+        triggers[index] = trigger
+        self._update(triggers=tuple(triggers))
 
     def _add_effect(self, effect: Effect) -> None:
         """Add the effect of an input as a trigger, unless it only completes a shutdown or a fencing."""
         current = self.episodes[-1]
-        if effect.kind.startswith("crash_loop"):  # The cluster reacts only to the crashes.
+        if effect.category == "crash_loop":  # The cluster reacts only to the crashes.
             return
-        if effect.kind.startswith("machine."):
+        if effect.category == "machine":
             # A machine goes down only after the cluster has reacted to the announcement of its shutdown, or fenced it.
             for index, trigger in enumerate(current.triggers):
                 if (trigger.kind, trigger.nodes) == ("shutdown", effect.nodes):
-                    completed = replace(trigger, kind=effect.kind)
-                    self._update(triggers=(*current.triggers[:index], completed, *current.triggers[index + 1 :]))
+                    self._replace_trigger(index, replace(trigger, kind=effect.kind))
                     return
             if self._was_fenced(effect.nodes[0]):
                 return
@@ -467,15 +517,13 @@ class _EpisodeBuilder:
             case records.KillRecord():
                 self._add_kill(record)
             case records.CleanupRecord() | records.FailCountRecord(cause="cleanup"):
-                resource = record.resource.partition(":")[0]
-                self._add_once(Effect("cleanup", (resource,), (record.node,), time=record.time))
+                self._add_cleared_failure("cleanup", record)
             case records.FailCountRecord(cause="expired"):
-                resource = record.resource.partition(":")[0]
-                self._add_once(Effect("expired", (resource,), (record.node,), time=record.time))
+                self._add_cleared_failure("expired", record)
             case records.MonitorFailureRecord():
                 self._add_failure(record)
             case records.AttributeRecord(name="terminate") if record.value:
-                self._add_trigger(Effect("fence_requested", (), (record.node,), time=record.time), record.time)
+                self._add_trigger(Effect("fence_requested", nodes=(record.node,), time=record.time), record.time)
             case records.AttributeRecord(name="shutdown"):
                 self._add_shutdown(record)
             case records.AttributeRecord():
@@ -485,26 +533,32 @@ class _EpisodeBuilder:
             case records.TransitionRecord() if record.actions:
                 self._add_transition(record)
             case _:
-                if trigger := self._find_takedown(record):
+                trigger = self._find_crash_or_fencing(record)
+                if trigger:
                     self._add_trigger(trigger, record.time)
         self._update(records=(*self.episodes[-1].records, record))
 
-    def _find_takedown(self, record: EventRecord) -> Effect | None:
+    def _find_crash_or_fencing(self, record: EventRecord) -> Effect | None:
         """Return the trigger for a crash, a manual fencing, or a reset that no earlier loss of a node explains."""
         match record:
             case records.CrashRecord():
-                return Effect("crashed", (record.resource,), (record.node,), time=record.time)
+                return Effect("crashed", resources=(record.resource,), nodes=(record.node,), time=record.time)
             case records.FaultRecord(fault="crash"):
                 kind, node = "fault.crash", record.node
-            case records.FenceRequestRecord() if record.client.startswith("stonith_admin"):
+            case records.FenceRequestRecord() if is_requested_by_admin(record):
                 kind, node = "fence_requested", record.target
-            case records.FenceSuccessRecord(devices=[]) if record.client.startswith("stonith_admin"):
+            case records.FenceSuccessRecord(devices=[]) if is_requested_by_admin(record):
                 kind, node = "fenced.confirmed", record.target
             case records.PanicRecord() | records.WatchdogRecord() if not self._has_node_loss():
                 kind, node = classify_reset(record), record.node
             case _:
                 return None
-        return Effect(kind, (), (node,), time=record.time)
+        return Effect(kind, nodes=(node,), time=record.time)
+
+    def _add_cleared_failure(self, kind: str, record: records.CleanupRecord | records.FailCountRecord) -> None:
+        """Add a trigger for a failure that was cleaned up or has expired."""
+        resource = strip_instance_number(record.resource)
+        self._add_or_merge(Effect(kind, resources=(resource,), nodes=(record.node,), time=record.time))
 
     def _add_kill(self, record: records.KillRecord) -> None:
         """Add a trigger for a process that died by itself, or for a daemon or another process that was killed."""
@@ -514,14 +568,15 @@ class _EpisodeBuilder:
             kind = "killed.daemon"
         else:
             kind = "killed"
-        self._add_once(Effect(kind, (), (record.node,), {"process": record.process}, record.time))
+        self._add_or_merge(Effect(kind, nodes=(record.node,), values={"process": record.process}, time=record.time))
 
     def _add_shutdown(self, record: records.AttributeRecord) -> None:
         """Add a trigger for a node that announces its shutdown, unless the open episode already has one."""
-        current, nodes = self.episodes[-1], (record.node,)
-        is_known = any(each.kind in SHUTDOWNS and each.nodes == nodes for each in current.triggers)
+        current = self.episodes[-1]
+        nodes = (record.node,)
+        is_known = any(trigger.kind in SHUTDOWNS and trigger.nodes == nodes for trigger in current.triggers)
         if record.value and (current.is_closed or not is_known):
-            self._add_trigger(Effect("shutdown", (), nodes, time=record.time), record.time)
+            self._add_trigger(Effect("shutdown", nodes=nodes, time=record.time), record.time)
 
     def _add_transition(self, record: records.TransitionRecord) -> None:
         """Begin an episode for a transition that follows a rest or a long silence."""
@@ -530,8 +585,8 @@ class _EpisodeBuilder:
         if current.is_closed or record.time - latest > QUIET_MS:
             self._begin_unexplained(record.time)
 
-    def _add_once(self, trigger: Effect) -> None:
-        """Add a trigger that has a record for each process or node, unless the previous trigger already tells it."""
+    def _add_or_merge(self, trigger: Effect) -> None:
+        """Add a trigger, or merge it with the previous one, because one command can leave several records."""
         current = self.episodes[-1]
         previous = current.triggers[-1] if current.triggers else None
         if previous is None or previous.kind != trigger.kind or trigger.time - previous.time > _ONE_COMMAND_MS:
@@ -540,22 +595,23 @@ class _EpisodeBuilder:
             # It is the same cleanup or expiry, which now covers more resources and nodes.
             resources = tuple(dict.fromkeys((*previous.resources, *trigger.resources)))
             nodes = tuple(sorted({*previous.nodes, *trigger.nodes}))
-            self._update(triggers=(*current.triggers[:-1], replace(previous, resources=resources, nodes=nodes)))
+            self._replace_trigger(-1, replace(previous, resources=resources, nodes=nodes))
         elif (previous.nodes, previous.values) != (trigger.nodes, trigger.values):
             # Another process or node was hit at about the same time.
             self._continue(trigger)
 
     def _add_failure(self, failure: records.MonitorFailureRecord) -> None:
-        """Attribute a failed monitor to the kill that it detected. Otherwise, it is a trigger itself."""
-        current, name = self.episodes[-1], failure.resource.partition(":")[0]
+        """Add the trigger for a failed monitor: the kill that it detected, or else the failure itself."""
+        current = self.episodes[-1]
+        name = strip_instance_number(failure.resource)
         kill = self._find_undetected_kill(name, failure.node)
         if kill in current.triggers:  # This episode already has the cause.
             self._continue()
         elif kill:  # The kill belongs to an earlier episode, but the reaction begins only now.
             self._add_trigger(kill, failure.time)
         else:
-            trigger = Effect("monitor_failed", (name,), (failure.node,), time=failure.time)
-            follows_fault = any(each.kind.startswith(("fault.", "interface.")) for each in current.triggers)
+            trigger = Effect("monitor_failed", resources=(name,), nodes=(failure.node,), time=failure.time)
+            follows_fault = any(earlier.category in ("fault", "interface") for earlier in current.triggers)
             if follows_fault and not current.has_reacted:  # It counts as the first consequence of that fault.
                 self._continue(trigger)
             else:
@@ -569,16 +625,10 @@ class _EpisodeBuilder:
         """
         for episode in reversed(self.episodes):
             results = episode.select(records.OperationResultRecord)
-            result_times = [
-                each.time for each in results if (each.resource.partition(":")[0], each.node) == (resource, node)
-            ]
+            on_node = [result for result in results if result.node == node]
+            result_times = [result.time for result in on_node if strip_instance_number(result.resource) == resource]
             for trigger in reversed(episode.triggers):
-                if trigger.resources:
-                    is_hit = resource in trigger.resources
-                else:
-                    # The kill of a process names no resource, so it is attributed to the first monitor that fails.
-                    is_hit = not any(each.failed and each.time >= trigger.time for each in results)
-                if trigger.kind in KILLS and trigger.nodes == (node,) and is_hit:
+                if trigger.kind in KILLS and trigger.nodes == (node,) and _may_have_hit(trigger, resource, results):
                     is_undetected = trigger.time >= max(result_times, default=0)
                     return trigger if is_undetected else None
             if result_times or episode.select(records.MonitorFailureRecord):
@@ -586,39 +636,44 @@ class _EpisodeBuilder:
         return None
 
     def _add_attribute(self, record: records.AttributeRecord) -> None:
-        """Attribute the change of a node attribute that a rule reads to a network fault, or make it a trigger."""
+        """Add a trigger for a changed node attribute that a rule reads, unless it only reports a network fault."""
         if record.value is None or not self._is_read_by_rule(record.name):
             return
         current = self.episodes[-1]
-        faults = [each for each in current.triggers if each.kind.startswith(NETWORK_FAULTS)]
-        if self._is_routine(record, has_faults=bool(faults)):
+        faults = [trigger for trigger in current.triggers if trigger.kind in NETWORK_FAULTS]
+        if self._is_side_effect(record, has_faults=bool(faults)):
             return
         values = {"name": record.name, "value": record.value}
-        trigger = Effect("attribute", (), (record.node,), values, record.time)
+        trigger = Effect("attribute", nodes=(record.node,), values=values, time=record.time)
         follows_fault = any(record.node in fault.nodes or not fault.nodes for fault in faults)
         if not follows_fault:
             self._add_trigger(trigger, record.time)
-        elif current.outcomes and all(each.name != record.name for each in current.select(records.AttributeRecord)):
+            return
+
+        changed_earlier = {change.name for change in current.select(records.AttributeRecord)}
+        if current.outcomes and record.name not in changed_earlier:
             # The fault has had another consequence first, which the attribute did not cause.
             self._continue(trigger)
         else:  # The fault is the trigger, and the attribute only reports it.
             self._continue()
 
     def _is_read_by_rule(self, attribute: str) -> bool:
+        """Return whether a rule in a constraint tests a node attribute."""
         cib = get_current_cib(self._after)
         if not cib:
             return False
         return any(element.get("attribute") == attribute for element in cib.constraints.walk())
 
-    def _is_routine(self, change: records.AttributeRecord, *, has_faults: bool) -> bool:
+    def _is_side_effect(self, change: records.AttributeRecord, *, has_faults: bool) -> bool:
         """Return whether the change of a node attribute is only a side effect of the reaction that is under way."""
         current = self.episodes[-1]
         if current.is_closed:
             return False
-        if any(each.joined for each in current.select(records.MembershipRecord)):
+        if any(membership.joined for membership in current.select(records.MembershipRecord)):
             return True  # Nodes exchange their attributes when they meet.
-        starts = [each.node for each in current.select(records.OperationStartRecord) if each.operation == "start"]
-        return change.node in starts and not has_faults  # An agent sets its attributes when it starts.
+        operations = current.select(records.OperationStartRecord)
+        starting_nodes = [record.node for record in operations if record.operation == "start"]
+        return change.node in starting_nodes and not has_faults  # An agent sets its attributes when it starts.
 
     def _has_node_loss(self) -> bool:
         """Return whether the open episode already explains why a node leaves the cluster."""
@@ -632,16 +687,22 @@ class _EpisodeBuilder:
 
     def _add_membership(self, record: records.MembershipRecord) -> None:
         """Add a trigger for a loss that no input explains, and for the return of a node that rebooted."""
-        current, time = self.episodes[-1], record.time
+        current = self.episodes[-1]
         if record.left and not self._has_node_loss():
-            self._add_trigger(Effect("contact_lost", (), (record.node,), {"others": tuple(record.left)}, time), time)
+            values = {"others": tuple(record.left)}
+            loss = Effect("contact_lost", nodes=(record.node,), values=values, time=record.time)
+            self._add_trigger(loss, record.time)
         elif record.joined and current.is_closed:
-            self._begin_unexplained(time)
+            self._begin_unexplained(record.time)
             return
-        # A node that was rebooted or fenced gets one trigger when it meets other nodes again.
-        rebooted = {node for each in current.triggers if each.kind == "machine.restarted" for node in each.nodes}
-        has_returned = record.node in rebooted or self._was_fenced(record.node)
-        is_known = any((each.kind, each.nodes) == ("joined", (record.node,)) for each in current.triggers[-1:])
-        joined_peers = set(record.joined) - {record.node}
-        if has_returned and not is_known and joined_peers:
-            self._continue(Effect("joined", (), (record.node,), time=time))
+        self._add_rejoin(record, current.triggers)
+
+    def _add_rejoin(self, record: records.MembershipRecord, triggers: Sequence[Effect]) -> None:
+        """Add a trigger if a rebooted or fenced node meets other nodes again. `triggers` precede the record."""
+        node = record.node
+        if triggers and triggers[-1].kind == "joined" and triggers[-1].nodes == (node,):
+            return  # An earlier record has added it.
+        was_rebooted = any(trigger.kind == "machine.restarted" and node in trigger.nodes for trigger in triggers)
+        joined_peers = set(record.joined) - {node}
+        if joined_peers and (was_rebooted or self._was_fenced(node)):
+            self._continue(Effect("joined", nodes=(node,), time=record.time))

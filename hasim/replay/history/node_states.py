@@ -26,6 +26,9 @@ class _Report(NamedTuple):
     start: int
     end: float
 
+    def is_valid_at(self, time: int) -> bool:
+        return self.start <= time < self.end
+
 
 class NodeStateReader:
     """A reader that unpacks a CIB only if something has changed that the states of its nodes depend on."""
@@ -44,19 +47,20 @@ class NodeStateReader:
         The state is the first of these that applies: "off", "offline" (on, but not a cluster member), "inquorate",
         "split" (another partition also has quorum), "standby", "maintenance", or "online".
         """
-        copies = {name: get_node_cib(world, name) for name in list_cluster_nodes(world)}
+        cibs = {name: get_node_cib(world, name) for name in list_cluster_nodes(world)}
         viewpoint = find_viewpoint(world)
-        fallback = viewpoint.cib if viewpoint else None
-        reports = self._read_reports([*copies.values(), fallback], world)
+
+        main_cib = viewpoint.cib if viewpoint else None
+        reports = self._read_reports([*cibs.values(), main_cib], world)
         partitions = _find_quorate_partitions(world)
         states = {}
         for name, machine in world.machines.items():
-            own = copies.get(name)
-            report = reports.get(id(own or fallback))
+            own_cib = cibs.get(name)
+            report = reports.get(id(own_cib or main_cib))
             reported = report.states.get(name, "offline") if report else "offline"
             if not machine.on:
                 states[name] = "off" if machine.power == "off" else "offline"
-            elif own is None:  # It has no CIB, so rely on what the main partition reports about it.
+            elif own_cib is None:  # It has no CIB, so rely on what the main partition reports about it.
                 states[name] = reported if reported in ("online", "standby", "maintenance") else "offline"
             else:
                 states[name] = _classify_member(name, reported, partitions)
@@ -74,7 +78,7 @@ class NodeStateReader:
         """Return the report of a CIB, reusing that of the same or an equivalent CIB while it holds."""
         now = int(world.now)
         for last_cib, last_report in self._last_read:
-            if last_cib is cib and last_report.start <= now < last_report.end:
+            if last_cib is cib and last_report.is_valid_at(now):
                 return last_report
         if cib.configuration is not self._configuration:
             self._configuration = cib.configuration
@@ -83,7 +87,7 @@ class NodeStateReader:
         relevant = cib if self._needs_history else _remove_resources(cib)
         root = relevant.root.with_attributes({"num_updates": "0"})
         for report in self._unpacked:
-            if report.start <= now < report.end and report.root == root:
+            if report.is_valid_at(now) and report.root == root:
                 return report
         report = _unpack(root, now, world.timezone)
         self._unpacked.appendleft(report)
@@ -91,10 +95,13 @@ class NodeStateReader:
 
 
 def _unpack(root: Element, now: int, timezone: str) -> _Report:
+    """Return the node states according to a CIB, and the time until which they are valid."""
     cluster = unpack_cluster(Cib(root), now, zone=get_timezone(timezone))
-    states = {node.name: read_node_state(node) for node in cluster.nodes}
-    if cluster.options.maintenance_mode:
-        states = {name: "maintenance" if state == "online" else state for name, state in states.items()}
+    states = {}
+    for node in cluster.nodes:
+        states[node.name] = read_node_state(node)
+        if cluster.options.maintenance_mode and states[node.name] == "online":
+            states[node.name] = "maintenance"
     in_standby = [node for node in cluster.nodes if node.standby]
     for leaf, node in product(cluster.leaves(), in_standby):
         apply_failure_timeout(leaf, node)  # Unpacking alone does not tell when on-fail=standby ends.

@@ -11,12 +11,14 @@ from typing import Final
 
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import KILLS, QUIET_MS, Episode
+from hasim.replay.history.record_fields import strip_instance_number
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running
 
 PHASES: Final = ("detection", "fencing", "recovery", "waiting")
 """The phases of an outage. Where they overlap, the time counts for the first."""
+_FAILURE_CATEGORIES: Final = ("fault", "killed", "frozen")
 _POWER_LOSSES: Final = ("power-off", "broken", "crash")
 _SCHEDULER_EVENTS: Final = (
     records.MonitorFailureRecord,
@@ -80,46 +82,61 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     >>> phases.detection, [trigger.kind for trigger in phases.triggers]
     (0.0, ['node.standby.on'])
     """
-    start_ms, end_ms = round(start * 1000), round(end * 1000)
+    start_ms = round(start * 1000)
+    end_ms = round(end * 1000)
     first = _find_first_episode(episodes, primitives, start_ms)
     last = bisect_left(episodes, end_ms, key=attrgetter("start"))
     overlapping = episodes[max(first, 0) : max(last, first + 1)]
 
     # Find what set the outage off. Only a failure has to be detected, unlike a planned stop.
     triggers: Sequence[Effect] = ()
-    detected_ms, detected_by = start_ms, None
+    detected_ms = start_ms
+    detected_by = None
     is_planned = first >= 0 and _is_planned(episodes[first], primitives, start_ms)
     if is_planned:
         triggers = _find_plan_triggers(episodes[first], primitives, start_ms)
     elif first >= 0:
-        earlier = [trigger for trigger in episodes[first].triggers if trigger.time <= start_ms]
-        # Take the most recent triggers before the outage.
-        triggers = [trigger for trigger in earlier if trigger.time == earlier[-1].time]
+        triggers = _find_latest_triggers(episodes[first], start_ms)
         detected_ms, detected_by = _find_detection(overlapping, primitives, start_ms, end_ms)
 
-    lengths_ms = dict.fromkeys(PHASES, 0)
-    lengths_ms["detection"] = detected_ms - start_ms
-    # Each activity lasts until the next one, and counts only between the detection and the end.
-    activities = [change for episode in overlapping for change in _list_activities(episode)]
-    for (since, phase), (until, _) in pairwise([(start_ms, "waiting"), *activities, (end_ms, "")]):
-        lengths_ms[phase] += max(0, min(until, end_ms) - max(since, detected_ms))
-    detection, fencing, recovery, waiting = (length / 1000 for length in lengths_ms.values())
+    lengths_ms = _measure_activities(overlapping, detected_ms, end_ms)
     return OutagePhases(
-        detection=detection,
-        fencing=fencing,
-        recovery=recovery,
-        waiting=waiting,
+        detection=(detected_ms - start_ms) / 1000,
+        fencing=lengths_ms["fencing"] / 1000,
+        recovery=lengths_ms["recovery"] / 1000,
+        waiting=lengths_ms["waiting"] / 1000,
         triggers=tuple(triggers),
         detected_by=detected_by,
         is_planned=is_planned,
     )
 
 
+def _find_latest_triggers(episode: Episode, time_ms: int) -> list[Effect]:
+    """Return the last trigger up to a time, together with any simultaneous ones."""
+    earlier = [trigger for trigger in episode.triggers if trigger.time <= time_ms]
+    return [trigger for trigger in earlier if trigger.time == earlier[-1].time]
+
+
+def _measure_activities(episodes: Sequence[Episode], start_ms: int, end_ms: int) -> dict[str, int]:
+    """Return the milliseconds of a period that the cluster spent fencing, recovering, and waiting, by phase."""
+    changes = [(start_ms, "waiting")]
+    for episode in episodes:
+        changes += _list_activities(episode)
+    changes.append((end_ms, ""))
+
+    lengths_ms = {"fencing": 0, "recovery": 0, "waiting": 0}
+    for (since, phase), (until, _) in pairwise(changes):  # Each activity lasts until the next one.
+        overlap_ms = min(until, end_ms) - max(since, start_ms)
+        lengths_ms[phase] += max(0, overlap_ms)
+    return lengths_ms
+
+
 def _find_first_episode(episodes: Sequence[Episode], primitives: Collection[str], start_ms: int) -> int:
     """Return the index of the episode in which an outage began, or -1 if it began before all of them."""
+    first = bisect_left(episodes, start_ms, key=attrgetter("start"))
     stop = bisect_right(episodes, start_ms, key=attrgetter("start"))
     # A kill leaves the cluster at rest, so another episode can begin in the same millisecond.
-    for index in range(bisect_left(episodes, start_ms, key=attrgetter("start")), stop):
+    for index in range(first, stop):
         for trigger in episodes[index].triggers:
             may_have_hit = not trigger.resources or any(name in primitives for name in trigger.resources)
             if trigger.kind in KILLS and may_have_hit:
@@ -131,14 +148,15 @@ def _acts_on(record: EventRecord, primitives: Collection[str]) -> bool:
     """Return whether a record is a transition with an action for one of the primitives."""
     if not isinstance(record, records.TransitionRecord):
         return False
-    return any(row.resource.partition(":")[0] in primitives for row in record.actions)
+    return any(strip_instance_number(row.resource) in primitives for row in record.actions)
 
 
 def _is_planned(episode: Episode, primitives: Collection[str], start_ms: int) -> bool:
     """Return whether the cluster itself began an outage, by carrying out a transition."""
     for trigger in episode.triggers:
         # A fault or a kill at that very moment is the cause, whatever the cluster was doing.
-        if trigger.time == start_ms and trigger.kind.startswith(("fault.", *KILLS)):
+        is_failure = trigger.category in _FAILURE_CATEGORIES or trigger.kind in KILLS
+        if is_failure and trigger.time == start_ms:
             return False
     # Find the DCs whose transition at `start_ms` has an action for the primitives.
     acting_dcs = set()
@@ -161,7 +179,7 @@ def _find_plan_triggers(episode: Episode, primitives: Collection[str], start_ms:
 def _find_detection(
     episodes: Sequence[Episode], primitives: Collection[str], start_ms: int, end_ms: int
 ) -> tuple[int, EventRecord | None]:
-    """Return when and by which event the cluster noticed a failure, or else when no node was left to notice it."""
+    """Return when the cluster noticed a failure, and the event that revealed it, or None if no event did."""
     hosts = _find_hosts(episodes[0], primitives, start_ms)
     if not hosts:  # It was not running, so nothing failed.
         return start_ms, None
@@ -187,16 +205,16 @@ def _find_detection(
 def _find_hosts(episode: Episode, primitives: Collection[str], time_ms: int) -> set[str]:
     """Return the nodes that ran any of the primitives at a time in an episode."""
     running = find_running(episode.before)
-    hosts = {(name, node) for name in primitives for node in running.get(name, ())}
+    placements = {(name, node) for name in primitives for node in running.get(name, ())}
     # A crash loop can start and crash a primitive within one step, so the state before that step lacks it.
     for crash in episode.select(records.CrashRecord):
         if crash.resource in primitives and crash.time <= time_ms:
-            hosts.add((crash.resource, crash.node))
+            placements.add((crash.resource, crash.node))
     for outcome in episode.outcomes:
         if outcome.resource in primitives and outcome.time <= time_ms:
-            hosts.discard((outcome.resource, outcome.origin))
-            hosts.add((outcome.resource, outcome.node))
-    return {node for _, node in hosts}
+            placements.discard((outcome.resource, outcome.origin))
+            placements.add((outcome.resource, outcome.node))
+    return {node for _, node in placements}
 
 
 def _reveals_failure(record: EventRecord, primitives: Collection[str], hosts: set[str]) -> bool:
@@ -204,7 +222,7 @@ def _reveals_failure(record: EventRecord, primitives: Collection[str], hosts: se
     match record:
         case records.OperationResultRecord(failed=True):
             # The connection to a remote node is a resource with the name of that node.
-            return record.resource.partition(":")[0] in primitives or record.resource in hosts
+            return strip_instance_number(record.resource) in primitives or record.resource in hosts
         case records.MembershipRecord():
             return not hosts.isdisjoint(record.left)
         case records.NodeLossRecord():
@@ -226,7 +244,7 @@ def _get_lost_node(record: EventRecord) -> str:
 
 
 def _list_activities(episode: Episode) -> Iterator[tuple[int, str]]:
-    """Yield the milliseconds from which the cluster was fencing, recovering, or waiting.
+    """Yield the time of each record in an episode, and the phase that follows it.
 
     After each record, the cluster is fencing if a request is open. Otherwise, it is recovering if a transition is
     running or about to be computed, and else waiting.
@@ -244,7 +262,8 @@ def _list_activities(episode: Episode) -> Iterator[tuple[int, str]]:
             acting_dcs.add(record.node)
         elif isinstance(record, records.TransitionEndRecord):
             acting_dcs.discard(record.node)
-        if lost := _get_lost_node(record):  # It never finishes what it has begun.
+        lost = _get_lost_node(record)
+        if lost:  # A lost node never finishes its requests or its transition.
             open_requests = {(asker, target) for asker, target in open_requests if asker != lost}
             acting_dcs.discard(lost)
 

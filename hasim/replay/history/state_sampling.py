@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from itertools import chain
 from operator import is_
 from typing import Final, NamedTuple
 
@@ -134,7 +135,8 @@ class StateSampler:
     """
 
     def __init__(self, *, logs: bool = True, services_only: bool = False) -> None:
-        self._logs, self._services_only = logs, services_only
+        self._logs = logs
+        self._services_only = services_only
         self._configuration: Element | None = None
         self._catalog = SampledConfiguration()
         self._has_date_rules = False
@@ -168,8 +170,12 @@ class StateSampler:
         catalog = self._catalog
         in_executor = frozenset(part.id for part in catalog.parts if part.agent.in_executor)
         web_servers = {part.id for part in catalog.parts if part.is_web_server}.intersection(catalog.primitives)
-        activity, roles, workers = {}, {}, {}
-        for node, (_, state, running) in inspections.items():
+        activity: dict[str, ServingPrimitives] = {}
+        roles: dict[tuple[str, str], str] = {}
+        workers: dict[tuple[str, str], bool] = {}
+        for node, inspection in inspections.items():
+            state = inspection.activity
+            running = inspection.running
             # A fence device has no process on the machine, so only the node's daemons know whether it runs.
             internal: frozenset[str] = frozenset()
             if node in world.stacks:
@@ -180,10 +186,7 @@ class StateSampler:
             for name in sorted((state.serving & web_servers) - running):
                 workers[name, node] = True
             for name in sorted(running | internal):
-                if name in catalog.promotable:
-                    roles[name, node] = "Promoted" if name in state.promoted else "Unpromoted"
-                else:
-                    roles[name, node] = "Started"
+                roles[name, node] = _get_role(name, state, catalog)
         self._update_services(activity, roles, world.network.unplugged)
         return StateSample(
             time=world.time / 1000,
@@ -208,7 +211,8 @@ class StateSampler:
         is_current = self._read_at <= sim.now < self.recheck_by and not self._has_date_rules
         if is_current and _are_identical(sources, self._cluster_sources):
             return
-        self._cluster_sources, self._read_at = sources, sim.now
+        self._cluster_sources = sources
+        self._read_at = sim.now
         self._update_catalog(sim)
         self._counts = read_fail_counts(sim)
         self._states = self._node_states.read(sim)
@@ -219,7 +223,8 @@ class StateSampler:
         for node, machine in sim.machines.items():
             sources += (inspections[node].activity, machine.zones, machine.selinux)
         if not _are_identical(sources, self._response_sources):
-            self._response_sources, self._response = sources, probe_website(sim)
+            self._response = probe_website(sim)
+            self._response_sources = sources
 
     def _update_services(
         self, activity: Mapping[str, ServingPrimitives], roles: Mapping[tuple[str, str], str], unplugged: frozenset[str]
@@ -229,7 +234,8 @@ class StateSampler:
         A resource that is active on too many nodes is down, even if it answers. Otherwise, the website is judged by the
         response that a client gets, and every other resource by what runs on the nodes.
         """
-        catalog, response = self._catalog, self._response
+        catalog = self._catalog
+        response = self._response
         if self._assessed == (activity, roles, unplugged, response):
             return
         self._assessed = activity, roles, unplugged, response
@@ -265,7 +271,7 @@ class StateSampler:
             # A command may read the logs, and writing them affects when an input exceeds its budget.
             sim.logs = isinstance(step.input.action, RunAction) or not step.settled
             apply_within_budget(sim, step.input)
-            step._derived.update(samples=self._finish(sim, step), start=sim.start_sample, before=before)
+            self._cache_samples(sim, before, step)
         samples, has_intervened = step._derived["samples"]
         return samples, has_intervened
 
@@ -287,11 +293,11 @@ class StateSampler:
         sim.logs = self._logs
         result, settled = apply_within_budget(sim, session_input)
         step = Step(session_input, result, sim.freeze(), settled)
-        step._derived.update(samples=self._finish(sim, step), start=sim.start_sample, before=before)
+        self._cache_samples(sim, before, step)
         return step
 
-    def _finish(self, sim: _SampledWorld, step: Step) -> tuple[list[StateSample], bool]:
-        """Return the result of `sample_step`, whose last sample is the state after the step."""
+    def _cache_samples(self, sim: _SampledWorld, before: World, step: Step) -> None:
+        """Store the samples that `sim` took during a step in that step, followed by a sample of the final state."""
         step._derived["programs"] = sim.programs
         sim.detect_intervention()
         self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.
@@ -299,7 +305,7 @@ class StateSampler:
         samples = [sample for sample in sim.samples if sample.time < last.time]
         if not samples or samples[-1] != last:  # Samples are equal if their states are, whatever their times.
             samples.append(last)
-        return samples, sim.has_intervened
+        step._derived.update(samples=(samples, sim.has_intervened), start=sim.start_sample, before=before)
 
     def _update_catalog(self, world: World | Simulation) -> None:
         """Read the configuration if it has changed, or has rules whose result depends on the time or the status."""
@@ -313,12 +319,14 @@ class StateSampler:
             self._has_date_rules = False
             catalog = SampledConfiguration()
         else:
-            sections = (cib.resources, cib.rsc_defaults)
-            self._has_date_rules = any(child.tag == "date_expression" for each in sections for child in each.walk())
+            elements = chain(cib.resources.walk(), cib.rsc_defaults.walk())
+            self._has_date_rules = any(element.tag == "date_expression" for element in elements)
             catalog = _read_catalog(cib, world)
         # What was inspected and assessed for another configuration is no longer valid.
         if catalog != self._catalog:
-            self._catalog, self._machines, self._assessed = catalog, {}, None
+            self._catalog = catalog
+            self._machines = {}
+            self._assessed = None
 
     def _inspect(self, machine: Machine) -> _Inspection:
         """Return what runs on a machine, reusing the last result if the machine has the same resources."""
@@ -326,14 +334,23 @@ class StateSampler:
         if cached is not None and cached.machine is machine:
             return cached
         if cached is not None and has_same_resources(cached.machine, machine):
-            activity, running = cached.activity, cached.running
+            activity = cached.activity
+            running = cached.running
         else:
             parts = [part for part in self._catalog.parts if not part.agent.in_executor]
             activity = read_activity(machine, parts)
             serving = (part for part in parts if part.id in activity.serving and part.id in self._catalog.primitives)
             running = frozenset(part.id for part in serving if part.is_running(machine))
-        inspection = self._machines[machine.name] = _Inspection(machine, activity, running)
+        inspection = _Inspection(machine, activity, running)
+        self._machines[machine.name] = inspection
         return inspection
+
+
+def _get_role(primitive: str, activity: ServingPrimitives, catalog: SampledConfiguration) -> str:
+    """Return the role of a primitive that runs on the machine that `activity` describes."""
+    if primitive not in catalog.promotable:
+        return "Started"
+    return "Promoted" if primitive in activity.promoted else "Unpromoted"
 
 
 def _are_identical(first: Sequence[object], second: Sequence[object]) -> bool:
@@ -345,12 +362,13 @@ def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfigu
     if not world.storage.lost:
         return set()
     sim = Simulation(world) if isinstance(world, World) else world
-    devices = {part.id: part.get_instances(node)[0].get("device", "") for part in catalog.parts}
-    return {
-        name
-        for name, device in devices.items()
-        if device.startswith("/") and not can_reach(sim, node, get_volume_key(sim, node, device))
-    }
+    diskless = set()
+    for part in catalog.parts:
+        parameters = part.get_instances(node)[0]
+        device = parameters.get("device", "")
+        if device.startswith("/") and not can_reach(sim, node, get_volume_key(sim, node, device)):
+            diskless.add(part.id)
+    return diskless
 
 
 def _is_multiple_active(service: Service, served: ServiceState, node_counts: Counter[str]) -> bool:
@@ -388,7 +406,10 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
     cluster = unpack_cached(cib, now, world.timezone)
     parts, enabled = _read_parts(cib, cluster, world)
     promoted_max = _read_promoted_max(cluster)
-    resources, members_by_id, services, disabled = {}, {}, [], set()
+    resources: dict[str, Service] = {}
+    members_by_id: dict[str, tuple[str, ...]] = {}
+    services: list[str] = []
+    disabled: set[str] = set()
     promotable: set[str] = set()
     for top in cib.resources.children:
         is_clone = top.tag not in ("primitive", "group")
@@ -454,6 +475,7 @@ def _read_promoted_max(cluster: WorkingSet) -> dict[str, int]:
 
 
 def _add_website(catalog: SampledConfiguration, cib: Cib) -> SampledConfiguration:
+    """Return a copy of `catalog` with the fields that describe the website, if there is one."""
     website = find_website(cib)
     if not website:
         return catalog
@@ -513,10 +535,11 @@ class _SampledWorld(Simulation):
             if not self.samples or self.samples[-1] != sample:
                 self.samples.append(sample)
             # The state can change without an event, so stop at each time at which it may.
-            recheck = self._time + max(1, 1000 * (self._sampler.recheck_by - self.now))
-            self._time = round(min(value, recheck))
+            recheck_in_ms = max(1, 1000 * (self._sampler.recheck_by - self.now))
+            self._time = round(min(value, self._time + recheck_in_ms))
 
     def step(self) -> bool:
+        """Process the next event, without counting its changes as those of the user's command."""
         self.detect_intervention()
         self._depth += 1
         try:
@@ -528,11 +551,14 @@ class _SampledWorld(Simulation):
         return stepped
 
     def _reset_baseline(self) -> None:
-        self._baseline, self._machines_before = self._capture(), dict(self.machines)
+        self._baseline = self._capture()
+        self._machines_before = dict(self.machines)
 
     @contextmanager
     def observe_program(self, node: str, arguments: Sequence[str]) -> Iterator[None]:
-        if self._depth or self.start_sample is None or arguments[0] in _WRAPPERS:
+        """Add the program that runs in a ``with`` block to `programs`, if the user typed it."""
+        is_typed_by_user = self.start_sample is not None and not self._depth
+        if not is_typed_by_user or arguments[0] in _WRAPPERS:
             yield
             return
         start = self.time / 1000
@@ -546,18 +572,24 @@ class _SampledWorld(Simulation):
         finally:
             self._depth -= 1
             self.detect_intervention()
-            has_intervened = is_watched and self._baseline is None
+            has_intervened = is_watched and self._baseline is None  # A detected change clears the baseline.
             self.programs.append(ProgramRun(node, arguments[0], arguments[1:], start, self.time / 1000, has_intervened))
 
     def detect_intervention(self) -> None:
-        """Detect changes between two events, which are caused by the command rather than by the cluster."""
+        """Set `has_intervened` if the state has changed since the last event, which only the command can cause."""
         if self._baseline is not None and (self._has_changed_files() or self._baseline != self._capture()):
-            self.has_intervened, self._baseline = True, None
+            self.has_intervened = True
+            self._baseline = None
 
     def _has_changed_files(self) -> bool:
-        pairs = ((old, self.machines.get(name, old)) for name, old in self._machines_before.items())
-        return not all(old.files.has_same_entries(new.files, *IGNORED_DIRECTORIES) for old, new in pairs)
+        """Return whether the files of any machine differ from those at the baseline."""
+        for name, old in self._machines_before.items():
+            new = self.machines.get(name, old)
+            if not old.files.has_same_entries(new.files, *IGNORED_DIRECTORIES):
+                return True
+        return False
 
     def _capture(self) -> tuple[object, StateSample]:
+        """Return the parts of the current state that are compared to detect a change by a command."""
         with BudgetPause():
             return (self._number, self.network, dict(self.stacks)), self._sampler.sample(self)

@@ -1,0 +1,472 @@
+"""Build a `Timeline` from the state samples and the actions of a session's steps."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import chain, groupby, pairwise
+from typing import Final, NamedTuple, TypeVar
+
+from hasim.replay.history.actions import HistoryAction, WaitInterval, describe_action, find_action_steps, list_waits
+from hasim.replay.history.episodes import list_episodes
+from hasim.replay.history.record_fields import strip_instance_number
+from hasim.replay.history.state_sampling import SampledConfiguration, StateSample, StateSampler
+from hasim.replay.history.timeline import (
+    WEBSITE,
+    FailCountChange,
+    FenceEvent,
+    NodeStateInterval,
+    OutageInterval,
+    PlacementInterval,
+    ResponseInterval,
+    ServiceSpan,
+    ThresholdInterval,
+    Timeline,
+)
+from hasim.replay.log.steps import Step
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.http_client import OK
+from hasim.simulator.stack.status.records import FailCountRecord, FenceSuccessRecord
+from hasim.simulator.stack.status.service_availability import Service, ServicePartKind
+
+Key = TypeVar("Key")
+Value = TypeVar("Value")
+Row = TypeVar("Row")
+
+
+class _StepTrace(NamedTuple):
+    """What happened during a step. `started` has the resources that were expected to run before it."""
+
+    step: Step | None
+    samples: Sequence[StateSample]
+    started: frozenset[str]
+    fail_counts: Sequence[FailCountChange] = ()
+    fencings: Sequence[FenceEvent] = ()
+    earlier_downtime: Mapping[str, float] = {}
+    """The seconds for which each resource was down before the first sample."""
+    action: HistoryAction | None = None
+    waits: Sequence[WaitInterval] = ()
+    described: Step | None = None
+    """The last step that `action` describes."""
+
+
+class TimelineBuilder:
+    """Build the timeline of a session, sampling each step only once."""
+
+    def __init__(self) -> None:
+        self._sampler = StateSampler()
+        self._origin: World | None = None
+        self._traces: list[_StepTrace] = []
+        self._cached: dict[int | None, tuple[World, Timeline]] = {}
+
+    def copy(self) -> TimelineBuilder:
+        """Return an independent builder that starts with the samples taken so far."""
+        other = TimelineBuilder()
+        other._origin = self._origin
+        other._traces = list(self._traces)
+        return other
+
+    def build(
+        self, world: World, setup: Sequence[Step], history: Sequence[Step], first: int, actions: int | None
+    ) -> Timeline:
+        """Build the timeline starting at `world`, or a part of it that has at least the last `actions` actions.
+
+        The `setup` steps of an exercise get no action markers. The steps of `history` before `first` are left out.
+        """
+        if world is not self._origin:
+            self._origin = world
+            self._traces = []
+            self._cached = {}
+        steps = (*setup, *history[first:])
+        last_world = steps[-1].world if steps else world
+        if actions in self._cached:
+            cached_world, timeline = self._cached[actions]
+            if cached_world is last_world:
+                return timeline
+        traces = self._update_traces(world, setup, history, first)
+        if actions is not None:
+            traces = traces[_find_recent_start(traces, actions) :]
+        after_setup = setup[-1].world if setup else world
+        episodes = list_episodes(after_setup, history[first:])
+        timeline = replace(_assemble(traces, last_world), episodes=episodes)
+        self._cached[actions] = last_world, timeline
+        return timeline
+
+    def _update_traces(
+        self, world: World, setup: Sequence[Step], history: Sequence[Step], first: int
+    ) -> list[_StepTrace]:
+        """Return a trace for the initial world and one for each step, reusing those that are still valid.
+
+        `traces[0]` is for the initial world, so `traces[n]` is for the nth step. An action is stored in the trace of
+        its first step.
+        """
+        steps = (*setup, *history[first:])
+        traces = self._traces
+        if not traces:
+            sample = self._sampler.sample(world)
+            enabled = frozenset(sample.catalog.resources) - sample.catalog.disabled
+            traces.append(_StepTrace(step=None, samples=[sample], started=enabled))
+        next_action_at = first
+        for index, step in enumerate(steps, 1):
+            if index == len(traces) or traces[index].step is not step:
+                # The step is new or has replaced an undone one, which also invalidates all later traces.
+                traces[index:] = [self._trace(world, step, traces[index - 1])]
+            position = first + index - 1 - len(setup)  # The index of this step in `history`.
+            if position == next_action_at:
+                positions = find_action_steps(history, position)
+                next_action_at = positions.stop
+                traces[index] = self._add_action(traces[index], world, history, positions)
+            world = step.world
+        return traces[: len(steps) + 1]
+
+    def _add_action(self, trace: _StepTrace, before: World, history: Sequence[Step], positions: range) -> _StepTrace:
+        """Return the trace of an action's first step with that action and its waits. `positions` are its steps."""
+        last_step = history[positions[-1]]
+        if trace.described is last_step:  # It is up to date, unless a partition has gained a link fault.
+            return trace
+        action = describe_action(before, history, positions, self._sampler)
+        waits = list_waits(before, history[positions.start], self._sampler)
+        return trace._replace(action=action, waits=waits, described=last_step)
+
+    def _trace(self, before: World, step: Step, earlier: _StepTrace) -> _StepTrace:
+        """Return the trace of a step, without its action. `earlier` is that of the previous step."""
+        samples, _ = self._sampler.sample_step(before, step)
+        # Add the resources that started during the previous step, and their downtime.
+        started = earlier.started
+        downtime = dict(earlier.earlier_downtime)
+        for sample, following in pairwise([*earlier.samples, samples[0]]):
+            newly_started = _list_started(sample) - started
+            if newly_started:
+                started |= newly_started
+            for name in started.intersection(sample.down):
+                downtime[name] = downtime.get(name, 0) + following.time - sample.time
+        fail_counts = list(_diff_fail_counts(earlier.samples[-1], samples, step))
+        successes = (record for record in step.records if isinstance(record, FenceSuccessRecord))
+        fencings = [FenceEvent(record.time / 1000, record.target) for record in successes]
+        return _StepTrace(step, samples, started, fail_counts, fencings, downtime)
+
+
+def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
+    """Return the index of the trace before the last `actions` actions, and before any outage that ends among them."""
+    # Go back until enough actions are included.
+    start = len(traces) - 1
+    missing = actions
+    while start and missing:
+        if traces[start].action is not None:
+            missing -= 1
+        start -= 1
+    return _find_outage_start(traces, start)
+
+
+def _find_outage_start(traces: Sequence[_StepTrace], start: int) -> int:
+    """Return the index of the trace before the outages that are under way at index `start` and end later."""
+    outages: list[Iterable[str]] = []
+    for trace in traces[start:]:
+        outages += [_list_outages(sample).keys() for sample in trace.samples]
+    down_at_start = set(outages[0])
+    down_throughout = down_at_start.intersection(*outages)
+    ending = down_at_start - down_throughout
+    while start:
+        ending &= set(_list_outages(traces[start].samples[0]))
+        if not ending:
+            break
+        start -= 1
+    return start
+
+
+def _list_outages(sample: StateSample) -> Mapping[str, str]:
+    """Return the reason for each resource that is down, and for the website."""
+    reason = _find_website_outage(sample)
+    if reason:
+        return {**sample.down, WEBSITE: reason}
+    return sample.down
+
+
+def _find_website_outage(sample: StateSample) -> str:
+    """Return why the website is down, or "". It is down whenever its service is, even if the client gets the page."""
+    if sample.response is None:
+        return ""
+    if sample.response.seen != OK:
+        return sample.response.seen
+    return sample.down.get(sample.catalog.website, "")
+
+
+def _read_response(sample: StateSample) -> dict[str, str]:
+    """Return the outcome of the client's request by address, or nothing if there is no website."""
+    return {sample.response.address: sample.response.seen} if sample.response else {}
+
+
+def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
+    """Return the timeline of consecutive traces that end at `world`, without its episodes."""
+    samples, configurations = _collect_samples(traces)
+    first = samples[0]
+    latest = configurations[0]
+    services = _list_services(configurations)
+    ranked = _rank_services(services, configurations)
+    has_website = any(sample.response for sample in samples)
+    thresholds = ((sample.time, sample.catalog.thresholds) for sample in samples)
+    responses = ((sample.time, _read_response(sample)) for sample in samples)
+    node_states = ((sample.time, sample.node_states) for sample in samples)
+    return Timeline(
+        start=first.time,
+        end=world.time / 1000,
+        nodes=tuple(world.machines),
+        primitives=_join_names(configuration.primitives for configuration in configurations),
+        resources=_join_names(configuration.resources for configuration in configurations),
+        services=services,
+        cloned=_list_cloned(configurations),
+        placement=_find_placement(samples),
+        initial_placement=frozenset(first.roles),
+        workers=_find_workers(samples),
+        fail_counts=_list_fail_counts(first, traces),
+        thresholds=_find_rows(ThresholdInterval, thresholds),
+        outages=_find_rows(OutageInterval, _keep_first_reasons(samples)),
+        outage_reasons=_find_rows(OutageInterval, _read_reasons(samples)),
+        responses=_find_rows(ResponseInterval, responses),
+        actions=tuple(trace.action for trace in traces[1:] if trace.action),
+        waits=_join_waits(traces[1:]),
+        node_states=_find_rows(NodeStateInterval, node_states),
+        fencings=tuple(chain.from_iterable(trace.fencings for trace in traces)),
+        main_resource=WEBSITE if has_website or not ranked else ranked[0],
+        spans={name: find_service_spans(samples, name, world.time) for name in (WEBSITE, *ranked)},
+        configuration=latest,
+        is_partial=traces[0].step is not None,
+        earlier_downtime=traces[0].earlier_downtime,
+        origin=world.start,
+        timezone=world.timezone,
+    )
+
+
+def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], list[SampledConfiguration]]:
+    """Return the samples in which something changed, oldest first, and their configurations, newest first."""
+    all_samples = chain.from_iterable(trace.samples for trace in traces)
+    # Keep the first of each run of equal samples.
+    changed = [next(same) for _, same in groupby(all_samples)]
+    by_identity = {id(sample.catalog): sample.catalog for sample in reversed(changed)}
+    configurations = list(by_identity.values())
+    backdated = _backdate_website(changed, latest=configurations[0])
+    return list(_exclude_first_starts(backdated, traces[0].started)), configurations
+
+
+def _join_waits(traces: Sequence[_StepTrace]) -> tuple[WaitInterval, ...]:
+    """Return the waits of the traces, joining those that neither time nor an action separates."""
+    action_times = {trace.action.time for trace in traces if trace.action}
+    joined: list[WaitInterval] = []
+    for wait in chain.from_iterable(trace.waits for trace in traces):
+        if joined and joined[-1].end == wait.start and wait.start not in action_times:
+            joined[-1] = WaitInterval(joined[-1].start, wait.end)
+        else:
+            joined.append(wait)
+    return tuple(joined)
+
+
+def _join_names(groups: Iterable[Iterable[str]]) -> tuple[str, ...]:
+    """Return the names of all groups in order, without repetitions."""
+    return tuple(dict.fromkeys(chain.from_iterable(groups)))
+
+
+def _list_services(configurations: Sequence[SampledConfiguration]) -> tuple[str, ...]:
+    """Return the services that were enabled in any of the configurations, which are given newest first."""
+    latest = configurations[0]
+    # A primitive that was later added to a group is reported as part of that group only.
+    nested = latest.resources.keys() - set(latest.services)
+    services = []
+    for configuration in configurations:
+        excluded = configuration.disabled | nested
+        services += [name for name in configuration.services if name not in excluded]
+    return tuple(dict.fromkeys(services))
+
+
+def _rank_services(names: Sequence[str], configurations: Sequence[SampledConfiguration]) -> list[str]:
+    """Sort services: those that still exist first, and then those that clients are most likely to use."""
+    current = configurations[0].services
+    definitions: dict[str, Service] = {}
+    for configuration in reversed(configurations):  # The newest definition wins.
+        definitions.update(configuration.resources)
+    return sorted(names, key=lambda name: (name in current, _rank_service(definitions[name])), reverse=True)
+
+
+def _list_cloned(configurations: Iterable[SampledConfiguration]) -> frozenset[str]:
+    """Return the resources that were cloned in any of the configurations."""
+    return frozenset(name for each in configurations for name, service in each.resources.items() if service.clone)
+
+
+def _find_placement(samples: Iterable[StateSample]) -> tuple[PlacementInterval, ...]:
+    """Return the periods in which each primitive ran on a node in one role."""
+    rows = find_intervals((sample.time, sample.roles) for sample in samples)
+    return tuple(PlacementInterval(name, node, role, start, end) for (name, node), role, start, end in rows)
+
+
+def _find_workers(samples: Iterable[StateSample]) -> tuple[PlacementInterval, ...]:
+    """Return the periods in which only the child processes of a web server were left."""
+    rows = find_intervals((sample.time, sample.workers) for sample in samples)
+    return tuple(PlacementInterval(name, node, "", start, end) for (name, node), _, start, end in rows)
+
+
+def _find_rows(
+    row_type: Callable[[str, Value, float, float | None], Row], states: Iterable[tuple[float, Mapping[str, Value]]]
+) -> tuple[Row, ...]:
+    """Return the result of `find_intervals` as instances of `row_type`."""
+    return tuple(row_type(*row) for row in find_intervals(states))
+
+
+def _list_fail_counts(first: StateSample, traces: Sequence[_StepTrace]) -> tuple[FailCountChange, ...]:
+    """Return the fail counts of the first sample, followed by their changes."""
+    rows = [
+        FailCountChange(first.time, node, name, count, "initial") for (name, node), count in first.fail_counts.items()
+    ]
+    rows += [change for change in traces[0].fail_counts if change.time > first.time]
+    for trace in traces[1:]:
+        rows += trace.fail_counts
+    return tuple(rows)
+
+
+def _backdate_website(samples: Iterable[StateSample], latest: SampledConfiguration) -> Iterator[StateSample]:
+    """Yield the samples, with the web server's outages also counted for the group that it was later added to."""
+    members = {part.id for part in latest.resources[latest.website].parts} if latest.website else set()
+    for sample in samples:
+        server = sample.catalog.website
+        predates_group = server in members and latest.website not in sample.catalog.resources
+        if predates_group and server in sample.down:
+            yield replace(sample, down={**sample.down, latest.website: sample.down[server]})
+        else:
+            yield sample
+
+
+def _list_started(sample: StateSample) -> set[str]:
+    """Return the resources that have started: those that are up, and those that run but do not serve."""
+    failed = (name for name, reason in sample.down.items() if reason not in ("not running", "not promoted"))
+    started = {*sample.providers, *failed}
+    if sample.response and sample.catalog.website:  # The client already expects the page.
+        started.add(sample.catalog.website)
+    return started
+
+
+def _exclude_first_starts(samples: Iterable[StateSample], earlier: Iterable[str]) -> Iterator[StateSample]:
+    """Yield the samples without the outages of resources that have not started yet. `earlier` ones already have."""
+    started = set(earlier)
+    for sample in samples:
+        started |= _list_started(sample)
+        if started.issuperset(sample.down):
+            yield sample
+        else:
+            yield replace(sample, down={name: reason for name, reason in sample.down.items() if name in started})
+
+
+def _rank_service(service: Service) -> tuple[bool, ...]:
+    """Return a sort key that is highest for the service that clients are most likely to use."""
+    kinds = {part.kind for part in service.parts}
+    has_address = ServicePartKind.ADDRESS in kinds
+    return (
+        has_address and len(kinds) > 1,
+        service.promoted > 0,
+        ServicePartKind.DATA in kinds,
+        has_address,
+        not service.clone,
+    )
+
+
+def find_service_spans(samples: Sequence[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
+    """Return the periods of a resource, or of `WEBSITE`."""
+    spans = []
+    for _, provider, start, end in find_intervals(_read_providers(samples, resource)):
+        is_current = end is None
+        until_ms = end_ms if end is None else round(end * 1000)
+        spans.append(ServiceSpan(round(start * 1000), until_ms, provider.nodes, provider.address, is_current))
+    return tuple(spans)
+
+
+class _Provider(NamedTuple):
+    """The nodes that provide a service, and the address of a website."""
+
+    nodes: tuple[str, ...]
+    address: str = ""
+
+
+_NOBODY: Final = _Provider(())
+
+
+def _read_providers(samples: Sequence[StateSample], resource: str) -> Iterator[tuple[float, dict[str, _Provider]]]:
+    """Yield the time of each sample and who provides a service. The mapping is empty while it is not offered."""
+    if resource == WEBSITE:
+        outages = _read_reasons(samples)
+    else:
+        outages = ((sample.time, sample.down) for sample in samples)
+    for sample, (time, reasons) in zip(samples, outages, strict=True):
+        if resource in reasons:
+            yield time, {resource: _NOBODY}
+        elif resource in sample.providers:
+            yield time, {resource: _Provider(sample.providers[resource])}
+        elif resource == WEBSITE and sample.response:
+            yield time, {resource: _Provider(sample.response.servers, sample.response.address)}
+        else:
+            yield time, {}
+
+
+def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[tuple[Key, Value, float, float | None]]:
+    """Convert (time, mapping) pairs to (key, value, start, end) rows.
+
+    If several states have the same time, only the last is used. The initial state is always kept.
+    """
+    initial, *later = states
+    last_by_time = dict(later)
+    rows: list[tuple[Key, Value, float, float | None]] = []
+    open_rows: dict[Key, int] = {}
+    previous: Mapping[Key, Value] = {}
+    for time, state in (initial, *last_by_time.items()):
+        if state == previous:
+            continue
+        # Close the rows whose value has changed or is gone, and then open the new ones.
+        for key, value in previous.items():
+            if state.get(key) != value:
+                index = open_rows.pop(key)
+                _, _, start, _ = rows[index]
+                rows[index] = key, value, start, time
+        for key, value in state.items():
+            if key not in open_rows:
+                open_rows[key] = len(rows)
+                rows.append((key, value, time, None))
+        previous = state
+    return rows
+
+
+def _read_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, Mapping[str, str]]]:
+    """Yield the time of each sample, and the reason for each outage by resource or `WEBSITE`."""
+    was_down = True
+    for sample in samples:
+        reasons = _list_outages(sample)
+        # Without a response to judge by, the website stays down for as long as its server does.
+        if was_down and sample.response is None and sample.catalog.website in reasons:
+            reasons = {**reasons, WEBSITE: reasons[sample.catalog.website]}
+        was_down = WEBSITE in reasons
+        yield sample.time, reasons
+
+
+def _keep_first_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, dict[str, str]]]:
+    """Yield each sample's outages with their initial reasons, so that a change of reason does not split an outage."""
+    initial, *later = samples
+    # As in `find_intervals`, a state that lasts no time ends no outage.
+    last_by_time = {sample.time: sample for sample in later}
+    down: dict[str, str] = {}
+    for sample in (initial, *last_by_time.values()):
+        down = {name: down.get(name, reason) for name, reason in sample.down.items()}
+        yield sample.time, down
+
+
+def _diff_fail_counts(previous: StateSample, samples: Iterable[StateSample], step: Step) -> Iterator[FailCountChange]:
+    """Yield the changes of fail counts in the samples of a step, with the causes that its records give."""
+    causes = {}
+    for record in step.records:
+        if isinstance(record, FailCountRecord):
+            primitive = strip_instance_number(record.resource)
+            causes[record.time / 1000, primitive, record.node] = record.cause
+
+    for sample in samples:
+        for name, node in sorted({*previous.fail_counts, *sample.fail_counts}):
+            count = sample.fail_counts.get((name, node), 0)
+            if count != previous.fail_counts.get((name, node), 0):
+                # Without a record, the count has arrived with another node's CIB, or has vanished.
+                default_cause = "synchronized" if count else "lost"
+                cause = causes.get((sample.time, name, node), default_cause)
+                yield FailCountChange(sample.time, node, name, count, cause)
+        previous = sample
