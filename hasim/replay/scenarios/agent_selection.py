@@ -11,7 +11,12 @@ from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import DEFAULT_TIMEOUT_MS, merge_operation_parameters
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.replay.scenarios.recorded_status import RecordedInstance, list_recorded_instances
+from hasim.replay.scenarios.recorded_status import (
+    RecordedInstance,
+    get_executor_name,
+    is_promotable_instance,
+    list_recorded_instances,
+)
 from hasim.simulator.stack.agents import ResourceAgent, find_agent, format_agent_name
 from hasim.simulator.stack.agents.simple import DelayAgent
 from hasim.simulator.stack.agents.validation import iter_failed_rules, merge_values
@@ -44,7 +49,7 @@ def find_unsuitable_agents(cluster: WorkingSet) -> set[str]:
 
 def _count_web_servers(resources: list[Primitive]) -> int:
     """Count the Apache resources. The instances of an anonymous clone count as one."""
-    return len({leaf.id if leaf.unique else leaf.configured_id for leaf in resources if leaf.type == "apache"})
+    return len({get_executor_name(leaf) for leaf in resources if leaf.type == "apache"})
 
 
 def _rejects_parameters(resource: Primitive, agent: ResourceAgent, cluster: WorkingSet) -> bool:
@@ -53,8 +58,10 @@ def _rejects_parameters(resource: Primitive, agent: ResourceAgent, cluster: Work
         return False
     meta = format_meta_attributes(resource.meta)
     for node in cluster.nodes:
-        values = merge_values(agent.checks, merge_operation_parameters(resource, node, "start", 0), meta)
-        if all(rule.method for rule in iter_failed_rules(agent.checks, "validate-all", values)):
+        parameters = merge_operation_parameters(resource, node, "start", 0)
+        values = merge_values(agent.checks, parameters, meta)
+        failed_rules = iter_failed_rules(agent.checks, "validate-all", values)
+        if all(rule.method for rule in failed_rules):  # A rule with a method cannot be decided without running it.
             return False
     return True
 
@@ -62,7 +69,7 @@ def _rejects_parameters(resource: Primitive, agent: ResourceAgent, cluster: Work
 def _lacks_action(resource: Primitive, agent: ResourceAgent, *, reloads: bool) -> bool:
     """Return whether the resource needs an action that the simulated agent does not have."""
     needed = {
-        "promote": resource.top.promotable or (resource.parent is not None and resource.parent.promotable),
+        "promote": is_promotable_instance(resource),
         "migrate_to": is_true(resource.meta.get("allow-migrate")),
         "reload": reloads,
     }
@@ -73,9 +80,11 @@ def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
     """Return whether the Delay agent would time out with its default delays, which differ between releases."""
     if not isinstance(agent, DelayAgent):
         return False
-    for action, name in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):
-        timeout = parse_duration(read_op_options(resource, action, 0).get("timeout")) or DEFAULT_TIMEOUT_MS
-        if name not in get_parameters(resource) and int(agent.defaults[name]) * 1000 >= timeout:
+    for action, parameter in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):
+        options = read_op_options(resource, action, 0)
+        timeout_ms = parse_duration(options.get("timeout")) or DEFAULT_TIMEOUT_MS
+        uses_default = parameter not in get_parameters(resource)
+        if uses_default and int(agent.defaults[parameter]) * 1000 >= timeout_ms:
             return True
     return False
 

@@ -42,13 +42,8 @@ def format_corosync_conf(
     a nodelist has `expected_votes`, because pcs does not update that value when it adds a node or a quorum device.
     """
     templates = load_table("texts", "corosync.conf")
-    is_knet = bool(second) and not dialect.has_corosync_2  # knet rejects the large IDs that addresses yield.
-    nodes = ""
-    for number, (name, address) in enumerate(addresses.items(), 1):
-        node_id = number if is_knet else derive_node_id(address)
-        second_address = second.get(name, "") if second else ""
-        nodes += _format_node(name, node_id, address, second_address)
-    nodelist = f"nodelist {{\n{nodes}}}\n"
+    is_knet = bool(second) and not dialect.has_corosync_2
+    nodelist = _format_nodelist(addresses, second or {}, is_knet=is_knet)
     name_line = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
     quorum = _format_quorum(len(addresses), has_expected_votes=dialect.has_corosync_2 and not for_pcs)
     if dialect.has_corosync_2:
@@ -81,7 +76,17 @@ def format_default_conf(
 
 
 def _get_network_address(addresses: Mapping[str, str], prefix: int) -> str:
-    return str(IPv4Network((next(iter(addresses.values())), prefix), strict=False).network_address)
+    first_address = next(iter(addresses.values()))
+    return str(IPv4Network((first_address, prefix), strict=False).network_address)
+
+
+def _format_nodelist(addresses: Mapping[str, str], second_addresses: Mapping[str, str], *, is_knet: bool) -> str:
+    """Return the nodelist section for the nodes with these addresses."""
+    nodes = ""
+    for number, (name, address) in enumerate(addresses.items(), 1):
+        node_id = number if is_knet else derive_node_id(address)  # knet rejects the large IDs that addresses yield.
+        nodes += _format_node(name, node_id, address, second_addresses.get(name, ""))
+    return f"nodelist {{\n{nodes}}}\n"
 
 
 def _format_node(name: str, node_id: int, address: str, second: str) -> str:

@@ -32,9 +32,15 @@ def parse_sections(text: str) -> ConfSection:
     tree = parse(text)
     merged = [section for section in tree.sections if section.name not in _MERGED_SECTIONS]
     for name in _MERGED_SECTIONS:
-        if parts := tree.all(name):
-            keys = {key: value for part in parts for key, value in part.keys.items()}
-            merged.append(ConfSection(name, keys, tuple(inner for part in parts for inner in part.sections)))
+        parts = tree.all(name)
+        if not parts:
+            continue
+        keys: dict[str, str] = {}
+        subsections: list[ConfSection] = []
+        for part in parts:
+            keys.update(part.keys)
+            subsections += part.sections
+        merged.append(ConfSection(name, keys, tuple(subsections)))
     return replace(tree, sections=tuple(merged))
 
 
@@ -67,7 +73,9 @@ def read_imported_conf(text: str, dialect: Dialect) -> CorosyncConf:
 def match_entries(conf: CorosyncConf, nodes: Sequence[str], cib: Cib | None) -> dict[str, ConfSection]:
     """Return the nodelist entry of each node, matched by name, node id or position. Raises ConfError."""
     entries = list_node_sections(conf.tree) or [ConfSection("node") for _ in nodes]
-    ids = {node.get("uname"): node.id for node in cib.nodes.all("node")} if cib is not None else {}
+    ids: dict[str | None, str] = {}
+    if cib is not None:
+        ids = {node.get("uname"): node.id for node in cib.nodes.all("node")}
     matched = _assign_entries(entries, nodes, ids)
     if not len(matched) == len(entries) == len(nodes):
         listed = ", ".join(_get_entry_name(entry.keys) for entry in entries)
@@ -95,9 +103,10 @@ def _assign_entries(
         for node in nodes:
             if node in matched:
                 continue
-            index = next((index for index, entry in enumerate(free) if is_match(node, entry.keys)), None)
-            if index is not None:
-                matched[node] = free.pop(index)
+            for index, entry in enumerate(free):
+                if is_match(node, entry.keys):
+                    matched[node] = free.pop(index)
+                    break
     return matched
 
 
@@ -118,16 +127,23 @@ def adapt_conf(conf: CorosyncConf, dialect: Dialect, links: Sequence[Mapping[str
     for node, entry in match_entries(conf, list(links[0]), cib).items():
         addresses = {f"ring{number}_addr": link[node] for number, link in enumerate(links[: conf.links])}
         entries.append(set_options(entry, {"name": node, **addresses}))
-    # Keep the file's transport, unless it is knet or the simulated release needs knet for this file.
-    totem = {"transport": "udpu" if dialect.has_corosync_2 else "knet"}
-    needs_knet = not dialect.has_corosync_2 and (conf.links > 1 or conf.encrypted)
-    if conf.transport != "knet" and not needs_knet:
-        totem["transport"] = conf.transport
-    if dialect.has_corosync_2 and conf.links > 1 and "rrp_mode" not in conf.tree.first("totem").keys:
-        totem["rrp_mode"] = "passive"
-    if not conf.nodes:
-        totem["token_coefficient"] = "0"  # Corosync adds to the token timeout only if the file has a nodelist.
-    tree = set_section_options(conf.tree, "totem", totem)
+    tree = set_section_options(conf.tree, "totem", _choose_totem_options(conf, dialect))
     others = [section for section in tree.sections if section.name not in ("nodelist", "quorum")]
     nodelist = ConfSection("nodelist", {}, tuple(entries))
     return format_conf(replace(tree, sections=(*others, nodelist, tree.first("quorum"))))
+
+
+def _choose_totem_options(conf: CorosyncConf, dialect: Dialect) -> dict[str, str]:
+    """Return the totem options with which an imported file works on the simulated release of Corosync."""
+    totem = {"transport": conf.transport}
+    has_second_link = conf.links > 1
+    if dialect.has_corosync_2:
+        if conf.transport == "knet":  # Only Corosync 3 has knet.
+            totem["transport"] = "udpu"
+        if has_second_link and "rrp_mode" not in conf.tree.first("totem").keys:
+            totem["rrp_mode"] = "passive"
+    elif has_second_link or conf.encrypted:
+        totem["transport"] = "knet"
+    if not conf.nodes:
+        totem["token_coefficient"] = "0"  # Corosync adds to the token timeout only if the file has a nodelist.
+    return totem

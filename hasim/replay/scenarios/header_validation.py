@@ -21,7 +21,7 @@ from hasim.replay.scenarios.sbd import SbdSetup, infer_sbd_setup, validate_sbd_v
 from hasim.replay.scenarios.site_network import SiteNetwork, is_host_name, parse_site_network
 from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, PROFILES, OsProfile
 from hasim.simulator.linux.time_formats import get_timezone
-from hasim.simulator.stack.corosync.conf import ConfError, CorosyncConf
+from hasim.simulator.stack.corosync.conf import ConfError, CorosyncConf, DeviceConf
 from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.stack.remote.router_node import is_remote
 
@@ -29,7 +29,8 @@ DEFAULT_START = "2026-05-03T09:00:00"
 DEFAULT_ZONE = "UTC"
 DEFAULT_NODES = ("node1", "node2")
 MAX_NODES = 16
-FIRST_YEAR, LAST_YEAR = 1971, 2200
+FIRST_YEAR = 1971
+LAST_YEAR = 2200
 NON_MEMBER_TYPES = ("remote", "ping")
 """Types of nodes that are not members of the cluster."""
 
@@ -82,27 +83,27 @@ class ScenarioOptions:
 
 def parse_header(header: Mapping[str, Any], scenarios: Iterable[str]) -> ScenarioOptions:
     """Validate a header, which must name one of `scenarios`, and apply the defaults."""
-    name = _parse_text(header, "scenario", "tutorial")
+    scenario = _parse_text(header, "scenario", "tutorial")
     lang = _parse_text(header, "lang", "en")
     check_name("language", lang, LANGUAGES, "en")
-    check_name("scenario", name, sorted(scenarios), lang)
+    check_name("scenario", scenario, sorted(scenarios), lang)
     profile = _parse_profile(header, lang)
     dialect = Dialect.parse(str(header.get("dialect") or profile.dialect))
     timezone = _parse_text(header, "timezone", DEFAULT_ZONE)
     cib = Cib.parse(_parse_text(header, "cib", "")) if header.get("cib") else None
-    imported = cib if name == "own" else None  # Only this scenario fits its machines to the CIB.
+    imported = cib if scenario == "own" else None  # Only this scenario fits its machines to the CIB.
     default_start = DEFAULT_START if imported is None else _read_recorded_time(imported)
     start = _parse_start(_parse_text(header, "start", default_start), timezone)
 
-    conf = _read_corosync_conf(header, name, dialect)
+    conf = _read_corosync_conf(header, scenario, dialect)
     remotes = _parse_remotes(header, imported)
-    names = _validate_names(_parse_members(header, cib), remotes, lang)
-    network = parse_site_network(header, names, profile.interface, _list_reserved_addresses(imported, conf))
+    machine_names = _validate_names(_parse_members(header, cib), remotes, lang)
+    network = parse_site_network(header, machine_names, profile.interface, _list_reserved_addresses(imported, conf))
     links = _parse_links(header, network, conf)
     configure = _parse_text(header, "configure", "")
 
     options = ScenarioOptions(
-        scenario=name,
+        scenario=scenario,
         dialect=dialect,
         start=start,
         timezone=timezone,
@@ -123,8 +124,11 @@ def _add_imported_options(
     options: ScenarioOptions, header: Mapping[str, Any], imported: Cib, conf: CorosyncConf | None
 ) -> ScenarioOptions:
     """Add the SBD setup, the name, and the corosync.conf that an imported cluster brings."""
-    variables = None if header.get("sbd") is None else validate_sbd_variables(header["sbd"])
-    sbd = infer_sbd_setup(imported, variables, None if conf is None else conf.device)
+    variables = None
+    if header.get("sbd") is not None:
+        variables = validate_sbd_variables(header["sbd"])
+    quorum_device = conf.device if conf else None
+    sbd = infer_sbd_setup(imported, variables, quorum_device)
     options = replace(options, cluster_name=read_cluster_name(imported), sbd=sbd)
     return replace(options, corosync_conf=_build_corosync_conf(options, imported, conf))
 
@@ -183,6 +187,7 @@ def _parse_system_vg(header: Mapping[str, Any], lang: str) -> str:
 
 
 def _read_corosync_conf(header: Mapping[str, Any], scenario: str, dialect: Dialect) -> CorosyncConf | None:
+    """Return the header's parsed corosync.conf, or None if it has none. Raises ValueError."""
     text = _parse_text(header, "corosync_conf", "")
     if scenario != "own" and (text or header.get("sbd") is not None):
         raise ValueError('corosync_conf and sbd apply only to the scenario "own"')
@@ -197,19 +202,23 @@ def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf 
     links = options.members, options.second_addresses
     if conf is None:
         return format_default_conf(options.dialect, links, options.cluster_name, options.sbd, options.network.prefix)
-    sbd = options.sbd
-    device = None if options.dialect.uses_legacy_daemon_names else conf.device
-    if sbd is not None and not sbd.disks and device is not None and device.sync_timeout > 1000 * sbd.timeout:
-        raise CibError(
-            f"the cluster cannot run: sbd rejects a quorum device whose sync_timeout ({device.sync_timeout} ms) "
-            f"exceeds SBD_WATCHDOG_TIMEOUT ({sbd.timeout} s); raise SBD_WATCHDOG_TIMEOUT and stonith-watchdog-timeout"
-        )
+    if options.sbd and conf.device and not options.dialect.uses_legacy_daemon_names:
+        _check_watchdog_timeout(options.sbd, conf.device)
     if conf.links > options.links:
         raise ValueError(f"corosync_conf has {conf.links} links, but links is {options.links}")
     try:
         return adapt_conf(conf, options.dialect, links, cib)
     except ConfError as error:
         raise ValueError(f"corosync_conf is invalid: {error}") from None
+
+
+def _check_watchdog_timeout(sbd: SbdSetup, device: DeviceConf) -> None:
+    """Raise CibError if diskless SBD would refuse to start, because the quorum device is slower than its watchdog."""
+    if not sbd.disks and device.sync_timeout > 1000 * sbd.timeout:
+        raise CibError(
+            f"the cluster cannot run: sbd rejects a quorum device whose sync_timeout ({device.sync_timeout} ms) "
+            f"exceeds SBD_WATCHDOG_TIMEOUT ({sbd.timeout} s); raise SBD_WATCHDOG_TIMEOUT and stonith-watchdog-timeout"
+        )
 
 
 def validate_nodes(nodes: object) -> tuple[str, ...]:
@@ -233,6 +242,7 @@ def list_remote_nodes(cib: Cib) -> tuple[str, ...]:
 
 
 def _parse_text(header: Mapping[str, Any], name: str, default: str) -> str:
+    """Return a string from the header, or `default` if it is missing. Raises ValueError for any other value."""
     value = header.get(name)
     if value is None:
         return default
@@ -255,9 +265,9 @@ def _parse_start(text: str, timezone: str) -> int:
         start = datetime.fromisoformat(text)
     except ValueError:
         raise ValueError(f"start is not an ISO 8601 time: {text!r}") from None
+    zone = get_timezone(timezone)  # This validates the name even if the time has its own offset.
     if start.tzinfo is None:
-        start = start.replace(tzinfo=get_timezone(timezone))
-    get_timezone(timezone)  # This validates the name even if the time has its own offset.
+        start = start.replace(tzinfo=zone)
     if not FIRST_YEAR <= start.year < LAST_YEAR:
         raise ValueError(f"start must be a time from {FIRST_YEAR} to {LAST_YEAR - 1}: {text!r}")
     return int(start.timestamp())
@@ -270,10 +280,12 @@ def _parse_names(value: object, key: str) -> tuple[str, ...]:
 
 
 def _validate_names(members: tuple[str, ...], remotes: tuple[str, ...], lang: str = "en") -> tuple[str, ...]:
+    """Return the names of all machines. Raises ValueError if their number or a name is invalid."""
     names = (*members, *remotes)
     if not members or len(names) > MAX_NODES:
         raise ValueError(translate("environment.node_count", lang, limit=MAX_NODES))
-    if any(not is_host_name(name) for name in names) or len(set(names)) != len(names):
+    has_duplicates = len(set(names)) != len(names)
+    if has_duplicates or not all(map(is_host_name, names)):
         raise ValueError(translate("environment.node_names", lang, names=", ".join(map(repr, names))))
     return names
 

@@ -10,6 +10,7 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Final
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.scheduler.unpack.bundle_config import build_address, read_bundle
 from hasim.core.scheduler.working_set import WorkingSet
@@ -65,8 +66,20 @@ def get_agent_name(primitive: Element) -> str:
 
 def list_parameter_values(primitive: Element, *names: str) -> list[str]:
     """Return all values of the named parameters. A parameter can have several values if rules select among them."""
-    pairs = [pair for block in primitive.all("instance_attributes") for pair in block.all("nvpair")]
-    return [(pair.get("value") or "").strip() for pair in pairs if pair.get("name") in names]
+    matches = find_pairs(primitive, "instance_attributes")
+    return [match.value.strip() for match in matches if match.pair.get("name") in names]
+
+
+def _get_first_value(primitive: Element, *names: str) -> str:
+    """Return the first value of any of the named parameters, or ""."""
+    values = list_parameter_values(primitive, *names)
+    return values[0] if values else ""
+
+
+def read_first_property(cib: Cib, name: str) -> str:
+    """Return the first value of a cluster property without evaluating rules, or "" if it is not set."""
+    matches = find_pairs(cib.crm_config, "cluster_property_set", name)
+    return matches[0].value if matches else ""
 
 
 class HostRequirements:
@@ -81,25 +94,23 @@ class HostRequirements:
     @cached_property
     def stub_agents(self) -> frozenset[str]:
         """The agents that must be replaced by stubs."""
-        return frozenset(
-            get_agent_name(primitive)
-            for primitive in self.primitives
-            if not self._is_simulated(get_agent_name(primitive))
-        )
+        agents = map(get_agent_name, self.primitives)
+        return frozenset(agent for agent in agents if not self._is_simulated(agent))
 
     def _is_simulated(self, agent: str) -> bool:
         """Return whether the simulator can run every resource of an agent, so that it needs no stub."""
-        if agent in self._unsuitable or any(map(_launches_guest, self._select_by_agent(agent))):
+        primitives = list(self._select_by_agent(agent))
+        if agent in self._unsuitable or any(map(_launches_guest, primitives)):
             return False
-        kind, _, name = agent.partition(":")
-        if kind in ("systemd", "service"):
+        agent_class, _, name = agent.partition(":")
+        if agent_class in ("systemd", "service"):
             return UNIT_NAME.fullmatch(name) is not None and not name.endswith(NON_SERVICE_SUFFIXES)
-        if kind == "lsb":
+        if agent_class == "lsb":
             return UNIT_NAME.fullmatch(name) is not None
         if agent in ADDRESS_AGENTS:
-            return all(_parse_virtual_ips(primitive) is not None for primitive in self._select_by_agent(agent))
+            return all(_parse_virtual_ips(primitive) is not None for primitive in primitives)
         if agent == APACHE:
-            return all(_is_default_apache(primitive) for primitive in self._select_by_agent(agent))
+            return all(map(_is_default_apache, primitives))
         if agent in SOFTWARE_FENCE_AGENTS | SBD_FENCE_AGENTS:
             return True
         model = list_agents().get(agent)
@@ -119,10 +130,9 @@ class HostRequirements:
     def virtual_ips(self) -> list[VirtualIp]:
         """The addresses of the IPaddr and IPaddr2 resources."""
         agents = ADDRESS_AGENTS - self.stub_agents
-        addresses = []
+        addresses: list[VirtualIp] = []
         for primitive in self._select_by_agent(*agents):
-            if parsed := _parse_virtual_ips(primitive):
-                addresses += parsed
+            addresses += _parse_virtual_ips(primitive) or []
         return addresses
 
     @cached_property
@@ -135,10 +145,9 @@ class HostRequirements:
         """The (server, port) of each remote connection; an empty value means the default."""
         endpoints = {}
         for primitive in self._select_by_agent("ocf:pacemaker:remote"):
-            endpoints[primitive.id] = (
-                next(iter(list_parameter_values(primitive, "server", "addr")), ""),
-                next(iter(list_parameter_values(primitive, "port")), ""),
-            )
+            server = _get_first_value(primitive, "server", "addr")
+            port = _get_first_value(primitive, "port")
+            endpoints[primitive.id] = server, port
         return endpoints
 
     @cached_property
@@ -181,8 +190,8 @@ def _launches_guest(primitive: Element) -> bool:
 
 def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:
     """Return the addresses of an IPaddr2 resource, or None if any of them is not IPv4."""
-    nic = next(iter(list_parameter_values(primitive, "nic")), "").partition(":")[0]
-    mask = next(iter(list_parameter_values(primitive, "cidr_netmask", "netmask")), "")
+    nic, _, _ = _get_first_value(primitive, "nic").partition(":")  # Drop an alias, as in "eth0:1".
+    mask = _get_first_value(primitive, "cidr_netmask", "netmask")
     addresses = []
     for text in list_parameter_values(primitive, "ip"):
         try:
@@ -212,6 +221,5 @@ def find_addresses(cib: Cib) -> frozenset[str]:
 
 def read_cluster_name(cib: Cib) -> str:
     """Return the ``cluster-name`` property, or "" if it is unset or invalid in corosync.conf."""
-    pairs = (pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair"))
-    name = next((pair.get("value") or "" for pair in pairs if pair.get("name") == "cluster-name"), "")
+    name = read_first_property(cib, "cluster-name")
     return name if re.fullmatch(r"[\w.-]+", name) else ""

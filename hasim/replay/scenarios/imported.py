@@ -15,7 +15,13 @@ from ipaddress import IPv4Address, IPv4Network
 
 from hasim.core.cib import Cib
 from hasim.replay.scenarios.header_validation import ScenarioOptions
-from hasim.replay.scenarios.host_requirements import DEFAULT_PREFIX, HostRequirements, VirtualIp, find_addresses
+from hasim.replay.scenarios.host_requirements import (
+    DEFAULT_PREFIX,
+    HostRequirements,
+    VirtualIp,
+    find_addresses,
+    read_first_property,
+)
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
 from hasim.replay.scenarios.restore_status import find_recorded_dc, restore_status
 from hasim.replay.scenarios.running_cluster import apply_initial_config, start_cluster
@@ -42,11 +48,11 @@ def build_imported(options: ScenarioOptions) -> World:
     status = unpack_recorded_status(options.cib, options.start)
     dc = "" if status is None else find_recorded_dc(status)
     world = start_cluster(options, dc, options.sbd)
-    reserved = set(find_addresses(options.cib)) | set(options.addresses.values())
-    machines = {
-        name: _set_pacemaker_release(_meet_requirements(machine, requirements, reserved, options.start), options.cib)
-        for name, machine in world.machines.items()
-    }
+    reserved = {*find_addresses(options.cib), *options.addresses.values()}
+    machines = {}
+    for name, machine in world.machines.items():
+        prepared = _meet_requirements(machine, requirements, reserved, options.start)
+        machines[name] = _set_pacemaker_release(prepared, options.cib)
     machines = _configure_remote_addresses(machines, requirements, options.start)
     ports = {name: port for name, (_, port) in requirements.connections.items()}
     stacks = {name: _set_remote_port(stack, ports.get(name, "")) for name, stack in world.stacks.items()}
@@ -61,14 +67,13 @@ def build_imported(options: ScenarioOptions) -> World:
 
 def _set_pacemaker_release(machine: Machine, cib: Cib) -> Machine:
     """Set the installed Pacemaker version to the CIB's ``dc-version``, or else to the dialect."""
-    pairs = (pair for block in cib.crm_config.all("cluster_property_set") for pair in block.all("nvpair"))
-    dc_version = next((pair.get("value") or "" for pair in pairs if pair.get("name") == "dc-version"), "")
+    dc_version = read_first_property(cib, "dc-version")
     match = re.match(r"\d+\.\d+\.\d+", dc_version)
-    release = match[0] if match is not None else str(machine.dialect)
-    packages = {
-        name: re.sub(r"^[\d.]+", release, version) if name.startswith("pacemaker") else version
-        for name, version in machine.packages.items()
-    }
+    release = match[0] if match else str(machine.dialect)
+    packages = dict(machine.packages)
+    for name, version in machine.packages.items():
+        if name.startswith("pacemaker"):
+            packages[name] = re.sub(r"^[\d.]+", release, version)
     return replace(machine, packages=packages)
 
 
@@ -76,16 +81,13 @@ def _meet_requirements(machine: Machine, requirements: HostRequirements, reserve
     """Add the agents, services, directories, and interfaces that the configuration needs to a machine."""
     machine = _install_agents(machine, requirements, now)
     for agent in sorted(requirements.stub_agents):
-        # A stub of an OCF agent needs a file at the agent's path.
-        match = re.fullmatch(r"ocf:([\w-]+):([\w-]+)", agent)
-        path = get_agent_path("ocf", match[1], match[2]) if match is not None else None
-        if path is not None and machine.find_file(path) is None:
-            machine = machine.with_file(path, render_program(path), now=now, mode=0o755)
+        machine = _add_stub_agent_file(machine, agent, now)
     for name in requirements.list_service_names("systemd", "service"):
         machine = add_stub_unit(machine, name, now)
     for name in requirements.list_service_names("lsb"):
         machine = machine.with_file(f"/etc/init.d/{name}", SCRIPT_TEXT, now=now, mode=0o755)
-    for directory in (get_parent(normalize_path(path)) for path in requirements.state_files):
+    for path in requirements.state_files:
+        directory = get_parent(normalize_path(path))
         with suppress(OSError):
             machine = replace(machine, files=machine.files.mkdir(directory, now=now, parents=True))
             if machine.files.resolve(directory).startswith("/run/"):  # It must be created again at each boot.
@@ -93,6 +95,17 @@ def _meet_requirements(machine: Machine, requirements: HostRequirements, reserve
     for address in requirements.virtual_ips:
         machine = _ensure_interface(machine, address, reserved)
     return reload_unit_files(machine)
+
+
+def _add_stub_agent_file(machine: Machine, agent: str, now: float) -> Machine:
+    """Return the machine with an executable file at the path of an OCF agent. Other agents need none."""
+    match = re.fullmatch(r"ocf:(?P<provider>[\w-]+):(?P<type>[\w-]+)", agent)
+    if not match:
+        return machine
+    path = get_agent_path("ocf", match["provider"], match["type"])
+    if path is None or machine.find_file(path) is not None:
+        return machine
+    return machine.with_file(path, render_program(path), now=now, mode=0o755)
 
 
 def _configure_remote_addresses(
@@ -126,15 +139,17 @@ def _set_remote_port(stack: NodeDaemonStates, port: str) -> NodeDaemonStates:
 
 def _install_agents(machine: Machine, requirements: HostRequirements, now: float) -> Machine:
     """Install the packages that provide missing agents, such as DRBD's."""
-    files = {
-        get_agent_path(*(primitive.get(name) or "" for name in ("class", "provider", "type")))
-        for primitive in requirements.primitives
-    }
-    missing = {path for path in files if path and machine.find_file(path) is None}
-    packages = [
-        package.name for package in get_catalog(machine.dialect, machine.os) if missing.intersection(package.programs)
-    ]
-    return install(machine, sorted(set(packages)), now) if packages else machine
+    missing = set()
+    for primitive in requirements.primitives:
+        agent = [primitive.get(name) or "" for name in ("class", "provider", "type")]
+        path = get_agent_path(*agent)
+        if path and machine.find_file(path) is None:
+            missing.add(path)
+    catalog = get_catalog(machine.dialect, machine.os)
+    packages = {package.name for package in catalog if missing.intersection(package.programs)}
+    if not packages:
+        return machine
+    return install(machine, sorted(packages), now)
 
 
 def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str]) -> Machine:
@@ -142,8 +157,9 @@ def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str
     nic = virtual_ip.nic
     if nic and machine.find_interface(nic) is None:
         machine = _add_interface(machine, nic, ())
-    is_fully_specified = nic and virtual_ip.has_netmask
-    if is_fully_specified or any(map(virtual_ip.required_network.subnet_of, _list_networks(machine, nic))):
+    if nic and virtual_ip.has_netmask:  # The agent needs nothing else.
+        return machine
+    if any(virtual_ip.required_network.subnet_of(existing) for existing in _list_networks(machine, nic)):
         return machine
 
     # The agent has to find the interface or the netmask, so give the machine its own address in that network.
@@ -159,6 +175,7 @@ def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str
 
 
 def _list_networks(machine: Machine, nic: str = "") -> Iterable[IPv4Network]:
+    """Return the networks of the permanent addresses on one interface, or on all if `nic` is empty."""
     interfaces = (interface for interface in machine.interfaces if nic in ("", interface.name))
     addresses = (address for interface in interfaces for address in interface.addresses if address.permanent)
     return [IPv4Network(f"{address.ip}/{address.prefix}", strict=False) for address in addresses]

@@ -20,25 +20,27 @@ from hasim.simulator.stack.daemons.daemon_state import OperationRequest
 
 DAEMON_ATTRIBUTES = ("#feature-set",)
 """Transient attributes that the daemons of the simulated cluster set themselves."""
-_NUMBERED_SCORE = re.compile(r"master-(.+):\d+")
+_NUMBERED_SCORE = re.compile(r"master-(?P<resource>.+):\d+")
 
 
 def unpack_recorded_status(cib: Cib, now: int) -> WorkingSet | None:
     """Unpack a CIB, treating pending starts and promotions as successful. Return None if no node was online."""
     if not cib.status.children:
         return None
-    cluster = unpack_cluster(cib.with_section(cib.status.with_children(map(_complete, cib.status.children))), now)
+    status = cib.status.with_children(map(_complete_pending, cib.status.children))
+    cluster = unpack_cluster(cib.with_section(status), now)
     return cluster if any(node.online for node in cluster.nodes) else None
 
 
-def _complete(element: Element) -> Element:
+def _complete_pending(element: Element) -> Element:
     """Record success for the pending starts and promotions in a ``node_state``, as the scheduler assumes."""
     if element.tag in ("node_state", "lrm", "lrm_resources"):
-        return element.with_children(map(_complete, element.children))
+        return element.with_children(map(_complete_pending, element.children))
     if element.tag != "lrm_resource":
         return element
-    calls = [int(text) for entry in element.children if (text := entry.get("call-id") or "").isdecimal()]
-    success = {"op-status": "0", "rc-code": "0", "call-id": str(max(calls, default=0) + 1)}
+    call_ids = [entry.get("call-id") or "" for entry in element.children]
+    last_call = max((int(text) for text in call_ids if text.isdecimal()), default=0)
+    success = {"op-status": "0", "rc-code": "0", "call-id": str(last_call + 1)}
     entries = []
     for entry in element.children:
         if entry.get("op-status") == str(PENDING) and entry.get("operation") in ("start", "promote"):
@@ -52,6 +54,16 @@ def is_shutting_down(cluster: WorkingSet) -> bool:
     return all(node.shutting_down for node in cluster.nodes if node.online and not node.is_remote)
 
 
+def get_executor_name(resource: Primitive) -> str:
+    """Return the name of a primitive in executor requests. All instances of an anonymous clone have the same name."""
+    return resource.id if resource.unique else resource.configured_id
+
+
+def is_promotable_instance(resource: Primitive) -> bool:
+    """Return whether a primitive is part of a promotable clone."""
+    return resource.top.promotable or (resource.parent is not None and resource.parent.promotable)
+
+
 def list_recorded_instances(cluster: WorkingSet) -> list[RecordedInstance]:
     """Return one instance for each operation history."""
     return [RecordedInstance(item, item.resource) for item in cluster.histories if item.resource is not None]
@@ -59,12 +71,12 @@ def list_recorded_instances(cluster: WorkingSet) -> list[RecordedInstance]:
 
 def find_agentless_resources(instances: list[RecordedInstance]) -> set[str]:
     """Return the resources whose agent was missing on every recorded node. The simulated servers have all agents."""
-    found = {
-        item.resource.configured_id
-        for item in instances
-        if all(op.status != ExecutionStatus.NOT_INSTALLED for op in item.operations)
-    }
-    return {instance.resource.configured_id for instance in instances} - found
+    agentless = {instance.resource.configured_id for instance in instances}
+    for instance in instances:
+        had_agent = all(operation.status != ExecutionStatus.NOT_INSTALLED for operation in instance.operations)
+        if had_agent:
+            agentless.discard(instance.resource.configured_id)
+    return agentless
 
 
 def read_transient_attributes(cluster: WorkingSet, node: Node) -> dict[str, str]:
@@ -76,13 +88,14 @@ def read_transient_attributes(cluster: WorkingSet, node: Node) -> dict[str, str]
     values = {name: value for name, value in node.transient.items() if name not in DAEMON_ATTRIBUTES}
     if is_shutting_down(cluster):
         values.pop("shutdown", None)
-    numbered = [match for name in node.attributes if (match := _NUMBERED_SCORE.fullmatch(name))]
+    numbered = [match for match in map(_NUMBERED_SCORE.fullmatch, node.attributes) if match]
     if not numbered:
         return values
     anonymous = {leaf.configured_id for leaf in cluster.leaves() if not leaf.unique}
     history_ids = _read_history_ids(cluster, node)
     for match in numbered:
-        attribute, resource = match.group(0, 1)
+        attribute = match.string
+        resource = match["resource"]
         if resource not in anonymous:
             continue
         values.pop(attribute, None)
@@ -112,8 +125,8 @@ class RecordedInstance:
 
     @property
     def name(self) -> str:
-        """The name used in executor requests. All instances of an anonymous clone have the same name."""
-        return self.resource.id if self.resource.unique else self.resource.configured_id
+        """The name used in executor requests."""
+        return get_executor_name(self.resource)
 
     @property
     def operations(self) -> list[HistoryEntry]:
@@ -123,13 +136,14 @@ class RecordedInstance:
     @property
     def is_active(self) -> bool:
         """Whether the history shows the resource as running."""
-        last = self.history.sorted_operations[-1] if self.history.sorted_operations else None
-        if last is None or self.node not in self.resource.active_on:
+        if not self.history.sorted_operations or self.node not in self.resource.active_on:
             return False
+        last = self.history.sorted_operations[-1]
         if last.operation == "monitor":
             return last.rc != NOT_RUNNING
-        # A start counts only if it succeeded.
-        return last.operation != "start" or (last.status, last.rc) == (0, 0)
+        if last.operation == "start":
+            return last.status == 0 and last.rc == OK
+        return True
 
     @property
     def is_connection(self) -> bool:
@@ -157,14 +171,23 @@ class RecordedInstance:
         values = merge_operation_parameters(resource, self.node, operation, interval)
         # The request keeps the meta-attributes apart from the agent's own parameters.
         meta = {name: text for name, text in values.items() if name.startswith("CRM_meta_")}
-        meta |= {
-            f"CRM_meta_{name.replace('-', '_')}": text
-            for name, text in resource.meta.items()
-            if name.startswith(("remote-", "globally-unique"))
-        }
+        for name, text in resource.meta.items():
+            if name.startswith(("remote-", "globally-unique")):
+                meta["CRM_meta_" + name.replace("-", "_")] = text
         parameters = {name: text for name, text in values.items() if name not in meta}
-        names = resource.agent_class, resource.provider, resource.type
-        timeout = int(meta.get("CRM_meta_timeout", "0"))
-        # The expected exit code: a recurring monitor of a promoted instance must report that role.
-        target = PROMOTED if self.is_promoted and interval else OK
-        return OperationRequest(self.name, *names, operation, interval, timeout, key, target, parameters, meta, call)
+        # A recurring monitor of a promoted instance must report that role.
+        expected_exit_code = PROMOTED if self.is_promoted and interval else OK
+        return OperationRequest(
+            resource=self.name,
+            agent_class=resource.agent_class,
+            provider=resource.provider,
+            type=resource.type,
+            operation=operation,
+            interval=interval,
+            timeout=int(meta.get("CRM_meta_timeout", "0")),
+            key=key,
+            target=expected_exit_code,
+            parameters=parameters,
+            meta=meta,
+            call=call,
+        )

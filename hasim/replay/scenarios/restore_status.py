@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.status import HistoryEntry
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import Node
 from hasim.core.scheduler.history.sorting import PENDING, find_active_recurring
@@ -18,6 +19,8 @@ from hasim.replay.scenarios.recorded_status import (
     DAEMON_ATTRIBUTES,
     RecordedInstance,
     find_agentless_resources,
+    get_executor_name,
+    is_promotable_instance,
     list_recorded_instances,
     read_transient_attributes,
 )
@@ -68,9 +71,9 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     sim.run_until(0)
     _restore_quorum(sim, cib)
     sim.imported_status = ImportedStatus(
-        dict(_find_persistent_failures(instances)),
-        _read_promotion_scores(cluster, instances),
-        {(node.name, name): value for node in cluster.nodes for name, value in node.transient.items()},
+        failures=dict(_find_persistent_failures(instances)),
+        promotion=_read_promotion_scores(cluster, instances),
+        attributes={(node.name, name): value for node in cluster.nodes for name, value in node.transient.items()},
         is_recorded=True,
     )
     _restore_daemon_state(sim, cib, cluster, instances)
@@ -83,8 +86,8 @@ def _list_restorable_instances(sim: Simulation, cluster: WorkingSet) -> list[Rec
     """Return the instances that have an agent, and whose node is a simulated machine or a guest."""
     recorded = list_recorded_instances(cluster)
     agentless = find_agentless_resources(recorded)
-    on_known_nodes = (each for each in recorded if each.node.name in sim.nodes or each.node.is_guest)
-    return [each for each in on_known_nodes if each.resource.configured_id not in agentless]
+    on_known_nodes = (instance for instance in recorded if instance.node.name in sim.nodes or instance.node.is_guest)
+    return [instance for instance in on_known_nodes if instance.resource.configured_id not in agentless]
 
 
 def _stop_absent_nodes(sim: Simulation, nodes: list[Node], lost: list[str]) -> None:
@@ -113,11 +116,15 @@ def _restore_resources(sim: Simulation, instances: list[RecordedInstance]) -> No
 def _resume_shutdowns(sim: Simulation, cluster: WorkingSet, nodes: list[Node]) -> None:
     """Stop Pacemaker on the online nodes that had asked to shut down."""
     for node in nodes:
-        if node.online and read_transient_attributes(cluster, node).get("shutdown", "0") not in ("", "0"):
-            if node.is_remote:  # The cluster reconnects immediately, so assume that the daemon restarts.
-                systemd.restart(sim, node.name, "pacemaker_remote.service")
-            else:
-                systemd.stop(sim, node.name, "pacemaker.service")
+        if not node.online:
+            continue
+        shutdown_time = read_transient_attributes(cluster, node).get("shutdown", "0")
+        if shutdown_time in ("", "0"):
+            continue
+        if node.is_remote:  # The cluster reconnects immediately, so assume that the daemon restarts.
+            systemd.restart(sim, node.name, "pacemaker_remote.service")
+        else:
+            systemd.stop(sim, node.name, "pacemaker.service")
 
 
 def _is_lost(cib: Cib, node: Node) -> bool:
@@ -131,7 +138,8 @@ def _is_lost(cib: Cib, node: Node) -> bool:
         host = node.connection.current_node
         return not (host and host.unclean)
     state = status_edits.find_node_state(cib.status, node.id)
-    return not node.online or (state is not None and state.get("crmd") in (None, "offline", "0"))
+    is_controller_down = state is not None and state.get("crmd") in (None, "offline", "0")
+    return not node.online or is_controller_down
 
 
 def _restore_ping_losses(sim: Simulation, instance: RecordedInstance) -> None:
@@ -139,12 +147,14 @@ def _restore_ping_losses(sim: Simulation, instance: RecordedInstance) -> None:
     request = instance.build_request("monitor")
     if not instance.is_active or (request.provider, request.type) != ("pacemaker", "ping"):
         return
-    value = instance.node.attributes.get(request.parameters.get("name", "pingd"), "")
+    attribute = request.parameters.get("name", "pingd")
+    value = instance.node.attributes.get(attribute, "")
     multiplier = request.parameters.get("multiplier", "1")
     hosts = [host for host in request.parameters.get("host_list", "").split() if host in sim.network.hosts]
     if value.isdecimal() and multiplier.isdecimal() and int(multiplier):
         # The attribute is the number of reachable hosts times the multiplier. Block the rest.
-        for host in hosts[int(value) // int(multiplier) :]:
+        reachable_count = int(value) // int(multiplier)
+        for host in hosts[reachable_count:]:
             sim.network = sim.network.block_address(instance.node.name, host)
 
 
@@ -155,16 +165,17 @@ def _run_operations(sim: Simulation, operation: str, instances: list[RecordedIns
     calls = [AgentCall(sim, item.node.name, item.build_request(operation), started_at=sim.time) for item in reachable]
     while calls and sim.time < START_DEADLINE_MS:
         # Run each call until it has to wait, and then let the longest wait pass.
-        waiting, pause = [], 0
+        waiting = []
+        pause_ms = 0
         for call in calls:
-            names = call.request.agent_class, call.request.provider, call.request.type
-            agent = find_agent(*names, sim.stub_agents)
+            request = call.request
+            agent = find_agent(request.agent_class, request.provider, request.type, sim.stub_agents)
             outcome = agent.execute(call) if agent is not None else None
             if isinstance(outcome, ActionPending):
                 waiting.append(call.resume(outcome))
-                pause = max(pause, outcome.after)
+                pause_ms = max(pause_ms, outcome.after)
         calls = waiting
-        sim.wait(pause)
+        sim.wait(pause_ms)
 
 
 def _restore_lost_nodes(sim: Simulation, names: list[str]) -> None:
@@ -181,8 +192,9 @@ def _power_off_and_wait(sim: Simulation, names: list[str]) -> int:
     start = sim.time
     for name in names:
         power_off(sim, name)
-    while any(_is_member(sim, name) for name in names) and sim.time < 0 and sim.step():
-        pass
+    while any(_is_member(sim, name) for name in names) and sim.time < 0:  # The session starts at time 0.
+        if not sim.step():
+            break
     return sim.time - start
 
 
@@ -223,15 +235,18 @@ def _find_persistent_failures(
 
 def _read_promotion_scores(cluster: WorkingSet, instances: list[RecordedInstance]) -> dict[str, dict[str, str]]:
     """Return the promotion scores by resource and node, with "" for an active instance that has no score."""
-    values = {node: {**node.permanent, **read_transient_attributes(cluster, node)} for node in cluster.nodes}
+    attributes = {node: {**node.permanent, **read_transient_attributes(cluster, node)} for node in cluster.nodes}
     active = {(instance.name, instance.node) for instance in instances if instance.is_active}
     scores: dict[str, dict[str, str]] = {}
     for name, target in _read_attribute_targets(cluster).items():
         for node in cluster.nodes:
             # With the target "host", the score of a guest is kept on the node that hosts it.
-            host = node.launcher.current_node if target == "host" and node.launcher is not None else None
-            score = values[host or node].get(f"master-{name}", "")
-            if (name, node) in active or (score and target != "host"):
+            is_kept_on_host = target == "host"
+            holder = node
+            if is_kept_on_host and node.launcher is not None:
+                holder = node.launcher.current_node or node
+            score = attributes[holder].get(f"master-{name}", "")
+            if (name, node) in active or (score and not is_kept_on_host):
                 scores.setdefault(name, {})[node.name] = score
     return scores
 
@@ -240,8 +255,8 @@ def _read_attribute_targets(cluster: WorkingSet) -> dict[str, str]:
     """Return the ``container-attribute-target`` of each promotable resource, which says where its scores are kept."""
     targets = {}
     for leaf in cluster.leaves():
-        if leaf.top.promotable or (leaf.parent is not None and leaf.parent.promotable):
-            name = leaf.id if leaf.unique else leaf.configured_id
+        if is_promotable_instance(leaf):
+            name = get_executor_name(leaf)
             targets[name] = leaf.meta.get("container-attribute-target", "").lower()
     return targets
 
@@ -257,35 +272,45 @@ def _restore_daemon_state(sim: Simulation, cib: Cib, cluster: WorkingSet, instan
     for name in dict.fromkeys((*sim.machines, *recorded)):  # A guest that has crashed has no machine.
         local_instances = [instance for instance in instances if instance.node.name == name]
         # Of several instances with the same name, an active one comes last and wins.
-        histories = {
-            instance.name: _rename_history(instance)
-            for instance in sorted(local_instances, key=lambda instance: instance.is_active)
-        }
+        active_last = sorted(local_instances, key=lambda instance: instance.is_active)
+        histories = {instance.name: _rename_history(instance) for instance in active_last}
         is_up = has_controller(sim, name)
         status, node_state = _find_node_state(status, cib, name)
 
-        # Restore the daemons of a running node. A remote node has no controller of its own.
+        values: Mapping[str, str | None] = recorded.get(name, {})
         if is_up:
             _resume_operations(sim, name, local_instances)
-        if is_up and find_router_node(sim, name) == name:
-            set_controller(sim, name, history=histories)
-            daemon = sim.stacks[name].attributes
-            if daemon is not None:
-                update_stack(sim, name, attributes=replace(daemon, attributes=attributes))
-
-        # Replace the node's histories and transient attributes in the status section.
+            _restore_node_daemons(sim, name, histories, attributes)
+            values = {key: attribute.values.get(name) for key, attribute in attributes.items()}
         if node_state is not None:
-            lrm = status_edits.build_lrm(node_state.id, histories)
-            status = status_edits.put_section(status, node_state.id, "lrm", lrm)
-            status = status_edits.put_section(status, node_state.id, "transient_attributes", None)
-            values: Mapping[str, str | None] = recorded.get(name, {})
-            if is_up:
-                values = {key: known.values.get(name) for key, known in attributes.items()}
-            for attribute, value in values.items():
-                status = status_edits.put_attribute(status, node_state.id, attribute, value)
+            status = _replace_node_status(status, node_state.id, histories, values)
     assert dc
     commit_config(sim, merged.with_section(_sort_node_states(status, cib)))
     sim.wake_dormant()
+
+
+def _restore_node_daemons(
+    sim: Simulation, node: str, histories: dict[str, Element], attributes: dict[str, TransientAttribute]
+) -> None:
+    """Give a node's controller its operation histories, and its attribute daemon the attributes."""
+    if find_router_node(sim, node) != node:  # A remote node has neither daemon.
+        return
+    set_controller(sim, node, history=histories)
+    daemon = sim.stacks[node].attributes
+    if daemon is not None:
+        update_stack(sim, node, attributes=replace(daemon, attributes=attributes))
+
+
+def _replace_node_status(
+    status: Element, node_id: str, histories: dict[str, Element], attributes: Mapping[str, str | None]
+) -> Element:
+    """Return the status section with a node's operation histories and transient attributes replaced."""
+    lrm = status_edits.build_lrm(node_id, histories)
+    status = status_edits.put_section(status, node_id, "lrm", lrm)
+    status = status_edits.put_section(status, node_id, "transient_attributes", None)
+    for name, value in attributes.items():
+        status = status_edits.put_attribute(status, node_id, name, value)
+    return status
 
 
 def _sort_node_states(section: Element, cib: Cib) -> Element:
@@ -302,13 +327,13 @@ def has_controller(sim: Simulation, node: str) -> bool:
 
 def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, Element | None]:
     """Return the status section and a node's ``node_state``. A missing remote node is first added from `cib`."""
-    current = [state for state in section.all("node_state") if state.get("uname") == name]
-    if current:
-        return section, current[0]
-    recorded = [state for state in cib.status.all("node_state") if state.get("uname") == name and is_remote(state)]
-    if not recorded:
-        return section, None
-    return section.with_child(recorded[0].with_children(())), recorded[0]
+    for state in section.all("node_state"):
+        if state.get("uname") == name:
+            return section, state
+    for state in cib.status.all("node_state"):
+        if state.get("uname") == name and is_remote(state):
+            return section.with_child(state.with_children(())), state
+    return section, None
 
 
 def _resume_operations(sim: Simulation, node: str, instances: list[RecordedInstance]) -> None:
@@ -316,36 +341,45 @@ def _resume_operations(sim: Simulation, node: str, instances: list[RecordedInsta
     call_ids = [operation.call_id for instance in instances for operation in instance.operations]
     daemon = sim.stacks[node].executor
     if daemon is not None:
-        update_stack(sim, node, executor=replace(daemon, next_call=max([daemon.next_call - 1, *call_ids]) + 1))
+        last_call = max([daemon.next_call - 1, *call_ids])
+        update_stack(sim, node, executor=replace(daemon, next_call=last_call + 1))
     for instance in instances:
-        history, operations = instance.history, instance.operations
         if instance.node not in instance.resource.active_on:
             continue
+        history = instance.history
         for operation in find_active_recurring(history.sorted_operations, history.start_index, history.stop_index):
-            last = [entry for entry in operations if entry.operation_key == operation.operation_key][-1]
-            target, rc = max(operation.expected_rc, 0), last.rc
-            if rc == target and rc in (OK, PROMOTED):  # The entry may be older than the last change of role.
-                target = rc = PROMOTED if instance.is_promoted else OK
-            # The transition key holds the expected exit code and the UUID of the controller.
-            key = f"0:-1:{target}:{get_controller(sim, find_router_node(sim, node)).uuid}"
-            request = instance.build_request(operation.operation, operation.interval_ms, key, operation.call_id)
-            executor.resume_recurring(sim, node, replace(request, target=target), rc, last.status)
+            _resume_recurring(sim, node, instance, operation)
+
+
+def _resume_recurring(sim: Simulation, node: str, instance: RecordedInstance, operation: HistoryEntry) -> None:
+    """Make a node's executor continue a recurring operation from its last recorded result."""
+    results = [entry for entry in instance.operations if entry.operation_key == operation.operation_key]
+    last_result = results[-1]
+    rc = last_result.rc
+    expected_rc = max(operation.expected_rc, 0)
+    if rc == expected_rc and rc in (OK, PROMOTED):  # The entry may be older than the last change of role.
+        rc = PROMOTED if instance.is_promoted else OK
+        expected_rc = rc
+
+    controller = get_controller(sim, find_router_node(sim, node))
+    transition_key = f"0:-1:{expected_rc}:{controller.uuid}"
+    request = instance.build_request(operation.operation, operation.interval_ms, transition_key, operation.call_id)
+    executor.resume_recurring(sim, node, replace(request, target=expected_rc), rc, last_result.status)
 
 
 def _rename_history(instance: RecordedInstance) -> Element:
     """Return the history under the resource's executor name, without pending operations."""
-    old, element = instance.history.element.id, instance.history.element
+    element = instance.history.element
+    old_name = element.id
     entries = []
     for entry in element.all("lrm_rsc_op"):
         if entry.get("op-status") == str(PENDING):
             continue
-        # These attributes begin with the resource's name.
-        names = {attribute: entry.get(attribute) or "" for attribute in ("id", "operation_key")}
-        changes = {
-            attribute: instance.name + text.removeprefix(old)
-            for attribute, text in names.items()
-            if text.startswith(old)
-        }
+        changes = {}
+        for attribute in ("id", "operation_key"):  # These begin with the resource's name.
+            text = entry.get(attribute) or ""
+            if text.startswith(old_name):
+                changes[attribute] = instance.name + text.removeprefix(old_name)
         entries.append(entry.with_attributes(changes))
     return element.with_attributes({"id": instance.name}).with_children(entries)
 
@@ -355,7 +389,9 @@ def _merge_attributes(sim: Simulation, recorded: dict[str, dict[str, str]]) -> d
     daemon = sim.stacks[find_first_online(sim)].attributes
     current = dict(daemon.attributes) if daemon is not None else {}
     merged = {name: current[name] for name in current if name in DAEMON_ATTRIBUTES}
-    for node in (name for name in sim.machines if has_controller(sim, name)):
+    for node in sim.machines:
+        if not has_controller(sim, node):
+            continue
         for name, value in recorded.get(node, {}).items():
             delay = current.get(name, TransientAttribute()).delay
             attribute = merged.get(name, TransientAttribute(delay))

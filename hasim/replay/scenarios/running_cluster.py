@@ -7,6 +7,7 @@ from functools import lru_cache
 from math import inf
 
 from hasim.core.cib import Cib, CibError, Element
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.cib.ids import find_invalid_ids
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.schema.structure import has_removed_options
@@ -54,30 +55,45 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
     if machine.is_active("firewalld.service"):
         machine = boot_machine(without_power(machine.without_file(FIREWALL_LINK)))
     is_remote = machine.name in options.remotes
-    machine = install(machine, REMOTE_PACKAGES, options.start) if is_remote else install(machine, now=options.start)
-    machine = install(machine, ("fence-agents" if machine.os.is_stock else COMMON_PACKAGE,), options.start)
+    if is_remote:
+        machine = install(machine, REMOTE_PACKAGES, options.start)
+    else:
+        machine = install(machine, now=options.start)
+    fence_package = "fence-agents" if machine.os.is_stock else COMMON_PACKAGE
+    machine = install(machine, (fence_package,), options.start)
     machine = machine.with_file("/etc/pacemaker/authkey", AUTH_KEY, now=options.start, mode=0o640)
-    units = ["pacemaker_remote"] if is_remote else [*ENABLED_UNITS]
 
-    # Corosync runs only on the cluster nodes.
-    if not is_remote:
-        conf = options.corosync_conf or format_corosync_conf(
-            options.dialect,
-            options.members,
-            options.cluster_name,
-            options.second_addresses,
-            options.network.prefix,
-            for_pcs=bool(machine.os.name),
-        )
-        settings = read_conf(conf, options.dialect)
-        machine = install(machine, (QDEVICE,), options.start)
-        if settings.device is not None:
-            units.append(QDEVICE)
-        if settings.encrypted:
-            machine = machine.with_file(AUTHKEY, AUTH_KEY, now=options.start, mode=0o400)
-        machine = machine.with_file("/etc/corosync/corosync.conf", conf, now=options.start)
+    if is_remote:
+        units = ["pacemaker_remote"]
+    else:
+        machine, units = _configure_corosync(machine, options)
+    machine = _configure_apache(machine, options)
+    return _enable_units(machine, units)
 
-    # Apache serves a page that names the machine.
+
+def _configure_corosync(machine: Machine, options: ScenarioOptions) -> tuple[Machine, list[str]]:
+    """Return a cluster node with Corosync configured, and the units that it must start at boot."""
+    conf = options.corosync_conf or format_corosync_conf(
+        options.dialect,
+        options.members,
+        options.cluster_name,
+        options.second_addresses,
+        options.network.prefix,
+        for_pcs=bool(machine.os.name),
+    )
+    settings = read_conf(conf, options.dialect)
+    machine = install(machine, (QDEVICE,), options.start)
+    units = [*ENABLED_UNITS]
+    if settings.device is not None:
+        units.append(QDEVICE)
+    if settings.encrypted:
+        machine = machine.with_file(AUTHKEY, AUTH_KEY, now=options.start, mode=0o400)
+    machine = machine.with_file("/etc/corosync/corosync.conf", conf, now=options.start)
+    return machine, units
+
+
+def _configure_apache(machine: Machine, options: ScenarioOptions) -> Machine:
+    """Return the machine with an Apache that serves a status page, and a page that names the machine."""
     if machine.os.is_stock:
         machine = install(machine, ("httpd",), options.start)
     apache = machine.os.apache
@@ -87,9 +103,11 @@ def _provision(machine: Machine, options: ScenarioOptions) -> Machine:
         machine = machine.with_file(apache.config, text, now=options.start)
         machine = machine.append_to_file(apache.config, "PidFile /var/run/httpd/httpd.pid\n", now=options.start)
     page = f"<html><body>{machine.name}</body></html>\n"
-    machine = machine.with_file(f"{apache.document_root}/index.html", page, now=options.start)
+    return machine.with_file(f"{apache.document_root}/index.html", page, now=options.start)
 
-    # Enable the units, as systemctl would.
+
+def _enable_units(machine: Machine, units: list[str]) -> Machine:
+    """Return the machine with these services enabled, as after ``systemctl enable``."""
     files = machine.files
     for unit in units:
         link = f"/etc/systemd/system/multi-user.target.wants/{unit}.service"
@@ -106,14 +124,14 @@ def build_two_servers(options: ScenarioOptions) -> World:
 def build_tutorial(options: ScenarioOptions) -> World:
     """Build a running cluster with the tutorial's configuration, adapted to the OS and the network."""
     network = options.network
-    values = {
+    replacements = {
         DEFAULT_PROFILE.apache.config: options.os.apache.config,
         f"={VIRTUAL_ADDRESS} ": f"={network.find_virtual_address()} ",
         f"nic={DEFAULT_PROFILE.interface} cidr_netmask=24": f"nic={network.interface} cidr_netmask={network.prefix}",
         f"host_list={GATEWAY} ": f"host_list={network.gateway} ",
     }
     config = TUTORIAL_CONFIG
-    for default, value in values.items():
+    for default, value in replacements.items():
         config = config.replace(default, value)
     return apply_initial_config(start_cluster(options), options, config)
 
@@ -127,7 +145,9 @@ def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None =
 @lru_cache(maxsize=8)
 def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | None) -> World:
     """Provision the machines, start their daemons before the session begins, and let the cluster form."""
-    dialect, start_time, conf = options.dialect, options.start, options.corosync_conf
+    dialect = options.dialect
+    start_time = options.start
+    conf = options.corosync_conf
     machines = {name: _provision(machine, options) for name, machine in build_machines(options).items()}
     world = replace(build_world(options, machines, -WARM_UP_MS), has_implicit_pcsd=True)
     device = read_conf(conf, dialect).device if conf else None
@@ -138,16 +158,7 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
         with_sbd = {name: reload_unit_files(enable_sbd(machines[name], sbd, start_time)) for name in options.members}
         world = replace(world, machines={**machines, **with_sbd}, disks={**world.disks, **sbd.build_disks()})
     sim = Simulation(world)
-    for name in options.remotes:
-        start(sim, name, "pacemaker_remote.service")
-        finish_jobs(sim, name, ("pacemaker_remote.service",))
-    for name in sorted(options.members, key=lambda node: node != dc):  # The DC comes first.
-        if device is not None:
-            start(sim, name, f"{QDEVICE}.service")
-        start(sim, name, "pacemaker.service")
-        finish_jobs(sim, name, ("pacemaker.service", "corosync.service"))
-        if name == dc:
-            sim.wait(1000)  # The controller with the longest uptime, in whole seconds, wins the election.
+    _start_daemons(sim, options, dc, has_quorum_device=device is not None)
     settle(sim)
     if conf and sim.stacks[find_first_online(sim)].cib is None:
         raise CibError("Pacemaker does not start with these Corosync and SBD settings; check them on a real node")
@@ -155,6 +166,21 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
         for name in options.members:
             sim.machines[name] = set_start_delay(sim.machines[name], sbd, start_time)
     return sim.freeze()
+
+
+def _start_daemons(sim: Simulation, options: ScenarioOptions, dc: str, *, has_quorum_device: bool) -> None:
+    """Start the cluster software on all machines, so that `dc` wins the election."""
+    for name in options.remotes:
+        start(sim, name, "pacemaker_remote.service")
+        finish_jobs(sim, name, ("pacemaker_remote.service",))
+    dc_first = sorted(options.members, key=lambda node: node != dc)
+    for name in dc_first:
+        if has_quorum_device:
+            start(sim, name, f"{QDEVICE}.service")
+        start(sim, name, "pacemaker.service")
+        finish_jobs(sim, name, ("pacemaker.service", "corosync.service"))
+        if name == dc:
+            sim.wait(1000)  # The controller with the longest uptime, in whole seconds, wins the election.
 
 
 def apply_initial_config(world: World, options: ScenarioOptions, default: str) -> World:
@@ -169,14 +195,14 @@ def apply_initial_config(world: World, options: ScenarioOptions, default: str) -
     settle(sim)
     sim.run_until(0)
     # Of the setup's records, keep only the transitions and the failed operations.
-    transitions = tuple(
-        record
-        for record in sim.records
-        if isinstance(record, TransitionRecord | TransitionEndRecord)
-        or (isinstance(record, OperationResultRecord) and record.failed)
-    )
+    kept = []
+    for record in sim.records:
+        is_failure = isinstance(record, OperationResultRecord) and record.failed
+        is_transition = isinstance(record, TransitionRecord | TransitionEndRecord)
+        if is_failure or is_transition:
+            kept.append(record)
     sim.records.clear()
-    return sim.freeze(setup_transitions=transitions)
+    return sim.freeze(setup_transitions=tuple(kept))
 
 
 def find_first_online(sim: Simulation) -> str:
@@ -203,25 +229,34 @@ def commit_config(sim: Simulation, cib: Cib) -> None:
 def adopt_config(sim: Simulation, imported: Cib) -> Cib:
     """Return the current CIB with the configuration of `imported`, preserving the current node IDs."""
     current = get_cib(sim, find_first_online(sim))
-    # Give the imported nodes their current IDs, and add the current nodes that the import lacks.
-    current_ids = {node.get("uname"): node.id for node in current.nodes.all("node")}
-    imported_names = {node.get("uname") for node in imported.nodes.all("node")}
-    nodes = [
-        child.with_attributes({"id": current_ids.get(child.get("uname"), child.id)})
-        for child in imported.nodes.children
-    ]
-    nodes += [node for node in current.nodes.all("node") if node.get("uname") not in imported_names]
-    renumbered = {old.id: new.id for old, new in zip(imported.nodes.children, nodes, strict=False) if old.id != new.id}
-    configuration = imported.with_section(imported.nodes.with_children(nodes)).configuration
-    # Rules that test a node's ID must follow it.
-    if any(element.get("attribute") == "#id" for element in configuration.walk()):
-        configuration = _renumber_rules(configuration, renumbered)
+    configuration = _merge_nodes(imported, current)
     merged = current.with_section(configuration)
     # Otherwise, the tools would reject a configuration that matches no schema.
     is_outdated = has_removed_options(configuration) and not has_legacy_schema(current)
     if is_outdated or imported.root.get("validate-with") == "none":
         merged = merged.with_root_attributes({"validate-with": "none"})
     return _copy_dc_properties(merged, current)
+
+
+def _merge_nodes(imported: Cib, current: Cib) -> Element:
+    """Return the imported configuration with the node IDs of `current`, and with the nodes that only `current` has."""
+    current_nodes = current.nodes.all("node")
+    current_ids = {node.get("uname"): node.id for node in current_nodes}
+    nodes = []
+    renumbered = {}
+    for node in imported.nodes.children:
+        new_id = current_ids.get(node.get("uname"), node.id)
+        nodes.append(node.with_attributes({"id": new_id}))
+        if new_id != node.id:
+            renumbered[node.id] = new_id
+    imported_names = {node.get("uname") for node in imported.nodes.all("node")}
+    nodes += [node for node in current_nodes if node.get("uname") not in imported_names]
+
+    configuration = imported.with_section(imported.nodes.with_children(nodes)).configuration
+    has_rules_on_ids = any(element.get("attribute") == "#id" for element in configuration.walk())
+    if has_rules_on_ids:
+        return _renumber_rules(configuration, renumbered)
+    return configuration
 
 
 def _renumber_rules(element: Element, ids: dict[str, str]) -> Element:
@@ -235,10 +270,10 @@ def _renumber_rules(element: Element, ids: dict[str, str]) -> Element:
 def _copy_dc_properties(merged: Cib, current: Cib) -> Cib:
     """Copy the properties that the DC maintains from the current CIB."""
     config = merged.crm_config
-    for block in current.crm_config.all("cluster_property_set"):
-        for pair in block.all("nvpair"):
-            if pair.get("name") in DC_PROPERTIES:
-                config = put_property(config, pair.get("name") or "", pair.get("value") or "")
+    for match in find_pairs(current.crm_config, "cluster_property_set"):
+        name = match.pair.get("name") or ""
+        if name in DC_PROPERTIES:
+            config = put_property(config, name, match.value)
     return merged.with_section(config)
 
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.properties import get_flag, read_properties
 from hasim.simulator.linux.kernel_modules import AT_BOOT, with_modules
 from hasim.simulator.linux.machine import Machine
@@ -23,6 +24,7 @@ SBD_AGENTS = frozenset({"external/sbd", "fence_sbd"})
 """The fence agents that write messages to shared disks."""
 DEFAULT_DISK = next(iter(STORAGE_HOSTS))
 """The disk used if a fence device does not specify a disk and relies on /etc/sysconfig/sbd."""
+_MAX_DISKS = len(STORAGE_HOSTS)
 SBD_VARIABLES = ("SBD_DEVICE", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER", "SBD_STARTMODE", "SBD_DELAY_START")
 """The variables of /etc/sysconfig/sbd that an imported cluster can set."""
 
@@ -69,15 +71,18 @@ def infer_sbd_setup(
     sbd_devices = [primitive for primitive in fence_devices if primitive.get("type") in SBD_AGENTS]
     if not sbd_devices:
         return _infer_diskless_setup(cib, fence_devices, device)
-    paths = dict.fromkeys(path for item in sbd_devices for path in _list_disk_paths(item) if path.startswith("/"))
-    return SbdSetup(tuple(paths)[: len(STORAGE_HOSTS)] or (DEFAULT_DISK,))
+    paths = []
+    for sbd_device in sbd_devices:
+        paths += [path for path in _list_disk_paths(sbd_device) if path.startswith("/")]
+    disks = tuple(dict.fromkeys(paths)) or (DEFAULT_DISK,)
+    return SbdSetup(disks[:_MAX_DISKS])
 
 
 def _read_sbd_setup(variables: Mapping[str, str]) -> SbdSetup:
     others = dict(variables)
     disks = tuple(path for path in parse_devices(others.pop("SBD_DEVICE", "")) if path.startswith("/"))
     seconds = parse_duration(others.pop("SBD_WATCHDOG_TIMEOUT", "")) // 1000
-    return SbdSetup(disks[: len(STORAGE_HOSTS)], seconds or DEFAULT_WATCHDOG_SECONDS, tuple(others.items()))
+    return SbdSetup(disks[:_MAX_DISKS], seconds or DEFAULT_WATCHDOG_SECONDS, tuple(others.items()))
 
 
 def _infer_diskless_setup(cib: Cib, fence_devices: list[Element], device: DeviceConf | None) -> SbdSetup | None:
@@ -88,7 +93,8 @@ def _infer_diskless_setup(cib: Cib, fence_devices: list[Element], device: Device
     default = SbdSetup(timeout=max(DEFAULT_WATCHDOG_SECONDS, device_seconds))
     if timeout.startswith("-"):  # Pacemaker derives its timeout from that of sbd.
         return default
-    if seconds := parse_duration(timeout) // 1000:
+    seconds = parse_duration(timeout) // 1000
+    if seconds:
         # Aim for half of Pacemaker's timeout, but allow for the quorum device as far as that timeout permits.
         preferred = min(DEFAULT_WATCHDOG_SECONDS, seconds // 2)
         required = min(device_seconds, seconds)
@@ -100,9 +106,12 @@ def _infer_diskless_setup(cib: Cib, fence_devices: list[Element], device: Device
 
 
 def _list_disk_paths(device: Element) -> list[str]:
-    pairs = (pair for block in device.all("instance_attributes") for pair in block.all("nvpair"))
-    texts = (pair.get("value") or "" for pair in pairs if pair.get("name") in ("sbd_device", "devices"))
-    return [path for text in texts for path in parse_devices(text.replace(",", ";"))]
+    """Return the disks that the parameters of an SBD fence device name."""
+    paths: list[str] = []
+    for match in find_pairs(device, "instance_attributes"):
+        if match.pair.get("name") in ("sbd_device", "devices"):
+            paths += parse_devices(match.value.replace(",", ";"))
+    return paths
 
 
 def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
@@ -119,7 +128,7 @@ def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
     if unit is None:
         return machine
     for link in list_enablement_links(unit):
-        folder = link.rpartition("/")[0]
+        folder, _, _ = link.rpartition("/")
         if not files.is_dir(folder):
             files = files.mkdir(folder, parents=True)
         files = files.link(link, "/usr/lib/systemd/system/sbd.service", now=now)

@@ -67,15 +67,16 @@ class SiteNetwork:
         """Return the lessons' virtual IP address if it is free, or else the highest free address in the subnet."""
         taken = {*dict(self.addresses).values(), *self.build_network({}).hosts}
         subnet = self.subnet
-        candidates = chain([IPv4Address(VIRTUAL_ADDRESS)], (subnet[-n] for n in range(2, subnet.num_addresses)))
-        address = next((str(each) for each in candidates if each in subnet and str(each) not in taken), None)
-        if address is None:
-            raise ValueError(f"the subnet {subnet} has no address left for the web server; use a shorter prefix")
-        return address
+        highest_first = (subnet[-offset] for offset in range(2, subnet.num_addresses))
+        for candidate in chain([IPv4Address(VIRTUAL_ADDRESS)], highest_first):
+            if candidate in subnet and str(candidate) not in taken:
+                return str(candidate)
+        raise ValueError(f"the subnet {subnet} has no address left for the web server; use a shorter prefix")
 
     def build_network(self, second_addresses: Mapping[str, str]) -> Network:
         """Return the network without faults."""
-        addresses, bmcs = dict(self.addresses), dict(self.bmcs)
+        addresses = dict(self.addresses)
+        bmcs = dict(self.bmcs)
         hosts = {
             self.gateway,
             self.power_switch,
@@ -135,22 +136,22 @@ def parse_site_network(
     interface, second_interface = _parse_interfaces(header.get("interface"), interface, lang)
     defaults = _list_default_addresses(len(names), reserved)
     given = defaults if header.get("addresses") is None else header["addresses"]
-    machines, second = _parse_link_addresses(given, names, lang)
-    _check_second_link(header, (interface, second_interface), has_addresses=bool(second), lang=lang)
-    addresses = [str(machine.ip) for machine in machines]
+    first_link, second_link = _parse_link_addresses(given, names, lang)
+    _check_second_link(header, (interface, second_interface), has_addresses=bool(second_link), lang=lang)
+    addresses = [str(machine.ip) for machine in first_link]
     devices = _parse_power_switch(header.get("power_switch"), len(names), lang)
     taken = {*addresses, *STORAGE_HOSTS.values()}
     for device in devices:
         if device in taken or device in names:
             raise ValueError(translate("environment.power_switch_taken", lang, value=device))
         taken.add(device)
-    subnet = machines[0].network
+    subnet = first_link[0].network
     gateway = _choose_gateway(subnet, taken, lang)
     taken.add(gateway)
     hardware_names = []
 
     def assign(device: str, default: str) -> str:
-        """Return the address of a fence device. One that has only a name, or not even that, gets a free one."""
+        """Return `device` if it is an address. Otherwise, reserve `default` or another free address for it."""
         if is_address(device):
             return device
         spare = (f"192.168.0.{number}" for number in range(150, 200))
@@ -175,7 +176,7 @@ def parse_site_network(
         hypervisor=power_switch if shared_device else assign("", HYPERVISOR),
         hardware_names=tuple(hardware_names),
         second_interface=second_interface,
-        second_addresses=tuple(second),
+        second_addresses=tuple(second_link),
         domains=_parse_domains(header.get("domains"), len(names)),
     )
 
@@ -214,10 +215,12 @@ def _choose_gateway(subnet: IPv4Network, taken: set[str], lang: str) -> str:
 
 
 def _parse_domains(given: object, count: int) -> tuple[str, ...]:
+    """Return the hypervisor's name for each machine, or () if none are given. Raises ValueError."""
     if given is None:
         return ()
     names = tuple(map(str, given)) if isinstance(given, list | tuple) else ()
-    if not len(names) == len(set(names)) == count or not all(map(is_host_name, names)):
+    is_one_per_machine = len(names) == len(set(names)) == count
+    if not is_one_per_machine or not all(map(is_host_name, names)):
         raise ValueError(f"domains must be a list with a different name for each machine, not {given!r}")
     return names
 
@@ -234,7 +237,8 @@ def _parse_interfaces(given: object, default: str, lang: str) -> tuple[str, str]
     for name in names:
         if not isinstance(name, str) or not re.fullmatch(r"\w[\w.-]{0,14}", name, re.ASCII) or name == "lo":
             raise ValueError(translate("environment.interface", lang, value=name))
-    return names[0], "".join(names[1:])
+    second = names[1] if len(names) == 2 else ""
+    return names[0], second
 
 
 def _list_default_addresses(count: int, reserved: Iterable[str]) -> list[str]:
@@ -244,27 +248,29 @@ def _list_default_addresses(count: int, reserved: Iterable[str]) -> list[str]:
 
 
 def _parse_addresses(given: object, names: Sequence[str], lang: str) -> list[IPv4Interface]:
+    """Return one address per machine. Raises ValueError unless they are distinct and in one subnet."""
     if isinstance(given, str) or not isinstance(given, Sequence) or len(given) != len(names):
         raise ValueError(translate("environment.count", lang, names=", ".join(names)))
-    machines = [_parse_address(text, lang) for text in given]
-    if len({machine.ip for machine in machines}) < len(machines):
+    addresses = [_parse_address(text, lang) for text in given]
+    if len({address.ip for address in addresses}) < len(addresses):
         raise ValueError(translate("environment.duplicate", lang))
-    if len({machine.network for machine in machines}) > 1:
+    if len({address.network for address in addresses}) > 1:
         raise ValueError(translate("environment.subnets", lang))
-    return machines
+    return addresses
 
 
 def _parse_address(text: object, lang: str) -> IPv4Interface:
+    """Parse an address with an optional prefix length. Raises ValueError if a machine cannot have it."""
     try:
-        machine = IPv4Interface(str(text) if "/" in str(text) else f"{text}/{DEFAULT_PREFIX}")
+        address = IPv4Interface(str(text) if "/" in str(text) else f"{text}/{DEFAULT_PREFIX}")
     except ValueError:
         raise ValueError(translate("environment.address", lang, value=text)) from None
-    special = machine.ip.is_loopback or machine.ip.is_multicast or machine.ip.is_reserved
-    if special or machine.ip in (machine.network.network_address, machine.network.broadcast_address):
+    is_special = address.ip.is_loopback or address.ip.is_multicast or address.ip.is_reserved
+    if is_special or address.ip in (address.network.network_address, address.network.broadcast_address):
         raise ValueError(translate("environment.address", lang, value=text))
-    if str(machine.ip) in STORAGE_HOSTS.values():
-        raise ValueError(translate("environment.storage", lang, value=machine.ip))
-    return machine
+    if str(address.ip) in STORAGE_HOSTS.values():
+        raise ValueError(translate("environment.storage", lang, value=address.ip))
+    return address
 
 
 def _parse_power_switch(given: object, count: int, lang: str) -> list[str]:
@@ -274,10 +280,14 @@ def _parse_power_switch(given: object, count: int, lang: str) -> list[str]:
     """
     if given is None:
         return []
-    if not isinstance(given, str) and (not isinstance(given, Sequence) or len(given) != count):
+    if isinstance(given, str):
+        devices = [given]
+    elif isinstance(given, Sequence) and len(given) == count:
+        devices = [str(device) for device in given]
+    else:
         raise ValueError(translate("environment.power_switch", lang, value=given))
-    devices = [given] if isinstance(given, str) else [str(device) for device in given]
     for device in devices:
-        if not is_host_name(device) or (re.fullmatch(r"[\d.]+", device) and not is_address(device)):
+        is_malformed_address = re.fullmatch(r"[\d.]+", device) and not is_address(device)
+        if is_malformed_address or not is_host_name(device):
             raise ValueError(translate("environment.power_switch", lang, value=device))
     return devices

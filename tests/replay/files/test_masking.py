@@ -227,7 +227,8 @@ def test_allow_list_covers_all_simulated_parameters() -> None:
     # Credentials are always masked, and the simulated power switch accepts masked values.
     withheld |= {"identity_file", "login", "passwd", "password", "username"}
     reads = re.compile(
-        r"(?:parameters(?:\(\w+\))?(?:\.get\(|\[)|get_(?:parameter|milliseconds)\(|list_parameter_values\(\s*\w+, )"
+        r"(?:parameters(?:\(\w+\))?(?:\.get\(|\[)|get_(?:parameter|milliseconds)\(|"
+        r"(?:list_parameter_values|_get_first_value)\(\s*\w+, )"
         r"""((?:["']\w+["'](?:, (?=["']))?)+)"""
     )
     names = set()
