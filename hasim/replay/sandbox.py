@@ -47,8 +47,8 @@ class Sandbox:
         """Advance time until the cluster is idle, optionally with a different observer. Return False on timeout."""
         return self._append(_SETTLE, observer or self._observer).settled
 
-    def _append(self, given: SessionInput, observer: Observer | None) -> Step:
-        step = run_step(self.world, given, observer)
+    def _append(self, session_input: SessionInput, observer: Observer | None) -> Step:
+        step = run_step(self.world, session_input, observer)
         self.world = step.world
         self.steps.append(step)
         return step
@@ -56,22 +56,27 @@ class Sandbox:
 
 def resolve_inputs(world: World, inputs: Sequence[Mapping[str, Any]], tools: str) -> list[dict[str, Any]]:
     """Replace each Board action with the input that performs it, if the inputs are applied to `world` in order."""
-    resolved, sandbox = [], Sandbox(world)
+    resolved = []
+    sandbox = Sandbox(world)
     for count, entry in enumerate(inputs, 1):
         data = resolve_input(dict(entry), sandbox.world, tools)
         resolved.append(data)
         # Only a later Board action needs the world after this input.
-        if data.keys() & INPUT_KEYS and any(map(find_board_action, inputs[count:])):
+        later_inputs = inputs[count:]
+        if data.keys() & INPUT_KEYS and any(map(find_board_action, later_inputs)):
             sandbox.apply(data)
     return resolved
 
 
 def hide_history(session: ReplayT, count: int) -> ReplayT:
     """Return a fork in which the first `count` inputs are part of the setup, so that its history begins after them."""
-    fork, hidden = session.fork(), session.history[:count]
+    fork = session.fork()
+    hidden = session.history[:count]
     if hidden:
-        fork._setup_steps, fork._initial_world = (*fork._setup_steps, *hidden), hidden[-1].world
-        fork._steps, fork._timeline = fork._steps[count:], None
+        fork._setup_steps = (*fork._setup_steps, *hidden)
+        fork._initial_world = hidden[-1].world
+        fork._steps = fork._steps[count:]
+        fork._timeline = None
     return fork
 
 

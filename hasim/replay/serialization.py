@@ -81,7 +81,7 @@ def mask_secrets(session: ReplayT) -> ReplayT:
     replays: list[ReplayT] = []
 
     def is_equivalent(rows: list[Any]) -> bool:
-        # An equivalent replay is kept, because the last one becomes the result.
+        """Return whether these inputs reproduce the session. If so, add their replay to `replays`."""
         replay = session._from_header(header)
         for row, step in zip(rows, session.history, strict=True):
             replay.apply(row)

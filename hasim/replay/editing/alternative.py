@@ -16,7 +16,7 @@ from hasim.core.resource import Bundle, Clone
 from hasim.core.settings import SettingSpec, check_setting_name, get_settings
 from hasim.i18n import translate
 from hasim.replay.editing.config_editor import REPEATABLE_VERBS, ConfigEditor
-from hasim.replay.editing.settings import read_setting
+from hasim.replay.editing.settings import SWITCH_AGENT, read_setting
 from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps, read_skipped
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.admin_node import read_resources
@@ -29,6 +29,7 @@ from hasim.replay.log.inputs import (
     PAUSE_KEY,
     SKIPPED_KEY,
     RunAction,
+    WriteAction,
     parse_input,
     repair_surrogates,
 )
@@ -121,7 +122,8 @@ def _find_node_count_obstacle(session: Replay, total: int) -> str:
     # These settings of the header are written for particular machines.
     names_machines = any(header.get(key) for key in ("cib", "remotes", "addresses", "power_switch", "domains"))
     # An added node would lack whatever was installed on each of the others.
-    prepared_nodes = {getattr(step.input.action, "node", None) for step in session.replay.setup_steps} - {None}
+    setup_actions = [step.input.action for step in session.replay.setup_steps]
+    prepared_nodes = {action.node for action in setup_actions if isinstance(action, RunAction | WriteAction)}
     setup_text = f"{header.get('configure', '')} {json.dumps(header.get(SETUP_KEY))}"
     setup_words = set(re.findall(r"[\w.-]+", setup_text))
     names_removed_node = not setup_words.isdisjoint(session.nodes[total:])
@@ -131,7 +133,7 @@ def _find_node_count_obstacle(session: Replay, total: int) -> str:
 
 
 def read_first_values(session: Replay, name: str, resource: str | None = None) -> dict[str, Any]:
-    """Return the values that an alternative replaces: those of `read_setting` at the start or at each creation."""
+    """Return the first value that a setting had in a session, by primitive, or under "" for a property."""
     if name == NODE_COUNT.name:
         return {"": len(session.nodes)}
     history = session.history
@@ -198,10 +200,10 @@ class AlternativeBuilder(Generic[ReplayT]):
         self._added_nodes = nodes[len(original.nodes) :]
         self._removed_nodes = original.nodes[len(nodes) :]
         # The primitives, or "" for a property, for which each change has come into force.
-        self._covered: dict[SettingChange, set[str]] = {
-            each: set() for each in self.changes if each.name in get_settings()
+        self._applied_to: dict[SettingChange, set[str]] = {
+            change: set() for change in self.changes if change.name in get_settings()
         }
-        self._pending_commands = [each.value for each in self.changes if each.name == COMMAND]
+        self._pending_commands = [change.value for change in self.changes if change.name == COMMAND]
         self._command_failure = ""
         self._is_delayed = False  # Whether the reaction to the changes has shifted the actions against the monitors.
         self._checked_configuration: object = None
@@ -240,7 +242,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         return not done or history[done - 1] is self._repeated[-1]
 
     def build(self) -> Iterator[tuple[int, int]]:
-        """Repeat the remaining actions, yielding the inputs done and their total after each. Raises SessionError."""
+        """Repeat the remaining actions, yielding (inputs done, total inputs) after each. Raises SessionError."""
         history = self.original.history
         # The initial cluster may be complete already, because it is shared with the original.
         if len(self._repeated) == self._initial_count:
@@ -260,18 +262,18 @@ class AlternativeBuilder(Generic[ReplayT]):
             elif len(self._repeated) >= self._initial_count:  # These were the last steps of the initial cluster.
                 self._finish_start()
             yield len(self._repeated), len(history)
-        self._check_coverage()
+        self._check_all_applied()
 
-    def _check_coverage(self) -> None:
+    def _check_all_applied(self) -> None:
         """Raise SessionError if a change has never come into force."""
         if self._pending_commands:
             raise VerbError(self._command_failure)
-        for change, covered in self._covered.items():
-            if not covered:
+        for change, applied_to in self._applied_to.items():
+            if not applied_to:
                 key = "what_if.no_resource" if self.alternative.cib() else "session.cluster_down"
-                raise self._refuse(change.name, self._failure or translate(key, self._lang))
+                raise self._build_setting_error(change.name, self._failure or translate(key, self._lang))
 
-    def _refuse(self, name: str, reason: str) -> SessionError:
+    def _build_setting_error(self, name: str, reason: str) -> SessionError:
         """Return the error that says why a setting cannot be changed in this cluster."""
         label = translate(f"setting.name.{name}", self._lang)
         return SessionError(translate("what_if.not_applicable", self._lang, setting=label, reason=reason))
@@ -283,17 +285,18 @@ class AlternativeBuilder(Generic[ReplayT]):
             # With the same nodes, go back to the initial cluster, or to before it if it must be built again.
             start = original.fork()
             start.replay.seek(self._initial_count)
-            if any(self._affects_first_placement(change, start.world) for change in self._covered):
+            if any(self._affects_first_placement(change, start.world) for change in self._applied_to):
                 start.replay.seek(0)
             self._repeated = list(start.history)
             return start.fork()  # A fork has no undone inputs.
         # Other nodes need a new session.
-        if obstacle := _find_node_count_obstacle(original, len(nodes)):
-            raise self._refuse(NODE_COUNT.name, obstacle)
+        obstacle = _find_node_count_obstacle(original, len(nodes))
+        if obstacle:
+            raise self._build_setting_error(NODE_COUNT.name, obstacle)
         try:
             start = original._from_header({**original.replay.header, "nodes": nodes})
         except ValueError:
-            raise self._refuse(NODE_COUNT.name, translate("what_if.nodes_fixed", self._lang)) from None
+            raise self._build_setting_error(NODE_COUNT.name, translate("what_if.nodes_fixed", self._lang)) from None
         start.replay.tools = original.replay.tools
         return start
 
@@ -312,8 +315,10 @@ class AlternativeBuilder(Generic[ReplayT]):
         start = len(session.history)
         self._apply_changes(())
         self._run_pending_commands(is_initial=True)
-        has_changed = len(session.history) > start
-        if has_changed and (seconds := _measure_reaction(session.world)):
+        if len(session.history) == start:  # Nothing had to be changed.
+            return
+        seconds = _measure_reaction(session.world)
+        if seconds:
             session.apply({"wait": seconds, INITIAL_KEY: True, JOINED_KEY: True})
             self._is_delayed = True
 
@@ -331,23 +336,23 @@ class AlternativeBuilder(Generic[ReplayT]):
             self.commands.append(self._pending_commands.pop(0))
             self._apply_changes(() if is_initial else session.history[start:])
 
+    def _create_editor(self, *, is_initial: bool) -> ConfigEditor:
+        """Return an editor whose commands take no simulated time, and are undone with the previous input."""
+        metadata = {INSTANT_KEY: True, JOINED_KEY: True}
+        if is_initial:
+            metadata[INITIAL_KEY] = True
+        return ConfigEditor(self.alternative, metadata)
+
     def _run_command(self, line: str, *, is_initial: bool) -> None:
         """Run a line on one node. If it edits only that node's files, such as corosync.conf, run it on every node."""
         session = self.alternative
         before = session.world
-        metadata = {INSTANT_KEY: True, JOINED_KEY: True}
-        if is_initial:
-            metadata[INITIAL_KEY] = True
-        editor = ConfigEditor(session, metadata)
+        editor = self._create_editor(is_initial=is_initial)
         viewpoint = find_viewpoint(before)
         node = viewpoint.node if viewpoint else session.nodes[0]
         editor.run(node, line)
         machines = session.world.machines
-        edited_nodes = [
-            name
-            for name, machine in before.machines.items()
-            if not machine.files.has_same_entries(machines[name].files, *IGNORED_DIRECTORIES)
-        ]
+        edited_nodes = _list_edited_nodes(before, session.world)
         cib = session.cib(node)
         has_changed_cib = viewpoint and cib and cib.configuration != viewpoint.cib.configuration
         if edited_nodes == [node] and not has_changed_cib:
@@ -356,7 +361,7 @@ class AlternativeBuilder(Generic[ReplayT]):
                     editor.run(other, line)
 
     def _apply_changes(self, steps: Sequence[Step]) -> None:
-        """Bring the changes into force after the steps of an action or, without steps, for the initial cluster."""
+        """Configure the changed settings after the `steps` of an action, which are empty for the initial cluster."""
         session = self.alternative
         cib = session.cib()
         if cib is None or not cib.root.get("dc-uuid"):  # The cluster has not formed yet.
@@ -364,12 +369,9 @@ class AlternativeBuilder(Generic[ReplayT]):
         if cib.configuration is self._checked_configuration:
             return
         start = len(session.history)
-        metadata = {INSTANT_KEY: True, JOINED_KEY: True}
-        if not steps:
-            metadata[INITIAL_KEY] = True
-        editor = ConfigEditor(session, metadata)
+        editor = self._create_editor(is_initial=not steps)
         # Fencing comes first, because the quorum policy "suicide" depends on it.
-        changes = sorted(self._covered, key=lambda each: each.name != "fencing")
+        changes = sorted(self._applied_to, key=lambda each: each.name != "fencing")
         try:
             editor.commit(self._extend_host_map(cib))
             for change in changes:
@@ -383,7 +385,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         """Configure a change where it is not in force, and note the user's command if that has overridden it."""
         values = read_setting(self.alternative.world, change.name, change.resource)
         differing = {name for name, value in values.items() if value != change.value}
-        was_in_force = not differing.isdisjoint(self._covered[change])
+        was_in_force = not differing.isdisjoint(self._applied_to[change])
         # An instant command comes from an earlier alternative, not from the user.
         is_users_action = bool(steps) and not steps[0].input.is_instant
         # The value was in force and no longer is, so something has overridden it.
@@ -396,7 +398,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             editor.configure(change.resource, {change.name: change.value})
         # Remember for which primitives the change is now in force.
         if values:
-            self._covered[change] = set(values)
+            self._applied_to[change] = set(values)
 
     def _replace_settings(self, call: Mapping[str, Any], steps: Sequence[Step]) -> dict[str, Any]:
         """Return the settings of a call that creates or configures a resource, with the changes in their place.
@@ -406,7 +408,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         """
         settings = dict(call["settings"])
         target = call["target"]
-        for change in self._covered:
+        for change in self._applied_to:
             is_property = get_settings()[change.name].scope == "property"
             if not is_property and change.resource not in (None, target):
                 continue  # The change is for another resource.
@@ -422,11 +424,11 @@ class AlternativeBuilder(Generic[ReplayT]):
         return settings
 
     def _extend_host_map(self, cib: Cib) -> Cib:
-        """Connect the added nodes to the power switch, because the cluster would otherwise wait for them forever."""
-        device = next((each for each in cib.resources.all("primitive") if each.get("type") == "fence_apc"), None)
-        if device is None:
+        """Return the CIB with the added nodes in the host map of the power switch, so that they can be fenced."""
+        switches = [primitive for primitive in cib.resources.all("primitive") if primitive.get("type") == SWITCH_AGENT]
+        if not switches:
             return cib
-        for match in find_pairs(device, "instance_attributes", "pcmk_host_map"):
+        for match in find_pairs(switches[0], "instance_attributes", "pcmk_host_map"):
             missing = [node for node in self._added_nodes if f"{node}:" not in match.value]
             outlets = [f"{node}:{self.alternative.nodes.index(node) + 1}" for node in missing]
             host_map = ";".join([match.value, *outlets])
@@ -436,15 +438,12 @@ class AlternativeBuilder(Generic[ReplayT]):
     # Actions
 
     def _repeat(self, before: World, steps: Sequence[Step], action: HistoryAction | None) -> None:
-        """Repeat the steps of one action. If that is not possible, let their time pass instead.
-
-        A successful click or method call is made again if its verb allows that. Link faults are adapted to a changed
-        set of nodes, and a typed kill follows its resource. All other inputs go through `_repeat_input`.
-        """
+        """Repeat the steps of one action. If that is not possible, let their time pass instead."""
         session = self.alternative
         first = steps[0]
         inputs = [step.input.to_json() for step in steps]
-        if skipped := read_skipped(first.input):  # It may be possible again.
+        skipped = read_skipped(first.input)
+        if skipped:  # The action may be possible in this cluster.
             inputs = [skipped["input"], *skipped.get("more", ())]
         if action:
             if self._is_delayed and _is_resource_kill(before, action):
@@ -453,32 +452,31 @@ class AlternativeBuilder(Generic[ReplayT]):
             self.actions.append(AlignedAction(action, before, session.world, positions))
         start = len(session.history)
         try:
-            if self._repeat_call(inputs[0], steps):
-                return
-            if is_link_fault(first) and session.nodes != self.original.nodes:
-                self._repeat_partition(steps)
-            elif action and _is_resource_kill(before, action):
-                self._repeat_kill(inputs[0], action)
-            else:
-                has_succeeded = action is not None and not first.result.exit
-                for data in inputs:
-                    self._repeat_input(data, before, must_succeed=has_succeeded)
+            self._repeat_inputs(inputs, before, steps, action)
         except SessionError as error:
             # Undo the partial attempt, and record a wait that remembers the action.
             session.replay.seek(start)
             seconds = (steps[-1].world.time - before.time) / 1000
             placeholder: dict[str, Any] = {"wait": seconds, **first.input.metadata}
             if action:
-                skipped_record = {
-                    "name": action.verb,
-                    "targets": list(action.targets),
-                    "is_kill": action.is_kill,
-                    "input": inputs[0],
-                    "more": inputs[1:],
-                }
-                placeholder[SKIPPED_KEY] = skipped_record
+                placeholder[SKIPPED_KEY] = _serialize_skipped(action, inputs)
                 self.skipped.append(SkippedAction(action, str(error)))
             session.apply(placeholder)
+
+    def _repeat_inputs(
+        self, inputs: list[dict[str, Any]], before: World, steps: Sequence[Step], action: HistoryAction | None
+    ) -> None:
+        """Apply the inputs of one action, adapted to the alternative. Raises SessionError if that is not possible."""
+        if self._repeat_call(inputs[0], steps):
+            return
+        if is_link_fault(steps[0]) and self.alternative.nodes != self.original.nodes:
+            self._repeat_partition(steps)
+        elif action and _is_resource_kill(before, action):
+            self._repeat_kill(inputs[0], action)
+        else:
+            has_succeeded = action is not None and not steps[0].result.exit
+            for data in inputs:
+                self._repeat_input(data, before, must_succeed=has_succeeded)
 
     def _align_with_monitor(self, before: World, name: str) -> None:
         """Wait until a resource's next monitor is as far away as in the original, if it has the same interval."""
@@ -486,15 +484,17 @@ class AlternativeBuilder(Generic[ReplayT]):
         world = self.alternative.world
         if read_setting(before, "monitor_interval", name) != read_setting(world, "monitor_interval", name):
             return
-        old, new = (_find_victim(each, name) for each in (before, world))
+        old = _find_victim(before, name)
+        new = _find_victim(world, name)
         if old is None or new is None:
             return
         offset = measure_time_to_mid_interval(before, old)
-        if seconds := measure_time_to_mid_interval(world, new, after=offset):
+        seconds = measure_time_to_mid_interval(world, new, after=offset)
+        if seconds:
             self.alternative.apply({"wait": seconds, PAUSE_KEY: True, JOINED_KEY: True})
 
     def _repeat_call(self, data: dict[str, Any], steps: Sequence[Step]) -> bool:
-        """Make the call behind an input again, and return False if its commands can be repeated as they are."""
+        """Repeat the click or method call that recorded an input. Return False if there is none to repeat."""
         session = self.alternative
         if CALL_KEY not in data:
             return False
@@ -505,7 +505,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             return False
         # Adapt the node and the settings of the call to this cluster.
         if verb in ("kill", "pause"):
-            call |= self._follow_resource(call)
+            self._follow_resource(call)
         else:
             self._check_not_removed([call["target"], call.get("node")])
         if verb in ("create", "configure"):
@@ -529,22 +529,23 @@ class AlternativeBuilder(Generic[ReplayT]):
             if node in names:
                 raise VerbError(translate("what_if.no_node", self._lang, node=node))
 
-    def _follow_resource(self, call: Mapping[str, Any]) -> dict[str, str]:
-        """Return the node for a kill if it names one on which the resource does not run here. A clone stays put."""
+    def _follow_resource(self, call: dict[str, Any]) -> None:
+        """Change the node of a kill to the one that runs the resource in the alternative, unless it is a clone."""
         resource = read_resources(self.alternative.world).get(call["target"])
         if resource is None or isinstance(resource.top, Clone | Bundle) or not call.get("node"):
-            return {}
+            return
         nodes = [target.node for target in find_kill_targets(self.alternative.world, resource)]
-        if not nodes or call["node"] in nodes:
-            return {}
-        return {"node": nodes[0]}
+        if nodes and call["node"] not in nodes:
+            call["node"] = nodes[0]
 
     def _repeat_kill(self, data: Mapping[str, Any], action: HistoryAction) -> None:
         """Kill the same resources wherever they now run, with the user's own command if it has that effect there."""
         world = self.alternative.world
         known = read_resources(world)
-        resources = [known[name] for name in action.targets if name in known]
-        targets = [target for resource in resources for target in find_kill_targets(world, resource)]
+        targets: list[RunningPrimitive] = []
+        for name in action.targets:
+            if name in known:
+                targets += find_kill_targets(world, known[name])
         if not targets:
             raise VerbError(translate("session.not_running", self._lang, resource=action.targets[0]))
         hosts = [target.node for target in targets]
@@ -568,8 +569,8 @@ class AlternativeBuilder(Generic[ReplayT]):
             if node not in before.machines:
                 continue
             step = session.apply({**data, "at": node})
-            effect = describe_action(before, [step], range(1), self._sampler)
-            has_same_effect = effect and (effect.verb, effect.targets) == (action.verb, action.targets)
+            repeated = describe_action(before, [step], range(1), self._sampler)
+            has_same_effect = repeated and (repeated.verb, repeated.targets) == (action.verb, action.targets)
             # From another node, the command can reach the host only through ssh.
             if has_same_effect and (node == host or "ssh " in data["run"]):
                 return True
@@ -577,7 +578,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         return False
 
     def _choose_node(self, node: str, before: World) -> str:
-        """Return the node for a cluster command: another one if the cluster runs on `node` only in the original."""
+        """Return the node on which to repeat a cluster command: `node`, unless Pacemaker no longer runs there."""
         world = self.alternative.world
         if not find_viewpoint(before, node) or find_viewpoint(world, node):
             return node
@@ -591,7 +592,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         self._check_not_removed([data.get("at"), data.get("node"), *data.get("between", ())])
         if DEFAULTS_KEY in data:
             # The defaults that the input keeps for later resources must reflect the changes, too.
-            changed = {each.name: each.value for each in self._covered if each.resource is None}
+            changed = {change.name: change.value for change in self._applied_to if change.resource is None}
             defaults = {name: changed.get(name, value) for name, value in data[DEFAULTS_KEY].items()}
             data = {**data, DEFAULTS_KEY: defaults}
         result = self.alternative.apply(data).result
@@ -612,7 +613,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             self._connect_added_nodes(original, link_number)
 
     def _connect_added_nodes(self, original: World, link_number: int) -> None:
-        """Cut or heal a link of the added nodes, so that they are on the largest side, or the last of equal ones."""
+        """Cut or heal the added nodes' connections on one link, so that they join the largest partition."""
         session = self.alternative
         original_cuts = original.network.links[link_number].cuts
         cut_counts = Counter(node for pair in original_cuts for node in pair)
@@ -632,6 +633,17 @@ class AlternativeBuilder(Generic[ReplayT]):
             session.apply(fault)
 
 
+def _serialize_skipped(action: HistoryAction, inputs: list[dict[str, Any]]) -> dict[str, Any]:
+    """Return the JSON data from which a skipped action can be shown and tried again; see `read_skipped`."""
+    return {
+        "name": action.verb,
+        "targets": list(action.targets),
+        "is_kill": action.is_kill,
+        "input": inputs[0],
+        "more": inputs[1:],
+    }
+
+
 def _is_resource_kill(before: World, action: HistoryAction) -> bool:
     """Return whether an action killed or froze resources, as opposed to a daemon of the cluster."""
     if not action.is_kill or not action.targets:
@@ -643,6 +655,15 @@ def _find_victim(world: World, name: str) -> RunningPrimitive | None:
     """Return the first primitive that killing a resource would hit, or None if it does not run."""
     resource = read_resources(world).get(name)
     return next(find_kill_targets(world, resource), None) if resource else None
+
+
+def _list_edited_nodes(before: World, after: World) -> list[str]:
+    """Return the machines whose files differ between two worlds."""
+    return [
+        name
+        for name, machine in before.machines.items()
+        if not machine.files.has_same_entries(after.machines[name].files, *IGNORED_DIRECTORIES)
+    ]
 
 
 def _list_lines(steps: Sequence[Step]) -> list[str]:

@@ -85,13 +85,15 @@ class ConfigEditor:
 
     def _administer(self, call: Mapping[str, Any]) -> None:
         """Run the single command of a verb such as "move" or "standby"."""
-        world, lang = self._session.world, self._session.lang
+        world = self._session.world
+        lang = self._session.lang
         command = build_command(world, call, lang)
         try:
             self.run(*command)
         except VerbError:
             # A move to the resource's current node gets a clearer message than the tool's own.
-            resource, node = call["target"], call.get("node", "")
+            resource = call["target"]
+            node = call.get("node", "")
             if call["verb"] == "move" and is_placed(get_movable(world, resource, lang), node):
                 raise VerbError(translate("session.already_there", lang, resource=resource, node=node)) from None
             raise
@@ -154,11 +156,7 @@ class ConfigEditor:
             # This raises if the resource does not exist.
             configuration.get_resource_element(self.cib, resource, self._session.lang)
         else:
-            # What the CIB cannot store for future resources is kept with the input, where `add_resource` finds it.
-            settings = get_settings().values()
-            names = [each.name for each in settings if each.name in values and not each.has_cib_default]
-            if names:
-                self.metadata[DEFAULTS_KEY] = {name: values[name] for name in names}
+            self._store_defaults(values)
         # Without a device, Pacemaker would refuse to start resources, so it must exist first.
         if values.get("fencing") and not has_fence_device(self.cib):
             self.commit(add_fence_device(self.cib, self._session.world))
@@ -167,6 +165,15 @@ class ConfigEditor:
         if is_contradictory and ("no_quorum_policy" in values or "fencing" in values):
             raise VerbError(translate("setting.suicide", self._session.lang))
         self.commit(cib)
+
+    def _store_defaults(self, values: Mapping[str, Any]) -> None:
+        """Store the settings that have no default in the CIB in the metadata, where `add_resource` finds them."""
+        defaults = {}
+        for setting in get_settings().values():
+            if setting.name in values and not setting.has_cib_default:
+                defaults[setting.name] = values[setting.name]
+        if defaults:
+            self.metadata[DEFAULTS_KEY] = defaults
 
     def _create_resource(self, id: str, values: dict[str, Any], start_time: float) -> None:
         """Add a resource, which does not start before its constraints exist."""
@@ -194,7 +201,8 @@ class ConfigEditor:
         self._remove_references({part.id for part in element.walk()})
         self.commit(write_setting(self.cib, _TARGET_ROLE, "Stopped", element.id))
         self.settle()  # crmsh does not delete a running resource.
-        self.commit(self.cib.edit(configuration.get_resource_element(self.cib, element.id, lang), None))
+        stopped = configuration.get_resource_element(self.cib, element.id, lang)
+        self.commit(self.cib.edit(stopped, None))
 
     def _dissolve_group(self, group: Element) -> None:
         """Replace a top-level group with its members."""

@@ -100,8 +100,9 @@ def summarize_constraints(cib: Cib | None) -> Summaries[ConstraintSummary]:
     summaries = []
     for element in cib.constraints.all("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"):
         kind = element.tag.removeprefix("rsc_")
-        named = [name for key in ("rsc", "with-rsc", "first", "then") if (name := element.get(key))]
+        named = [name for name in map(element.get, ("rsc", "with-rsc", "first", "then")) if name]
         in_sets = [part.id for part in element.walk() if part.tag == "resource_ref"]
-        score = parse_score(element.get("score")) if element.get("score") else None
+        score_text = element.get("score")
+        score = parse_score(score_text) if score_text else None
         summaries.append(ConstraintSummary(element.id, kind, (*named, *in_sets), element.get("node"), score))
     return Summaries(summaries)

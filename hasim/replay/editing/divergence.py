@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
+from hasim.replay.history.record_fields import strip_instance_number
 from hasim.replay.replay import Replay
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import OperationRecord, OperationStartRecord
@@ -24,6 +25,11 @@ class ObservedDecision(NamedTuple):
     time: int
     episode: Episode
     event: Outcome | Fencing | OperationRecord
+
+    @property
+    def kind(self) -> str:
+        """The type of the decision, such as "fenced" or "started"."""
+        return self.key[0]
 
 
 class Branch(NamedTuple):
@@ -43,26 +49,53 @@ def find_divergence(builder: AlternativeBuilder[Any], primitives: Collection[str
     The decisions are compared action by action. Their order alone makes no difference. If the primitives already run
     on other nodes before the first action, neither branch has a decision.
     """
-    original, alternative, actions = builder.original, builder.alternative, builder.actions
-    ends = [*(each.positions for each in actions), (len(original.history), len(alternative.history))]
-    worlds = (actions[0].original, actions[0].alternative) if actions else (original.world, alternative.world)
-    old_nodes, new_nodes = map(find_running, worlds)
-    for name in primitives:
-        # A clone has another number of instances on another number of nodes, which is no decision.
-        if len(old_nodes.get(name, ())) <= 1 and old_nodes.get(name) != new_nodes.get(name):
-            return Branch(original, None, ends[0][0]), Branch(alternative, None, ends[0][1])
+    original, alternative = builder.original, builder.alternative
+    # The number of inputs in both sessions before each action, and at the end.
+    ends = [action.positions for action in builder.actions]
+    ends.append((len(original.history), len(alternative.history)))
+    if _starts_on_other_nodes(builder, primitives):
+        old_end, new_end = ends[0]
+        return Branch(original, None, old_end), Branch(alternative, None, new_end)
 
-    old = _group_by_action(original, primitives, [each.original.time for each in actions])
-    new = _group_by_action(alternative, primitives, [each.alternative.time for each in actions])
+    old = _group_by_action(original, primitives, [action.original.time for action in builder.actions])
+    new = _group_by_action(alternative, primitives, [action.alternative.time for action in builder.actions])
     for index, (old_end, new_end) in enumerate(ends):
-        first, second = _find_unmatched(old[index], new[index]), _find_unmatched(new[index], old[index])
-        if first or second:
-            # Of repeated decisions, such as those of a fence loop, a later one is no counterpart of the first.
-            pairs = ((a, b) for a, b in zip(old[index], new[index], strict=False) if a.key != b.key)
-            if (pair := next(pairs, None)) and pair[0].key[0] == pair[1].key[0]:
-                first, second = pair
-            return Branch(original, first, old_end), Branch(alternative, second, new_end)
+        old_decision, new_decision = _find_differing_decisions(old[index], new[index])
+        if old_decision or new_decision:
+            return Branch(original, old_decision, old_end), Branch(alternative, new_decision, new_end)
     return None
+
+
+def _starts_on_other_nodes(builder: AlternativeBuilder[Any], primitives: Collection[str]) -> bool:
+    """Return whether the two sessions run any of the primitives on different nodes before the first action."""
+    if builder.actions:
+        old_world = builder.actions[0].original
+        new_world = builder.actions[0].alternative
+    else:
+        old_world, new_world = builder.original.world, builder.alternative.world
+    old_nodes, new_nodes = find_running(old_world), find_running(new_world)
+    for name in primitives:
+        is_clone = len(old_nodes.get(name, ())) > 1  # Its instances only follow the number of nodes.
+        if not is_clone and old_nodes.get(name) != new_nodes.get(name):
+            return True
+    return False
+
+
+def _find_differing_decisions(
+    old: Sequence[ObservedDecision], new: Sequence[ObservedDecision]
+) -> tuple[ObservedDecision | None, ObservedDecision | None]:
+    """Return the first decision of each list that the other lacks, or None for a list that has no such decision."""
+    only_old = _find_unmatched(old, new)
+    only_new = _find_unmatched(new, old)
+    if not only_old and not only_new:
+        return None, None
+    # Decisions can repeat, as in a fence loop. Prefer the first position that differs, if it has two of one kind.
+    for old_decision, new_decision in zip(old, new, strict=False):
+        if old_decision.key != new_decision.key:
+            if old_decision.kind == new_decision.kind:
+                return old_decision, new_decision
+            break
+    return only_old, only_new
 
 
 def _find_unmatched(
@@ -84,7 +117,8 @@ def _group_by_action(
     groups = defaultdict(list)
     for episode in session.replay.timeline().episodes:
         for decision in sorted(_list_decisions(episode, primitives), key=lambda each: each.event.time):
-            groups[bisect_right(action_times_ms, decision.time)].append(decision)
+            earlier_actions = bisect_right(action_times_ms, decision.time)
+            groups[earlier_actions].append(decision)
     return groups
 
 
@@ -100,7 +134,8 @@ def _list_decisions(episode: Episode, primitives: Collection[str]) -> Iterator[O
         if isinstance(record, OperationStartRecord):
             begin_times[record.resource, record.node] = record.time
         elif isinstance(record, OperationRecord) and record.operation == "start" and record.failed:
-            name, time = record.resource.partition(":")[0], begin_times.get((record.resource, record.node), record.time)
+            name = strip_instance_number(record.resource)
+            time = begin_times.get((record.resource, record.node), record.time)
             if name in primitives:
                 yield ObservedDecision(("failed", name, record.node), time, episode, record)
     for outcome in episode.outcomes:
@@ -115,6 +150,6 @@ def _is_preparation(outcome: Outcome) -> bool:
     if outcome.kind not in ("stopped", "demoted"):
         return False
     for row in outcome.decision.actions:
-        if row.resource.partition(":")[0] == outcome.resource and row.origin == outcome.node:
+        if strip_instance_number(row.resource) == outcome.resource and row.origin == outcome.node:
             return row.verb not in ("Stop", "Demote")
     return False

@@ -33,8 +33,12 @@ def read_setting(world: World, name: str, resource: str | None = None) -> dict[s
         return {"": read_property(cib, name)}
     resources = read_resources(world)
     targets = [resources[element.id] for element in list_targets(cib, setting, resource) if element.id in resources]
-    leaves = [leaf for target in targets for leaf in target.leaves() if not leaf.removed]
-    return {leaf.configured_id: read_resource_setting(cib, leaf, name) for leaf in leaves}
+    values = {}
+    for target in targets:
+        for leaf in target.leaves():
+            if not leaf.removed:
+                values[leaf.configured_id] = read_resource_setting(cib, leaf, name)
+    return values
 
 
 def has_fence_device(cib: Cib) -> bool:

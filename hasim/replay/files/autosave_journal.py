@@ -27,8 +27,10 @@ ACCEPTED_KEY = "accepted"
 """The header key for hashes of the configurations that correct answers have led to, by lesson position."""
 WARNED_KEY = "warned"
 """The header key of the steps that passed with a warning: the lengths of the history before and after each, by id."""
-VERSION_KEY, REVISION_KEY = "version", "revision"
-"""The header keys of the version of hasim, and the revision of the exercise, with which an attempt began."""
+VERSION_KEY = "version"
+"""The header key of the version of hasim with which an attempt began."""
+REVISION_KEY = "revision"
+"""The header key of the revision of the exercise with which an attempt began."""
 LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, WARNED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, RESULT_KEY)
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
@@ -132,7 +134,9 @@ def parse_journal(text: str) -> JournalContents | None:
     branches = {current: (done, _get_list(extra, "undone"))}
     for other in _get_list(extra, "others"):
         if isinstance(other, dict):
-            branches.setdefault(str(other.get("name", "")), (_get_list(other, "done"), _get_list(other, "undone")))
+            branch_name = str(other.get("name", ""))
+            branch_inputs = _get_list(other, "done"), _get_list(other, "undone")
+            branches.setdefault(branch_name, branch_inputs)
     session_header = {name: value for name, value in header.items() if name != AUTOSAVE_KEY}
     is_truncated = complete != text
     return JournalContents(
@@ -146,6 +150,7 @@ def parse_journal(text: str) -> JournalContents | None:
 
 
 def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:
+    """Return the items of the list under a key, or () if the value is missing or not a list."""
     value = data.get(name, [])
     return tuple(value) if isinstance(value, list) else ()
 
@@ -205,7 +210,8 @@ class AutosaveJournal:
             # A partial write of our own must not look like a conflict at the next save.
             self._signature = self._read_signature()
             raise
-        self._header, self._done = header, state.current.done
+        self._header = header
+        self._done = state.current.done
 
     def _append(self, text: str, signature: tuple[int, int]) -> None:
         if text:
@@ -269,9 +275,9 @@ def compute_signature(text: str, prefix: tuple[int, int] = (0, 0)) -> tuple[int,
 
 def iter_sibling_paths(path: str, label: str) -> Iterator[str]:
     """Yield numbered variants of `path`."""
-    stem, dot, _ = path.rpartition(".hasim.jsonl")
+    stem, suffix, _ = path.rpartition(".hasim.jsonl")
     for number in range(1, 10_000):
-        yield f"{stem}.{label}-{number}.hasim.jsonl" if dot else f"{path}.{label}-{number}"
+        yield f"{stem}.{label}-{number}.hasim.jsonl" if suffix else f"{path}.{label}-{number}"
 
 
 def _starts_with(inputs: Sequence[SessionInput], prefix: Sequence[SessionInput]) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.status import HistoryEntry
@@ -18,6 +18,15 @@ PLACEHOLDER_DIGEST: Final = "0" * 32
 """A value that never matches a real digest, used in place of the digest of outdated parameters."""
 
 
+class _RecordedDigest(NamedTuple):
+    """A digest in an entry of a node's operation history."""
+
+    node: str
+    entry_id: str
+    attribute: str
+    value: str
+
+
 def recompute_digests(before: Cib, after: Cib) -> Cib:
     """Update the digests in `after`, a masked copy of `before`, so that masking is not seen as a parameter change.
 
@@ -25,54 +34,62 @@ def recompute_digests(before: Cib, after: Cib) -> Cib:
     operation is kept if masking does not affect it. Any other becomes `PLACEHOLDER_DIGEST`,
     so that it still does not match.
     """
-    old, new = (unpack_cluster(cib, read_timestamp(before)) for cib in (before, after))
-    operation_digests: dict[tuple[str, ...], str] = {}
-    for key, digest in _iter_operation_digests(old, new):
-        *_, recorded = key
+    now = read_timestamp(before)
+    old = unpack_cluster(before, now)
+    new = unpack_cluster(after, now)
+    operation_digests: dict[_RecordedDigest, str] = {}
+    for recorded, digest in _iter_operation_digests(old, new):
         # A digest can be computed in several ways. Prefer one that changes it.
-        if key not in operation_digests or digest != recorded:
-            operation_digests[key] = digest
+        if recorded not in operation_digests or digest != recorded.value:
+            operation_digests[recorded] = digest
     device_digests = dict(_iter_device_digests(old, new))
-
-    def renew_device(entry: str) -> str:
-        """Return the new form of a "DEVICE:DIGEST" entry."""
-        if entry in device_digests:
-            return device_digests[entry]
-        if not entry:
-            return ""
-        device, _, _ = entry.rpartition(":")
-        return f"{device}:{PLACEHOLDER_DIGEST}"
-
-    def renew(element: Element, node: str) -> Element:
-        """Return a status element with new digests. `node` is the node whose state contains it."""
-        if element.tag == "node_state":
-            node = element.get("uname") or element.id
-        changes = {
-            name: operation_digests.get((node, element.id, name, text), PLACEHOLDER_DIGEST)
-            for name, text in element.attributes.items()
-            if name in DIGESTS
-        }
-        if element.tag == "nvpair" and (element.get("name") or "").startswith("#digests-"):
-            entries = (element.get("value") or "").split(",")
-            changes["value"] = ",".join(map(renew_device, entries))
-        return element.with_attributes(changes).with_children(renew(child, node) for child in element.children)
-
-    return after.with_section(renew(after.status, ""))
+    return after.with_section(_replace_digests(after.status, operation_digests, device_digests))
 
 
-def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[tuple[str, ...], str]]:
-    """Yield ((node, entry id, attribute, recorded digest), new digest) for the digests that remain valid."""
+def _replace_digests(
+    element: Element, operation_digests: dict[_RecordedDigest, str], device_digests: dict[str, str], node: str = ""
+) -> Element:
+    """Return a status element with new digests in it and its descendants. It is in the state of `node`."""
+    if element.tag == "node_state":
+        node = element.get("uname") or element.id
+    changes = {}
+    for attribute, value in element.attributes.items():
+        if attribute in DIGESTS:
+            recorded = _RecordedDigest(node, element.id, attribute, value)
+            changes[attribute] = operation_digests.get(recorded, PLACEHOLDER_DIGEST)
+    name = element.get("name") or ""
+    if element.tag == "nvpair" and name.startswith("#digests-"):
+        entries = (element.get("value") or "").split(",")
+        changes["value"] = ",".join(_replace_device_digest(entry, device_digests) for entry in entries)
+    children = [_replace_digests(child, operation_digests, device_digests, node) for child in element.children]
+    return element.with_attributes(changes).with_children(children)
+
+
+def _replace_device_digest(entry: str, device_digests: dict[str, str]) -> str:
+    """Return the new form of a "DEVICE:DIGEST" entry."""
+    if entry in device_digests:
+        return device_digests[entry]
+    if not entry:
+        return ""
+    device, _, _ = entry.rpartition(":")
+    return f"{device}:{PLACEHOLDER_DIGEST}"
+
+
+def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[_RecordedDigest, str]]:
+    """Yield each recorded digest that remains valid, with its value after masking."""
     for old_history, new_history in zip(old.histories, new.histories, strict=True):
         for operation in old_history.operations:
-            before, after = _resolve_parameters(old_history, operation), _resolve_parameters(new_history, operation)
+            before = _resolve_parameters(old_history, operation)
+            after = _resolve_parameters(new_history, operation)
             if before is None or after is None:
                 continue
             for name, options in _list_digest_options(operation, before):
                 recorded = operation.other.get(name)
-                original, masked = (compute_parameter_digest(values, **options) for values in (before, after))
+                original = compute_parameter_digest(before, **options)
+                masked = compute_parameter_digest(after, **options)
                 if recorded is None:
                     continue
-                key = old_history.node.name, operation.id, name, recorded
+                key = _RecordedDigest(old_history.node.name, operation.id, name, recorded)
                 if original == recorded:  # It was up to date, and must stay so.
                     yield key, masked
                 elif original == masked:  # Masking does not affect it.
@@ -106,6 +123,7 @@ def _resolve_parameters(history: ResourceHistory, operation: HistoryEntry) -> di
 def _iter_device_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[str, str]]:
     """Yield (old, new) digests of the devices that unfenced each node."""
     for old_node, new_node in zip(old.nodes, new.nodes, strict=True):
-        before, after = compute_device_digests(old, old_node), compute_device_digests(new, new_node)
+        before = compute_device_digests(old, old_node)
+        after = compute_device_digests(new, new_node)
         for old_entries, new_entries in ((before.everything, after.everything), (before.public, after.public)):
             yield from zip(old_entries.split(","), new_entries.split(","), strict=True)

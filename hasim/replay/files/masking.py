@@ -65,6 +65,7 @@ _HARMLESS_VALUE: Final = re.compile(r"[+-]?\d{0,5}(ms|s|m|min|h)?|\d{1,3}(\.\d{1
 
 Addresses stay unmasked because the simulated servers must avoid every address in the configuration.
 """
+_SHELL_WORD: Final = r"""[^\s"'=,;|&<>()]+"""
 _SECRET_PATH: Final = re.compile(r"secret|(?<!/etc/)passw|token|\.(pw|pass)$")
 _FREE_TEXT_ATTRIBUTES: Final = ("description", "options", "run-command")
 
@@ -85,50 +86,61 @@ def strip_cib(cib: Cib) -> tuple[Cib, tuple[str, ...]]:
         The ids of the changed elements.
     """
     masked, secret_ids = mask_cib(cib)
-    referenced = list_rule_attributes(cib)
-    nodes = {node.get("uname") for node in cib.nodes.children}
-    varying = _list_varying_parameters(masked)
-    mask_numbers: dict[str, int] = {}
+    stripped, stripped_ids = rewrite_attributes(masked, _ValueMasker(cib, masked).mask_attribute)
+    changed_ids = tuple(dict.fromkeys((*secret_ids, *stripped_ids)))
+    if changed_ids and cib.status.children:
+        stripped = recompute_digests(cib, stripped)
+    return stripped, changed_ids
 
-    def strip(element: Element, attribute: str, ancestors: tuple[str, ...]) -> str:
-        """Return the value of an attribute as it may be stored. The first rule that applies decides."""
-        value, name = element.attributes[attribute], element.get("name") or ""
+
+class _ValueMasker:
+    """Masks the values in one CIB that the simulation does not read."""
+
+    def __init__(self, cib: Cib, without_secrets: Cib) -> None:
+        self._rule_attributes = list_rule_attributes(cib)
+        self._node_names = {node.get("uname") for node in cib.nodes.children}
+        self._varying_parameters = _list_varying_parameters(without_secrets)
+        self._mask_numbers: dict[str, int] = {}
+
+    def mask_attribute(self, element: Element, attribute: str, ancestors: tuple[str, ...]) -> str:
+        """Return the value of an XML attribute as it may be stored. `ancestors` are the tags around the element."""
+        value = element.attributes[attribute]
         if not value or is_masked(value):
             return value
         if attribute in _FREE_TEXT_ATTRIBUTES and element.tag != "storage-mapping":
             return MASK
+        if attribute != "value":
+            return value
         # The recipient of an alert is kept only if it is plain, like a path or an email address.
-        if attribute == "value" and element.tag == "recipient":
+        if element.tag == "recipient":
             return value if re.fullmatch(r"[\w./@+-]+", value) else MASK
-        # Otherwise, only the value of a name-value pair is masked, unless a rule reads it or it is a utilization.
-        if attribute != "value" or element.tag != "nvpair" or name in referenced or "utilization" in ancestors:
+
+        # Otherwise, only a name-value pair is masked, unless a rule reads it or it is a utilization.
+        name = element.get("name") or ""
+        if element.tag != "nvpair" or name in self._rule_attributes or "utilization" in ancestors:
             return value
         if "nodes" in ancestors or "status" in ancestors:  # A rule that is added later can read any node attribute.
             return value if name.startswith("#") else _keep_first_word(value)
-        return strip_option(name, value, is_parameter=ancestors[-1] == "instance_attributes")
+        return self._mask_option(name, value, is_parameter=ancestors[-1] == "instance_attributes")
 
-    def strip_option(name: str, value: str, *, is_parameter: bool) -> str:
+    def _mask_option(self, name: str, value: str, *, is_parameter: bool) -> str:
         """Return the value of an agent's parameter, or of a setting, as it may be stored."""
-        # Keep the settings that Pacemaker reads, and the parameters that the simulated agents read.
-        if not is_parameter:
-            if _is_setting(name) or value.upper().lstrip("+-") == "INFINITY":
+        # Keep the parameters that the simulated agents read, and the settings that Pacemaker reads.
+        if is_parameter:
+            if name in LIST_PARAMETERS or name.startswith("pcmk_"):
                 return value
-        elif name in LIST_PARAMETERS or name.startswith("pcmk_"):
+            if name in WORD_PARAMETERS:
+                return _keep_first_word(value)
+        elif _is_setting(name) or value.upper().lstrip("+-") == "INFINITY":
             return value
-        elif name in WORD_PARAMETERS:
-            return _keep_first_word(value)
-        # Of the rest, keep only the values that reveal nothing.
-        if value in nodes or parse_boolean(value) is not None or _HARMLESS_VALUE.fullmatch(value):
-            return value
-        if name not in varying:
-            return MASK
-        return f"{MASK}{mask_numbers.setdefault(value, len(mask_numbers) + 1)}"  # Equal values share a number.
 
-    stripped, ids = rewrite_attributes(masked, strip)
-    changed = tuple(dict.fromkeys((*secret_ids, *ids)))
-    if changed and cib.status.children:
-        stripped = recompute_digests(cib, stripped)
-    return stripped, changed
+        # Of the rest, keep only the values that reveal nothing.
+        if value in self._node_names or parse_boolean(value) is not None or _HARMLESS_VALUE.fullmatch(value):
+            return value
+        if name not in self._varying_parameters:
+            return MASK
+        number = self._mask_numbers.setdefault(value, len(self._mask_numbers) + 1)  # Equal values share a number.
+        return f"{MASK}{number}"
 
 
 def _is_setting(name: str) -> bool:
@@ -153,7 +165,9 @@ def mask_header(header: Mapping[str, Any], *, for_export: bool = False) -> dict[
     """Mask the configuration in an imported cluster's header. With `for_export`, other scenarios are masked too."""
     result = dict(header)
     is_imported = result.get("scenario") == "own"
-    if not is_imported and (not for_export or "exercise" in result):  # An exercise is recognized by its header.
+    is_exercise = "exercise" in result  # An exercise is recognized by its header, which must not change.
+    needs_masking = is_imported or (for_export and not is_exercise)
+    if not needs_masking:
         return result
     if isinstance(result.get("cib"), str):
         original = Cib.parse(result["cib"])
@@ -199,20 +213,17 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
     """
     inputs = _map_texts(inputs, truncate_hashes)
     found = _locate_secrets(inputs)
-    values = list(dict.fromkeys(text[start:end] for text, spans in found.items() for start, end in spans))
-    placeholders = _choose_placeholders(values, {checksum for text in found for checksum in find_checksums(text)})
+    occurrences: list[str] = []
+    checksums: set[str] = set()
+    for text, spans in found.items():
+        occurrences += [text[start:end] for start, end in spans]
+        checksums.update(find_checksums(text))
+    values = list(dict.fromkeys(occurrences))
+    placeholders = _choose_placeholders(values, checksums)
 
     def apply(secrets: Collection[_Secret]) -> list[Any]:
         """Return the inputs with only these secrets masked."""
-
-        def replace(value: str, is_repeat: bool) -> str:
-            return placeholders[value] if _Secret(value, is_repeat) in secrets else value
-
-        def mask(text: str) -> str:
-            text = replace_spans(text, found[text], lambda value: replace(value, is_repeat=False))
-            return re.sub(r"""[^\s"'=,;|&<>()]+""", lambda word: replace(word[0], is_repeat=True), text)
-
-        return _map_texts(inputs, mask)
+        return _map_texts(inputs, lambda text: _replace_secrets(text, found[text], secrets, placeholders))
 
     # Try all candidates at once, and halve each group that changes the outcome.
     pending = [_list_candidates(values)]
@@ -227,12 +238,28 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
             middle = len(group) // 2
             pending += [group[middle:], group[:middle]]
         elif not group[0].is_repeat and group[0].value not in POWER_SWITCH_LOGIN:
-            # This single secret cannot be masked. Warn about the first input that contains it.
-            rows = zip(inputs, apply(group), strict=True)
-            number = next(number for number, (row, masked) in enumerate(rows, 1) if row != masked)
-            message = f"input {number} keeps a value that looks like a password, because the replay depends on it"
-            warnings.warn(message, stacklevel=3)
+            _warn_about_kept_secret(inputs, apply(group))
     raise SessionError("too many commands depend on values that look like passwords; share the session file instead")
+
+
+def _replace_secrets(
+    text: str, spans: list[Span], secrets: Collection[_Secret], placeholders: Mapping[str, str]
+) -> str:
+    """Return a text with placeholders for the `secrets`. `spans` are the parts of it that look like a secret."""
+
+    def replace(value: str, is_repeat: bool) -> str:
+        return placeholders[value] if _Secret(value, is_repeat) in secrets else value
+
+    text = replace_spans(text, spans, lambda value: replace(value, is_repeat=False))
+    return re.sub(_SHELL_WORD, lambda word: replace(word[0], is_repeat=True), text)
+
+
+def _warn_about_kept_secret(inputs: Sequence[dict[str, Any]], masked_inputs: Sequence[dict[str, Any]]) -> None:
+    """Warn that a secret cannot be masked, and name the first input that masking it would change."""
+    rows = zip(inputs, masked_inputs, strict=True)
+    number = next(number for number, (row, masked) in enumerate(rows, 1) if row != masked)
+    message = f"input {number} keeps a value that looks like a password, because the replay depends on it"
+    warnings.warn(message, stacklevel=4)
 
 
 def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
@@ -245,8 +272,10 @@ def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
         if "run" in row or not _SECRET_PATH.search(str(row.get("write"))):
             continue
         # A file such as those of cibsecret contains nothing but the secret.
-        if line := re.fullmatch(r"\s*+(.++)\s*+", row.get("text", "")):
-            found[line.string] = [] if is_masked(line[1]) else [line.span(1)]
+        content = row.get("text", "")
+        only_line = re.fullmatch(r"\s*+(.++)\s*+", content)
+        if only_line:
+            found[content] = [] if is_masked(only_line[1]) else [only_line.span(1)]
     return found
 
 
@@ -267,6 +296,7 @@ def _choose_placeholders(values: Sequence[str], checksums: Collection[str]) -> d
     """
 
     def find_match(password: str) -> str:
+        """Return the checksum of a password if it is one of `checksums`, or else ""."""
         checksum = compute_checksum(password)
         return checksum if checksum in checksums else ""
 
@@ -288,9 +318,12 @@ def _map_texts(inputs: Sequence[dict[str, Any]], convert: Callable[[str], Any]) 
             return [visit(item) for item in value]
         return convert(value)
 
-    def has_text(row: dict[str, Any], key: str) -> bool:
+    converted = []
+    for row in inputs:
+        text_keys: tuple[str, ...] = ()
         if "run" in row:
-            return key in ("run", "typed")
-        return "write" in row and key == "text"
-
-    return [{key: visit(value) if has_text(row, key) else value for key, value in row.items()} for row in inputs]
+            text_keys = ("run", "typed")
+        elif "write" in row:
+            text_keys = ("text",)
+        converted.append({key: visit(value) if key in text_keys else value for key, value in row.items()})
+    return converted

@@ -60,9 +60,9 @@ def encode_link(session_file: str) -> str:
     inputs = [row for _, row in rows]
     for row in inputs[:-1]:  # To save space, only the last input keeps its checksum.
         row.pop(CHECKSUM_KEY, None)
-    lines = [header, *inputs]
-    compact = "".join(json.dumps(line, ensure_ascii=False, separators=(",", ":")) + "\n" for line in lines).encode()
-    compressor = zlib.compressobj(9, zlib.DEFLATED, -zlib.MAX_WBITS, 9, zdict=_DICTIONARY)
+    lines = [json.dumps(row, ensure_ascii=False, separators=(",", ":")) + "\n" for row in (header, *inputs)]
+    compact = "".join(lines).encode()
+    compressor = zlib.compressobj(level=9, wbits=-zlib.MAX_WBITS, memLevel=9, zdict=_DICTIONARY)
     data = compressor.compress(compact) + compressor.flush()
     text = f"hasim{VERSION}.{_encode_base64(data)}.{_compute_checksum(data)}"
     if len(text) > MAX_CHARACTERS or len(compact) > MAX_BYTES:
@@ -75,15 +75,16 @@ def encode_link(session_file: str) -> str:
 
 def decode_link(text: str) -> str:
     """Find a link in a string and return the decoded session file. Raises LinkError."""
-    unwrapped = re.sub(r"\s+", "", text[: 4 * MAX_CHARACTERS])
-    match = _LINK_PATTERN.search(text) or _LINK_PATTERN.search(unwrapped)
+    unwrapped = re.sub(r"\s+", "", text[: 4 * MAX_CHARACTERS])  # An email client may have wrapped the link.
+    unwrapped_match = _LINK_PATTERN.search(unwrapped)
+    match = _LINK_PATTERN.search(text) or unwrapped_match
     if match is None:
         if _PREFIX_PATTERN.search(text):
             raise LinkError("the link is truncated; copy the whole link and try again")
         raise LinkError('this is not a session link: it has no part of the form "hasim1.DATA.CHECK"')
     data = _decode_payload(match)
-    if data is None and (rejoined := _LINK_PATTERN.search(unwrapped)):  # An email client may have wrapped the link.
-        data = _decode_payload(rejoined)
+    if data is None and unwrapped_match:
+        data = _decode_payload(unwrapped_match)
     if data is None:
         raise LinkError("the link was changed or truncated: its checksum is wrong")
     return _inflate(data)
@@ -97,13 +98,15 @@ def _decode_payload(match: re.Match[str]) -> bytes | None:
     if len(match[0]) > MAX_CHARACTERS:
         raise LinkError(f"the link is longer than {MAX_CHARACTERS} characters")
     try:
-        data = urlsafe_b64decode(body + "=" * (-len(body) % 4))
+        padding = "=" * (-len(body) % 4)
+        data = urlsafe_b64decode(body + padding)
     except ValueError:
         return None
     return data if _compute_checksum(data) == checksum else None
 
 
 def _inflate(data: bytes) -> str:
+    """Return the decompressed text. Raises LinkError if it is damaged or too large."""
     decompressor = zlib.decompressobj(-zlib.MAX_WBITS, zdict=_DICTIONARY)
     try:
         content = decompressor.decompress(data, MAX_BYTES)

@@ -31,5 +31,7 @@ def require_admin_node(world: World, lang: str) -> str:
 
 def read_resources(world: World) -> dict[str, Resource]:
     """Return all resources by id, from the saved configuration if the cluster is down."""
-    copy = get_current_cib(world)
-    return index_resources(unpack_cached(copy, int(world.now), world.timezone)) if copy is not None else {}
+    cib = get_current_cib(world)
+    if cib is None:
+        return {}
+    return index_resources(unpack_cached(cib, int(world.now), world.timezone))

@@ -45,10 +45,11 @@ def get_movable(world: World, name: str, lang: str) -> Resource:
 
 def is_placed(resource: Resource, node: str) -> bool:
     """Return whether a resource is active on a node, in the promoted role if it has one."""
-    leaves = resource.leaves()
-    if resource.promotable:
-        return any(host.name == node for leaf in leaves if leaf.role is Role.PROMOTED for host in leaf.active_on)
-    return any(host.name == node for leaf in leaves for host in leaf.active_on)
+    for leaf in resource.leaves():
+        has_role = not resource.promotable or leaf.role is Role.PROMOTED
+        if has_role and any(host.name == node for host in leaf.active_on):
+            return True
+    return False
 
 
 def list_kill_targets(world: World, resource: str, node: str | None, lang: str) -> list[RunningPrimitive]:
@@ -57,12 +58,14 @@ def list_kill_targets(world: World, resource: str, node: str | None, lang: str) 
     targets = list(find_kill_targets(world, selected))
     if node is not None:
         check_name("node", node, world.machines, lang)
-        # A bundle's container also counts for the machine that hosts it.
-        carrier = world.network.get_carrier
-        targets = [each for each in targets if each.node == node or (selected.bundle and carrier(each.node) == node)]
+        if selected.bundle:  # A container also counts for the machine that hosts it.
+            targets = [target for target in targets if node in (target.node, world.network.get_carrier(target.node))]
+        else:
+            targets = [target for target in targets if target.node == node]
     if not targets:
         key = "not_running" if node is None else "not_running_on"
-        if {leaf.is_fence_device for leaf in selected.leaves()} == {True}:
+        has_only_fence_devices = {leaf.is_fence_device for leaf in selected.leaves()} == {True}
+        if has_only_fence_devices:
             key = "fence_device"
         raise VerbError(translate(f"session.{key}", lang, resource=resource, node=node))
     return targets
@@ -72,7 +75,8 @@ def build_admin_command(world: World, verb: str, tools: str, lang: str, **argume
     """Return the node and the command for a verb. It uses the low-level tools if the shell is not installed."""
     check_name("tools", tools, (CRM, PCS, LOW), lang)
     node = require_admin_node(world, lang)
-    return node, get_verb(verb).format(choose_installed_tools(world, node, tools), arguments, str(world.dialect))
+    installed_tools = choose_installed_tools(world, node, tools)
+    return node, get_verb(verb).format(installed_tools, arguments, str(world.dialect))
 
 
 def choose_installed_tools(world: World, node: str, tools: str) -> str:
@@ -93,26 +97,31 @@ def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
 
     The input's own ``tools`` key overrides `tools`. Raises SessionError if the action is not possible.
     """
-    if not (action := find_board_action(data)):
+    action = find_board_action(data)
+    if not action:
         return data
     if not all(isinstance(data.get(key, ""), str) for key in (action, "node", "tools")):
         raise SessionError(f'"{action}", "node", and "tools" must be strings')
-    metadata = {key: value for key, value in data.items() if key not in (action, "tools", *BOARD_ACTIONS[action])}
+    argument_keys = BOARD_ACTIONS[action]
+    metadata = {key: value for key, value in data.items() if key not in (action, "tools", *argument_keys)}
     # Switching the power is a fault. Every other action is a command.
     if action == "power":
         if not isinstance(data.get("on"), bool):
             raise SessionError('"power" needs "on", which is true or false')
-        return {"fault": "power-on" if data["on"] else "power-off", "node": data[action], **metadata}
+        fault = "power-on" if data["on"] else "power-off"
+        return {"fault": fault, "node": data[action], **metadata}
     call = {"verb": action, "target": data[action], "tools": data.get("tools", tools)}
-    call |= {key: data[key] for key in BOARD_ACTIONS[action] if key in data}
+    call |= {key: data[key] for key in argument_keys if key in data}
     node, line = build_command(world, call, "en")
     return {"at": node, "run": line, CALL_KEY: call, **metadata}
 
 
 def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str, str]:
     """Return the node and the command line for a call whose verb is a Board action. Raises SessionError."""
-    action, name = call["verb"], call["target"]
-    node, tools = call.get("node"), call.get("tools", LOW)
+    action = call["verb"]
+    name = call["target"]
+    node = call.get("node")
+    tools = call.get("tools", LOW)
     if action == "kill":
         return _build_kill(world, name, node, lang)
     # These actions target a node.
@@ -137,7 +146,7 @@ def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str
 def _build_kill(world: World, resource: str, node: str | None, lang: str) -> tuple[str, str]:
     """Return the node and the command line that kill a resource. Raises VerbError if that takes several nodes."""
     commands = [build_kill_command(world, target) for target in list_kill_targets(world, resource, node, lang)]
-    places = sorted({place for place, _ in commands})
-    if len(places) > 1:
-        raise VerbError(f'{resource} runs on {", ".join(places)}; choose one with "node"')
-    return places[0], "; ".join(line for _, line in commands)
+    hosts = sorted({host for host, _ in commands})
+    if len(hosts) > 1:
+        raise VerbError(f'{resource} runs on {", ".join(hosts)}; choose one with "node"')
+    return hosts[0], "; ".join(line for _, line in commands)

@@ -63,16 +63,16 @@ def check_crash_loop(world: World, action: inputs.InputAction, lang: str) -> Non
 
 def build_partition_faults(world: World, partitions: Sequence[Sequence[str]]) -> list[FaultAction]:
     """Return the cuts and repairs, on every link, after which only nodes of the same partition have a path."""
-    sides = {node: index for index, nodes in enumerate(partitions) for node in nodes}
+    partition_of = {node: index for index, nodes in enumerate(partitions) for node in nodes}
     faults = []
-    for number, link in enumerate(world.network.links):
+    for link_number, link in enumerate(world.network.links):
         for one, other in combinations(world.nodes, 2):
-            is_apart = sides[one] != sides[other]
+            is_apart = partition_of[one] != partition_of[other]
             is_cut = frozenset((one, other)) in link.cuts
             if is_apart != is_cut:
                 where: dict[str, Any] = {"between": [one, other]}
-                if number:
-                    where["link"] = number
+                if link_number:
+                    where["link"] = link_number
                 faults.append(FaultAction("cut" if is_apart else "heal", where))
     return faults
 
@@ -81,6 +81,8 @@ def _list_hosts(world: World, kind: str) -> list[str]:
     """Return the addresses on which a fault of this kind has an effect."""
     hosts = set(world.network.hosts)
     if kind in inputs.REACH_FAULTS:
-        hosts.update(world.network.addresses.values(), *(machine.addresses for machine in world.machines.values()))
+        hosts.update(world.network.addresses.values())
+        for machine in world.machines.values():
+            hosts.update(machine.addresses)
         hosts.update(host for _, host in world.network.unreachable)
     return sorted(hosts)

@@ -196,13 +196,13 @@ def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
     """Parse the JSON object of an input. Raises SessionError if it is invalid."""
     if not isinstance(data, dict):
         raise SessionError('an input must be an object such as {"settle": true}')
-    used, action = _parse_action(data, tuple(nodes))
+    action_keys, action = _parse_action(data, tuple(nodes))
+    known_keys = action_keys | {CHECKSUM_KEY}
+    metadata = {name: value for name, value in data.items() if name not in known_keys}
     checksum = data.get(CHECKSUM_KEY)
-    return SessionInput(
-        action,
-        {name: value for name, value in data.items() if name not in used | {CHECKSUM_KEY}},
-        checksum if isinstance(checksum, str) else "",
-    )
+    if not isinstance(checksum, str):
+        checksum = ""
+    return SessionInput(action, metadata, checksum)
 
 
 def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], InputAction]:
@@ -267,6 +267,7 @@ def _parse_text(data: dict[str, Any], key: str) -> str:
 
 
 def _parse_replies(value: Any) -> tuple[Reply, ...]:
+    """Return the replies that a command read from its terminal. Raises SessionError if they are invalid."""
     if not isinstance(value, list) or not all(isinstance(reply, str | dict) for reply in value):
         raise SessionError('"typed" must be a list of lines and of edits with the keys "original" and "text"')
     replies: list[Reply] = []
@@ -284,6 +285,7 @@ def repair_surrogates(text: str) -> str:
 
 
 def _parse_seconds(value: Any) -> float:
+    """Return the length of a wait as a built-in number. Raises SessionError if it is invalid."""
     value = convert_timedelta64(value)
     if isinstance(value, Real) and not isinstance(value, bool):  # NumPy's numbers cannot be saved as JSON.
         value = int(value) if isinstance(value, Integral) else float(value)
@@ -304,7 +306,9 @@ def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]
             raise SessionError(f"line {number} is not JSON: {error}") from None
         except RecursionError:
             raise SessionError(f"line {number} is nested too deeply") from None
-    _, header = rows[0] if rows else (0, None)
+    header = None
+    if rows:
+        _, header = rows[0]
     if not isinstance(header, dict) or "hasim" not in header:
         raise SessionError(
             'not a session file: the first line is not a header such as {"hasim": 1, "scenario": "tutorial"}'

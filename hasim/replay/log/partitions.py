@@ -38,9 +38,12 @@ def find_partition_changes(steps: Sequence[Step]) -> Iterator[PartitionChange]:
     """Yield each run of several link faults that leaves the network partitioned or intact."""
     end = 0
     for is_fault, run in groupby(steps, is_link_fault):
-        start, end = end, end + len(list(run))
-        if is_fault and end - start > 1 and (sides := read_sides(steps[end - 1].world)):
-            yield PartitionChange(range(start, end), sides)
+        start = end
+        end += len(list(run))
+        if is_fault and end - start > 1:
+            sides = read_sides(steps[end - 1].world)
+            if sides:
+                yield PartitionChange(range(start, end), sides)
 
 
 def is_link_fault(step: Step) -> bool:

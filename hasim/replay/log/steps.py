@@ -77,14 +77,15 @@ class Step:
             ``nodes``, ``resources``, and ``failcounts`` of the first view.
         """
         node_views = {node: _serialize_view(view) for node, view in read_statuses(self.world).items()}
-        first: Mapping[str, Any] = next(iter(node_views.values()), {})
+        first_view: Mapping[str, Any] = next(iter(node_views.values()), {})
         output = {"stdout": self.result.stdout, "stderr": self.result.stderr, "exit": self.result.exit}
         state = {"time": self.world.time / 1000, "settled": self.settled, "running": find_running(self.world)}
-        top = {name: first.get(name, {}) for name in ("nodes", "resources", "failcounts")}
-        return {**output, **state, "views": node_views, **top}
+        first_view_fields = {name: first_view.get(name, {}) for name in ("nodes", "resources", "failcounts")}
+        return {**output, **state, "views": node_views, **first_view_fields}
 
     def __repr__(self) -> str:
-        action = ", ".join(f"{key}={value!r}" for key, value in SessionInput(self.input.action).to_json().items())
+        fields = SessionInput(self.input.action).to_json()
+        action = ", ".join(f"{key}={value!r}" for key, value in fields.items())
         status = ""
         if self.result.exit:
             status += f", exit={self.result.exit}"
@@ -118,8 +119,10 @@ def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
         return None
     if second.world.number - before.number > _MAX_MERGED_EVENTS:
         return None
-    wait = replace(second.input, action=WaitAction((second.world.time - before.time) / 1000))
-    return replace(second, input=wait, world=replace(second.world, records=first.records + second.records))
+    seconds = (second.world.time - before.time) / 1000
+    wait = replace(second.input, action=WaitAction(seconds))
+    world = replace(second.world, records=first.records + second.records)
+    return replace(second, input=wait, world=world)
 
 
 def _serialize_view(view: ClusterStatus) -> dict[str, Any]:
@@ -211,7 +214,8 @@ def apply_input(sim: Simulation, session_input: SessionInput) -> tuple[CommandRe
     sim.has_latency = not session_input.is_instant
     match session_input.action:
         case RunAction(node, line, typed):
-            return run_line(sim, node, line, None if typed is None else Tty(typed)), True
+            tty = None if typed is None else Tty(typed)
+            return run_line(sim, node, line, tty), True
         case WriteAction(node, path, text):
             return _save_file(sim, node, path, text), True
         case WaitAction(seconds):
@@ -242,8 +246,9 @@ def run_setup_steps(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]
     if not isinstance(inputs, list):
         raise SessionError(f"{SETUP_KEY} must be a list of inputs")
     steps: list[Step] = []
-    for session_input in inputs:
-        steps.append(run_step(world, parse_input(resolve_input(session_input, world), world.machines)))
+    for data in inputs:
+        session_input = parse_input(resolve_input(data, world), world.machines)
+        steps.append(run_step(world, session_input))
         world = steps[-1].world
         spend()
     if steps:

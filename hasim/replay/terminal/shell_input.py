@@ -37,8 +37,9 @@ def split_commands(text: str) -> list[str]:
         if not pending and is_blank_or_comment(line):
             continue
         pending.append(line)
-        if is_complete_command("\n".join(pending)):
-            commands.append("\n".join(pending))
+        command = "\n".join(pending)
+        if is_complete_command(command):
+            commands.append(command)
             pending = []
     return [*commands, "\n".join(pending)] if pending else commands
 
@@ -72,26 +73,34 @@ class LineCompletion:
     candidates: tuple[str, ...] = ()
 
 
+def _find_common_prefix(first: str, second: str) -> str:
+    """Return the longest text with which both strings begin."""
+    prefix = ""
+    for character, other in zip(first, second, strict=False):
+        if character != other:
+            break
+        prefix += character
+    return prefix
+
+
 def complete_line(
     world: World, node: str, line: str, cursor: int, checkpoint: ReplCheckpoint | None = None
 ) -> LineCompletion:
     """Complete the word that ends at the cursor, at a shell prompt or a program's prompt."""
     from hasim.simulator.tools.completion import NodeCompletionSource, complete  # Loads all of crm and pcs.
 
-    before, after = line[:cursor], line[cursor:]
+    before = line[:cursor]
+    after = line[cursor:]
     # At a program's prompt, complete the line as if it followed the program's name in the shell.
-    program, draft = (checkpoint.prefix, checkpoint.cib) if checkpoint else ("", None)
+    program, draft = "", None
+    if checkpoint:
+        program, draft = checkpoint.prefix, checkpoint.cib
     start, offered = complete(program + line, len(program) + cursor, NodeCompletionSource(world, node, draft))
     start -= len(program)
     texts = [candidate.text for candidate in offered]
     if not texts:
         return LineCompletion(line, cursor)
-    # Extend the word as far as the first and the last candidate agree.
-    prefix = ""
-    for first, last in zip(texts[0], texts[-1], strict=False):
-        if first != last:
-            break
-        prefix += first
+    prefix = _find_common_prefix(texts[0], texts[-1])
     is_ambiguous = len(texts) > 1
     separator = "" if is_ambiguous or prefix.endswith(("/", "=")) else " "
     completed = before[:start] + prefix + separator

@@ -6,7 +6,14 @@ import re
 from dataclasses import dataclass, replace
 
 from hasim.simulator.linux.network.reachability import find_machine
-from hasim.simulator.linux.shell.tty import FollowRequest, LineRequest, ReplCheckpoint, Reply, TerminalWait
+from hasim.simulator.linux.shell.tty import (
+    FollowRequest,
+    LineRequest,
+    ReplCheckpoint,
+    Reply,
+    TerminalRequest,
+    TerminalWait,
+)
 from hasim.simulator.stack import Simulation, World
 
 SCROLLBACK_LENGTH = 50_000
@@ -39,15 +46,20 @@ class ForegroundJob:
     passwords: tuple[str, ...] = ()
 
     @property
+    def request(self) -> TerminalRequest | None:
+        """What the job needs from the terminal, such as a line or an editor."""
+        return self.wait.request if self.wait else None
+
+    @property
     def checkpoint(self) -> ReplCheckpoint | None:
         """The checkpoint, if the job is at its main prompt."""
-        request = self.wait and self.wait.request
+        request = self.request
         return request.checkpoint if isinstance(request, LineRequest) else None
 
     @property
     def is_following(self) -> bool:
         """Whether the job runs until it is interrupted."""
-        return self.wait is not None and isinstance(self.wait.request, FollowRequest)
+        return isinstance(self.request, FollowRequest)
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import deque
+from collections.abc import Iterable
 from dataclasses import replace
 from itertools import takewhile
 from typing import TYPE_CHECKING, NamedTuple
@@ -100,14 +101,15 @@ class Terminal:
     """
 
     def __init__(self, session: Replay, node: str, lang: str = "en") -> None:
-        self.node, self.lang = node, lang
+        self.node = node
+        self.lang = lang
         self._attach(session)
 
     def _attach(self, session: Replay) -> None:
         """Reset the terminal to show the commands that a session has run on the node."""
         self.session = session
         self._typeahead: deque[str] = deque()
-        self._recall: dict[str, list[str]] = {"": []}
+        self._input_histories: dict[str, list[str]] = {"": []}
         self._live: _LiveOutput | None = None
         self._state = TerminalSnapshot(self._log_in(session.replay.initial_world))
         self._last_step: Step | None = None
@@ -133,7 +135,7 @@ class Terminal:
 
     def _echo(self, state: TerminalSnapshot, before: World, line: str, step: Step) -> TerminalSnapshot:
         """Append a command that was run elsewhere, and its output."""
-        self._recall[""].append(line)
+        self._input_histories[""].append(line)
         state = state.with_output(format_prompt(before, self.node) + line)
         return state.with_output(self._format_output(step.result.stdout + step.result.stderr))
 
@@ -158,8 +160,10 @@ class Terminal:
     @property
     def pending_lines(self) -> tuple[str, ...]:
         """The lines that an interactive program has read but not applied, such as uncommitted changes in crm."""
-        checkpoint = self._state.job.checkpoint if self._state.job else None
-        return tuple(reply for reply in checkpoint.replies if isinstance(reply, str)) if checkpoint else ()
+        job = self._state.job
+        if not job or not job.checkpoint:
+            return ()
+        return tuple(reply for reply in job.checkpoint.replies if isinstance(reply, str))
 
     @property
     def mode(self) -> TerminalMode:
@@ -167,7 +171,8 @@ class Terminal:
         state = self._state
         if not state.logins:
             return ClosedMode()
-        match state.job and state.job.wait and state.job.wait.request:
+        request = state.job.request if state.job else None
+        match request:
             case LineRequest(prompt, echo):
                 return PromptMode(to_plain_text(prompt).replace("\n", ""), echo)
             case EditRequest(title, original, text, error, _, is_modal):
@@ -183,7 +188,7 @@ class Terminal:
     @property
     def history(self) -> tuple[str, ...]:
         """The distinct lines that the arrow keys recall at the current prompt, oldest first."""
-        return tuple(reversed(dict.fromkeys(reversed(self._get_recall()))))
+        return tuple(reversed(dict.fromkeys(reversed(self._get_input_history()))))
 
     def submit(self, text: str) -> None:
         """Enter a line or several pasted lines.
@@ -208,7 +213,8 @@ class Terminal:
             The unfinished input, which stays on the screen.
         """
         self.sync()
-        state, mode = self._state, self.mode
+        state = self._state
+        mode = self.mode
         self._typeahead.clear()
         if isinstance(mode, RunningMode):
             output = self._get_stream()
@@ -223,7 +229,8 @@ class Terminal:
     def send_eof(self) -> None:
         """Press Ctrl-D on an empty line."""
         self.sync()
-        state, mode = self._state, self.mode
+        state = self._state
+        mode = self.mode
         if not isinstance(mode, PromptMode):
             return
         self._state = replace(state.with_output(mode.prompt), unfinished=())
@@ -253,7 +260,8 @@ class Terminal:
             The new line and cursor position.
         """
         self.sync()
-        job, mode = self._state.job, self.mode
+        job = self._state.job
+        mode = self.mode
         checkpoint = job.checkpoint if job else None
         is_answering_question = job is not None and not checkpoint
         if not isinstance(mode, PromptMode) or is_answering_question:
@@ -262,7 +270,8 @@ class Terminal:
         completion = complete_line(self.session.world, node, line, cursor, checkpoint)
         if completion.candidates and completion.line == line:
             rows = [row.rstrip() for row in format_columns(completion.candidates)]
-            self._update(self._state.with_output(self._format_output("\n".join([mode.prompt + line, *rows]))))
+            listing = self._format_output("\n".join([mode.prompt + line, *rows]))
+            self._update(self._state.with_output(listing))
         return completion
 
     def save(self, text: str) -> None:
@@ -275,8 +284,8 @@ class Terminal:
         """
         self.sync()
         job = self._state.job
-        if job and job.wait and isinstance(job.wait.request, EditRequest):
-            self._reply(_to_reply(job.wait.request, text))
+        if job and isinstance(job.request, EditRequest):
+            self._reply(_to_reply(job.request, text))
             self._read_typeahead()
 
     def write(self, text: str) -> None:
@@ -292,12 +301,12 @@ class Terminal:
         """
         self.sync()
         job = self._state.job
-        if not (job and job.wait and isinstance(job.wait.request, EditRequest)):
+        if not job or not isinstance(job.request, EditRequest):
             return
         if not _PLAIN_EDIT.fullmatch(job.line):
             self._update(replace(self._state, job=replace(job, deferred_text=text)))
             return
-        self._reply(_to_reply(job.wait.request, text))
+        self._reply(_to_reply(job.request, text))
         if isinstance(self.mode, PromptMode):
             # Saving has closed the editor, so open it again.
             self._run(ForegroundJob(job.login, job.line))
@@ -306,9 +315,11 @@ class Terminal:
         """Close the editor, and discard the changes since the last `write`."""
         self.sync()
         mode = self.mode
-        if isinstance(mode, EditorMode) and mode.is_deferred:
+        if not isinstance(mode, EditorMode):
+            return
+        if mode.is_deferred:
             self.save(mode.saved_text)
-        elif isinstance(mode, EditorMode):
+        else:
             self._reply(CTRL_D)
             self._read_typeahead()
 
@@ -334,30 +345,34 @@ class Terminal:
         seen_count = len(history) - len(unseen)
         last = history[seen_count - 1] if seen_count else None
         if last is not self._last_step:
-            restored = self._saved[id(last)].state
-            if isinstance(self.mode, EditorMode):  # Closing the editor would lose the unsaved text.
-                restored = replace(restored, logins=self._state.logins, job=self._state.job)
-            self._last_step, self._state = last, restored
-            self._typeahead.clear()
-        state = self._state
-        # Reopen the connections that were lost later than the current position in the history.
-        while state.before_drop:
-            dropped_at, connected = state.before_drop
-            if len(history) >= dropped_at:
-                break
-            state = connected  # The input that cut the connection has been undone.
-        # Show the commands that were run elsewhere and are marked to be echoed here.
-        for step in reversed(unseen):
+            self._restore(last)
+        state = _undo_connection_losses(self._state, len(history))
+        state = self._echo_marked_commands(state, reversed(unseen))
+        self._update(self._check_connections(state))
+
+    def _restore(self, step: Step | None) -> None:
+        """Return to the state that was saved for a step."""
+        restored = self._saved[id(step)].state
+        if isinstance(self.mode, EditorMode):  # Closing the editor would lose the unsaved text.
+            restored = replace(restored, logins=self._state.logins, job=self._state.job)
+        self._last_step = step
+        self._state = restored
+        self._typeahead.clear()
+
+    def _echo_marked_commands(self, state: TerminalSnapshot, steps: Iterable[Step]) -> TerminalSnapshot:
+        """Append this node's commands that were not typed here, but are marked to be shown. Return the new state."""
+        for step in steps:
             action = step.input.action
             if ECHO_KEY in step.input.metadata and isinstance(action, RunAction) and action.node == self.node:
                 state = self._echo(state, step.world, action.line, step)
                 self._last_step = step
                 self._remember(step, replace(state, job=None))
-        self._update(self._check_connections(state))
+        return state
 
     def _update(self, state: TerminalSnapshot) -> None:
         """Set the current state, and refresh the output of its live program."""
-        self._state, world = state, self.session.world
+        self._state = state
+        world = self.session.world
         if not state.is_in_dialog:
             self._remember(self._last_step, state)
         if not (state.job and state.job.wait and state.job.is_following):
@@ -378,30 +393,45 @@ class Terminal:
         _, _, whole_lines = text[-SCROLLBACK_LENGTH:].partition("\n")
         return whole_lines
 
-    def _get_recall(self) -> list[str]:
+    def _get_input_history(self) -> list[str]:
         """Return the input history for the current prompt. Answers to questions have no history."""
         job = self._state.job
         if job is None:
-            return self._recall[""]
-        return self._recall.setdefault(job.line.split()[0], []) if job.checkpoint else []
+            return self._input_histories[""]
+        if not job.checkpoint:
+            return []
+        program = job.line.split()[0]
+        return self._input_histories.setdefault(program, [])
 
     def _read_typeahead(self) -> None:
         """Enter the waiting lines one by one, for as long as the terminal shows a prompt."""
-        while self._typeahead and isinstance(mode := self.mode, PromptMode):
-            line, state = self._typeahead.popleft(), self._state
-            self._state = state.with_output(format_echo(mode.prompt, line, echo=mode.echo))
-            command = "\n".join([*state.unfinished, line])
-            if state.job:  # The line is input for the foreground program, not for the shell.
+        while self._typeahead:
+            mode = self.mode
+            if not isinstance(mode, PromptMode):
+                break
+            line = self._typeahead.popleft()
+            self._state = self._state.with_output(format_echo(mode.prompt, line, echo=mode.echo))
+            job = self._state.job
+            if job:  # The line is input for the foreground program.
                 if line.strip():
-                    self._get_recall().append(line)
-                self._reply(line if mode.echo else self._mask(state.job, line))
-            elif not command.strip() or (not state.unfinished and is_blank_or_comment(command)):
-                self._update(self._state)
-            elif is_complete_command(command):
-                self._get_recall().append(command)
-                self._run(ForegroundJob(state.logins[-1], command))
-            else:  # The shell waits for more lines.
-                self._update(replace(self._state, unfinished=(*state.unfinished, line)))
+                    self._get_input_history().append(line)
+                self._reply(line if mode.echo else self._mask(job, line))
+            else:
+                self._enter_shell_line(line)
+
+    def _enter_shell_line(self, line: str) -> None:
+        """Run the command that a line completes, or keep the line until the rest of the command follows."""
+        state = self._state
+        lines = (*state.unfinished, line)
+        command = "\n".join(lines)
+        is_skipped = not command.strip() or (not state.unfinished and is_blank_or_comment(command))
+        if is_skipped:
+            self._update(state)
+        elif is_complete_command(command):
+            self._get_input_history().append(command)
+            self._run(ForegroundJob(state.logins[-1], command))
+        else:
+            self._update(replace(state, unfinished=lines))
 
     def _mask(self, job: ForegroundJob, password: str) -> str:
         """Return a placeholder that keeps a password out of the session. Equal passwords share a placeholder."""
@@ -410,20 +440,23 @@ class Terminal:
         return mask_password(password, passwords.index(password)) if password else ""
 
     def _reply(self, reply: Reply) -> None:
-        if job := self._state.job:
+        """Run the foreground job again with one more reply."""
+        job = self._state.job
+        if job:
             self._run(replace(job, replies=(*job.replies, reply), deferred_text=None))
 
     def _run(self, job: ForegroundJob) -> None:
         """Run a job on a copy of the world, and record it unless it waits for more replies."""
         job, tty = self._try_job(job)
         waiting = replace(job, wait=tty.wait)
-        request = tty.wait and tty.wait.request
+        request = waiting.request
         state = replace(self._state, unfinished=(), job=None)
         if tty.is_cleared:
             state = replace(state, scrollback=())
         editor_shows_error = isinstance(request, EditRequest) and request.error
         if not editor_shows_error:
-            state = state.with_output(self._format_output("".join([*tty.notices, *tty.screen])))
+            output = "".join([*tty.notices, *tty.screen])
+            state = state.with_output(self._format_output(output))
         needs_reply = isinstance(request, LineRequest | EditRequest) and not waiting.checkpoint
         if needs_reply:
             self._update(replace(state, job=waiting))
@@ -437,7 +470,8 @@ class Terminal:
         stays_at_prompt = job.is_resumed and waiting.checkpoint
         if tty.has_side_effects or not stays_at_prompt:
             self._last_step = self.session.apply(_to_action(job, tty))
-        self._update(self._check_connections(self._finish_job(state, waiting, tty)))
+        state = self._finish_job(state, waiting, tty)
+        self._update(self._check_connections(state))
 
     def _try_job(self, job: ForegroundJob) -> tuple[ForegroundJob, Tty]:
         """Run a job on a copy of the world. Return it with any pasted lines that it has read, and its terminal."""
@@ -450,13 +484,13 @@ class Terminal:
             read_count = len(pasted) - len(tty.typeahead)
             lines = [self._typeahead.popleft() for _ in range(read_count)]
             program = job.line.split()[0]
-            self._recall.setdefault(program, []).extend(line for line in lines if line.strip())
+            self._input_histories.setdefault(program, []).extend(line for line in lines if line.strip())
         return job, tty
 
     def _finish_job(self, state: TerminalSnapshot, job: ForegroundJob, tty: Tty) -> TerminalSnapshot:
         """Return the state after a job that has logged in, left a program in the foreground, or logged out."""
         machines = self.session.world.machines
-        request = tty.wait and tty.wait.request
+        request = job.request
         if isinstance(request, LoginRequest):
             login = NodeLogin(request.node, machines[request.node].booted, request.host, request.address)
             return replace(state, logins=(*state.logins, login))
@@ -464,7 +498,8 @@ class Terminal:
         if tty.wait and tty.wait.process:
             node = tty.wait.process.node  # After "ssh NODE COMMAND", this differs from the login node.
             job = replace(job, login=NodeLogin(node, machines[node].booted, node))
-            if checkpoint := job.checkpoint:
+            checkpoint = job.checkpoint
+            if checkpoint:
                 job = replace(job, line=checkpoint.line, replies=checkpoint.replies, is_resumed=True)
             return replace(state, job=job)
         if tty.has_exited:
@@ -472,6 +507,7 @@ class Terminal:
         return state
 
     def _log_in(self, world: World) -> tuple[NodeLogin, ...]:
+        """Return the logins of a new connection to the node: one, or none if the node is off."""
         machine = world.machines.get(self.node)
         if machine is None or not machine.on:
             return ()
@@ -492,19 +528,28 @@ class Terminal:
         if lost is None and state.job and not is_up(world, state.job.login):
             lost = state.job.login
         if lost is not None:
-            self._typeahead.clear()
-            # Keep a state for undoing the loss. A half-finished dialog is not part of it.
-            restorable = state
-            if state.is_in_dialog:
-                restorable = self._saved[id(self._last_step)].state
-            before_drop = len(self.session.history), restorable
-            state = state.with_output(self._get_stream())
-            last_output = "".join(state.scrollback[-1:])
-            is_reported = last_output.endswith(format_connection_lost(lost.node))
-            if not is_reported:
-                state = state.with_output(format_connection_lost(lost.host))
-            state = TerminalSnapshot(state.logins[:count], state.scrollback, before_drop=before_drop)
-        return state if state.logins else replace(state, logins=self._log_in(world))
+            state = self._disconnect(state, lost, state.logins[:count])
+        if not state.logins:
+            state = replace(state, logins=self._log_in(world))
+        return state
+
+    def _disconnect(
+        self, state: TerminalSnapshot, lost: NodeLogin, remaining: tuple[NodeLogin, ...]
+    ) -> TerminalSnapshot:
+        """Report a lost connection, and return a state with only the `remaining` logins and no job."""
+        self._typeahead.clear()
+        # Keep a state for undoing the loss. A half-finished dialog is not part of it.
+        restorable = state
+        if state.is_in_dialog:
+            restorable = self._saved[id(self._last_step)].state
+        before_drop = len(self.session.history), restorable
+
+        state = state.with_output(self._get_stream())
+        last_output = state.scrollback[-1] if state.scrollback else ""
+        is_reported = last_output.endswith(format_connection_lost(lost.node))
+        if not is_reported:
+            state = state.with_output(format_connection_lost(lost.host))
+        return TerminalSnapshot(remaining, state.scrollback, before_drop=before_drop)
 
     def _format_output(self, text: str) -> str:
         """Translate hasim's notices, and omit the middle of a long output."""
@@ -516,6 +561,16 @@ class Terminal:
         return f"{text[:half]}\n{left_out}\n{text[-half:]}"
 
 
+def _undo_connection_losses(state: TerminalSnapshot, history_length: int) -> TerminalSnapshot:
+    """Return the state before any connection losses whose inputs have been undone."""
+    while state.before_drop:
+        dropped_at, connected = state.before_drop
+        if history_length >= dropped_at:
+            break
+        state = connected
+    return state
+
+
 def _to_reply(request: EditRequest, text: str) -> Reply:
     """Convert an editor's text to a reply, ending its last line as vi and nano do."""
     if text and not text.endswith("\n"):
@@ -525,7 +580,7 @@ def _to_reply(request: EditRequest, text: str) -> Reply:
 
 def _to_action(job: ForegroundJob, tty: Tty) -> InputAction:
     """Convert a job to a session action. Replies are included only if the job used the terminal."""
-    request = job.wait and job.wait.request
+    request = job.request
     if isinstance(request, EditRequest) and _PLAIN_EDIT.fullmatch(job.line):
         # Saving from a plain editor is recorded as writing the file.
         reply = job.replies[-1]
