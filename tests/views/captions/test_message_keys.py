@@ -12,7 +12,7 @@ CONDITIONAL_KEY = re.compile(r'\b(?:Claim|Effect|make)\(\s*"([\w.-]+)" if [^"]* 
 
 
 def test_every_key_has_message() -> None:
-    paths = [*Path(hasim.views.__file__).parent.rglob("*.py"), *Path(hasim.replay.__file__).parent.glob("e*.py")]
+    paths = [*Path(hasim.views.__file__).parent.rglob("*.py"), *Path(hasim.replay.__file__).parent.rglob("*.py")]
     source = "\n".join(path.read_text(encoding="utf-8") for path in paths)
     keys = {*LITERAL_KEY.findall(source), *(key for pair in CONDITIONAL_KEY.findall(source) for key in pair)}
     assert len(keys) > 20
