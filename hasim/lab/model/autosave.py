@@ -94,7 +94,7 @@ class Autosave:
             self._record_error(error)
             return
         except SessionError as error:
-            self._set_aside("save.backup.unreadable", error=error)
+            self._back_up("save.backup.unreadable", error=error)
             return
         if contents is None or not (contents.input_count or contents.learner_metadata):
             return
@@ -102,11 +102,15 @@ class Autosave:
 
     def _restore_from_notebook(self) -> None:
         """Create or extend the file if the notebook has been worked on elsewhere, such as on another computer."""
-        text, path = RECORD.pop_saved_session(self.record_key), self.journal.path
-        if text and (not os.path.exists(path) or text.startswith(read_text(path, cut=True))):
+        text = RECORD.pop_saved_session(self.record_key)
+        if not text:
+            return
+        path = self.journal.path
+        if not os.path.exists(path) or text.startswith(read_text(path, cut=True)):
             write_text(path, text, sources=[get_notebook_path()])
 
-    def _set_aside(self, key: str, **fields: object) -> None:
+    def _back_up(self, key: str, **fields: object) -> None:
+        """Copy the file to a backup, and tell the user with the message `key`."""
         try:
             name = Path(self.journal.back_up()).name
         except OSError as error:
@@ -133,6 +137,7 @@ class Autosave:
         self._watched.clear()
 
     def _on_change(self) -> None:
+        """Save now or, during a step or a tick of the clock, at the next refresh."""
         if self._state.is_in_step:  # The user has moved on.
             self.message = ""
         # Each tick would rewrite the file, and saving during a step would delay its first frame.
@@ -148,7 +153,7 @@ class Autosave:
     def save(self) -> None:
         """Write the file, unless it already starts with the same inputs and has more."""
         self._has_unsaved_changes = False
-        if _is_replay(self._state.session, self._state.branches):
+        if _is_temporary_branch(self._state.session, self._state.branches):
             return
         saved = replace(
             build_saved_state(self._state.branches, self._state.session.replay.header),
@@ -160,19 +165,21 @@ class Autosave:
             if _is_same(saved, self.resumable):
                 self.resumable = None
             elif _has_inputs(saved):
-                self._set_aside("save.backup")
+                self._back_up("save.backup")
             else:
                 return
         if self.resumable is None and (self._written or _has_inputs(saved)):
             self._write(saved)
 
     def _write(self, saved: autosave_journal.SavedState) -> None:
+        """Write the file and the notebook's record. If writing fails, keep the reason in `error`."""
         try:
             self._write_journal(saved)
         except (OSError, ValueError) as error:  # ValueError is raised for text that cannot be encoded.
             self._record_error(error)
         else:
-            self.error, self._written = "", True
+            self.error = ""
+            self._written = True
         RECORD.update_session(self.record_key, saved.dumps())
 
     def _write_journal(self, saved: autosave_journal.SavedState) -> None:
@@ -189,27 +196,28 @@ class Autosave:
     def archive(self) -> None:
         """Copy the file to another name before the Board opens another session."""
         if self._written:
-            self._set_aside("save.backup")
+            self._back_up("save.backup")
         self._written = False
 
     # -- resuming ---------------------------------------------------------------------------------------------------
 
     def resume(self, progress: ProgressCallback) -> None:
         """Restore the earlier session. Its file is archived if it cannot be replayed completely."""
-        contents, self.resumable = self.resumable, None
+        contents = self.resumable
+        self.resumable = None
         if contents is None:
             return
         try:
             header = {**contents.header, "lang": self._state.session.lang}
             branches = restore_branches(contents, header, self._lang, progress)
         except ReplayError as error:  # This can happen after an upgrade. Resume the part that can be replayed.
-            self._set_aside("save.backup.partial", error=error, count=len(error.partial_session.history))
+            self._back_up("save.backup.partial", error=error, count=len(error.partial_session.history))
             branches = BranchSet.from_sessions(
                 {contents.current_name: error.partial_session}, contents.current_name, self._lang
             )
         except Exception as error:  # Preserve the file and keep the Board usable.
             report_error(error)
-            self._set_aside("save.backup.unreadable", error=error)
+            self._back_up("save.backup.unreadable", error=error)
             return
         problems = [self.message]
         if contents.is_truncated:
@@ -230,7 +238,7 @@ class Autosave:
     def decline_resume(self) -> None:
         """Archive the earlier session and start a new file."""
         if self.resumable is not None:
-            self._set_aside("save.backup")
+            self._back_up("save.backup")
             if self.resumable is None and not self.error:
                 self._written = True
                 self.save()
@@ -239,14 +247,12 @@ class Autosave:
 def describe_replay_mismatch(session: Session, lang: str) -> list[str]:
     """Return a warning if a replay ended differently from the saved session, or an empty list."""
     mismatch = session.replay.mismatch
-    return (
-        [translate("save.diverged", lang, version=mismatch.version, count=mismatch.input_count)]
-        if mismatch is not None
-        else []
-    )
+    if mismatch is None:
+        return []
+    return [translate("save.diverged", lang, version=mismatch.version, count=mismatch.input_count)]
 
 
-def _is_replay(session: Session, branches: BranchSet) -> bool:
+def _is_temporary_branch(session: Session, branches: BranchSet) -> bool:
     """Return whether a branch is a setup, a solution, or an example. It is not saved, as a file has one header."""
     first = branches.sessions[branches.names[0]]
     keys = SETUP_KEY, "exercise", EXAMPLE_KEY
@@ -255,39 +261,44 @@ def _is_replay(session: Session, branches: BranchSet) -> bool:
 
 def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosave_journal.SavedState:
     """Convert the branches to the form in which they are saved."""
-    logs = {name: _build_branch_log(name, session) for name, session in branches.sessions.items()}
-    shown = logs.pop(branches.name)
-    same_nodes = [name for name in logs if branches.sessions[name].nodes == branches.current.nodes]
-    others = (logs[name] for name in same_nodes if not _is_replay(branches.sessions[name], branches))
-    return autosave_journal.SavedState(header, shown, tuple(others))
+    others: list[autosave_journal.BranchLog] = []
+    for name, session in branches.sessions.items():
+        has_same_nodes = session.nodes == branches.current.nodes
+        if name != branches.name and has_same_nodes and not _is_temporary_branch(session, branches):
+            others.append(_build_branch_log(name, session))
+    current = _build_branch_log(branches.name, branches.current)
+    return autosave_journal.SavedState(header, current, tuple(others))
 
 
 def _build_branch_log(name: str, session: Session) -> autosave_journal.BranchLog:
-    done, undone = (tuple(step.input for step in steps) for steps in (session.history, session.replay.redo_stack))
+    done = tuple(step.input for step in session.history)
+    undone = tuple(step.input for step in session.replay.redo_stack)
     return autosave_journal.BranchLog(name, done, undone)
 
 
 def _has_inputs(saved: autosave_journal.SavedState) -> bool:
     logs = (saved.current, *saved.others)
-    return any(name in saved.header for name in autosave_journal.LEARNER_KEYS) or any(
-        log.done or log.undone for log in logs
-    )
+    has_learner_metadata = any(name in saved.header for name in autosave_journal.LEARNER_KEYS)
+    return has_learner_metadata or any(log.done or log.undone for log in logs)
 
 
 def is_prefix_of(saved: autosave_journal.SavedState, contents: autosave_journal.JournalContents) -> bool:
     """Return whether the file extends `saved` with more inputs or metadata, as happens after Run All."""
-    done = [session_input.to_json() for session_input in saved.current.done]
-    more = len(done) < contents.input_count or any(name not in saved.header for name in contents.learner_metadata)
-    later = autosave_journal.has_same_start(saved.header, contents.header) and more
-    return not saved.others and later and done == list(contents.done[: len(done)])
+    has_more_inputs = len(saved.current.done) < contents.input_count
+    has_more_metadata = any(name not in saved.header for name in contents.learner_metadata)
+    return (has_more_inputs or has_more_metadata) and _starts_with(contents, saved)
 
 
 def _is_same(saved: autosave_journal.SavedState, contents: autosave_journal.JournalContents) -> bool:
-    return (
-        autosave_journal.has_same_start(saved.header, contents.header)
-        and not saved.others
-        and [session_input.to_json() for session_input in saved.current.done] == list(contents.done)
-    )
+    return len(saved.current.done) == len(contents.done) and _starts_with(contents, saved)
+
+
+def _starts_with(contents: autosave_journal.JournalContents, saved: autosave_journal.SavedState) -> bool:
+    """Return whether `saved` has a single branch, and the file begins with its initial state and its inputs."""
+    if not autosave_journal.has_same_start(saved.header, contents.header) or saved.others:
+        return False
+    done = [session_input.to_json() for session_input in saved.current.done]
+    return done == list(contents.done[: len(done)])
 
 
 def restore_branches(
@@ -297,9 +308,11 @@ def restore_branches(
     current = Session._from_header(header)
     done, undone = contents.branches[contents.current_name]
     played = 0
-    for data, end in zip((*done, *undone), (*contents.checksums, *[""] * len(undone)), strict=False):
+    inputs = (*done, *undone)
+    no_checksums = [""] * len(undone)
+    for data, checksum in zip(inputs, (*contents.checksums, *no_checksums), strict=False):
         try:
-            current.apply({**data, CHECKSUM_KEY: end})
+            current.apply({**data, CHECKSUM_KEY: checksum})
         except Exception as error:
             if played:
                 raise ReplayError(str(error), current) from error
@@ -309,7 +322,7 @@ def restore_branches(
     sessions = {contents.current_name: current}
     for name, (other_done, other_undone) in contents.branches.items():
         if name != contents.current_name:
-            sessions[name] = _restore_branch(current, name, (*other_done, *other_undone), (*done, *undone))
+            sessions[name] = _restore_branch(current, name, (*other_done, *other_undone), inputs)
             sessions[name].replay.seek(len(other_done))
             played += len(other_done) + len(other_undone)
             progress(played, contents.input_count)
@@ -341,8 +354,8 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     if folder is None:
         return None
     cell, run = _identify_cell(header)
-    last, number = _boards_per_cell.get(cell, ("", 0))
-    number = number + 1 if run == last else 1
+    last_run, board_count = _boards_per_cell.get(cell, ("", 0))
+    number = board_count + 1 if run == last_run else 1
     _boards_per_cell[cell] = (run, number)
     counter = "" if number == 1 else f"-{number}"
     suffix = f".{cell}{counter}{AUTOSAVE_SUFFIX}"
@@ -358,7 +371,8 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
 def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:
     """Return the ids of the running cell and its execution. If the cell has no id, hash the session header."""
     if cell := get_cell_id():
-        return hash_text(cell), str((get_parent_message().get("header") or {}).get("msg_id", ""))
+        message_header = get_parent_message().get("header") or {}
+        return hash_text(cell), str(message_header.get("msg_id", ""))
     ignored = ("lang", autosave_journal.VERSION_KEY, autosave_journal.REVISION_KEY)
     start = {name: value for name, value in header.items() if name not in ignored}
     return hash_text(json.dumps(start, sort_keys=True)), "one"

@@ -22,9 +22,9 @@ class BranchSet:
     def from_sessions(cls, branches: Mapping[str, Session], current_name: str, lang: str) -> "BranchSet":
         """Create a branch set from existing sessions."""
         branch_set = cls(branches[current_name], lang)
-        first = branch_set.name
-        branch_set._sessions = {name or first: branch for name, branch in branches.items()}
-        branch_set.name = current_name or first
+        default_name = branch_set.name
+        branch_set._sessions = {name or default_name: branch for name, branch in branches.items()}
+        branch_set.name = current_name or default_name
         return branch_set
 
     @property
@@ -56,9 +56,9 @@ class BranchSet:
 
     def switch(self, name: str) -> Session:
         """Switch to a branch. Raises KeyError for an unknown name."""
-        self._sessions[name]
+        session = self._sessions[name]
         self.name = name
-        return self.current
+        return session
 
     def delete(self) -> Session:
         """Delete the current branch and switch to the oldest other branch. Raise BranchError if it is the only one."""
@@ -69,6 +69,7 @@ class BranchSet:
         return self.current
 
     def _validate_name(self, name: str) -> str:
+        """Return a name without surrounding spaces. Raises BranchError if it is empty or in use."""
         name = name.strip()
         if not name:
             raise BranchError(translate("panel.history.name_required", self._lang))

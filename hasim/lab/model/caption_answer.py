@@ -12,6 +12,7 @@ from typing import Final
 from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.i18n import has_message, join_sentences, translate
+from hasim.lab.model.history import get_world_after
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import NODE_LOSSES
 from hasim.session import Session, SessionError
@@ -31,6 +32,7 @@ PROBLEM_CLAIMS: Final = (*PROBLEM_KEYS, "result.inactive")
 PLACEMENT_CLAIMS: Final = (*RUNNING_KEYS, "result.running", "promoted")
 QUORUM_CLAIMS: Final = ("quorum.lost", "quorum.gained", "result.quorum")
 NODE_CLAIMS: Final = ("fenced", "fencing.failed", "result.unclean")
+OPTION_CLAIMS: Final = ("set", "unset", "resource.set", "resource.unset", "operation.set")
 JOIN_TRIGGERS: Final = (
     "command",
     "fault.heal",
@@ -75,8 +77,9 @@ def _explain_outage(session: Session, lang: str) -> CaptionAnswer | None:
     """Explain why the website, or else the first service that is not disabled, is down."""
     client = build_cluster_view(session.world).client
     if client is not None and not client.served:
-        if outage := next((finding for finding in session.diagnose(lang=lang) if finding.symptom), None):
-            return _summarize(outage)
+        for finding in session.diagnose(lang=lang):
+            if finding.symptom:
+                return _summarize(finding)
     timeline = session.replay.timeline(actions=1)
     services = set(timeline.configuration.services) - timeline.configuration.disabled
     for interval in timeline.select_outages(services):
@@ -89,10 +92,9 @@ class _CaptionExplainer:
     """Explains the caption of the steps from `start` to the end of a session."""
 
     def __init__(self, session: Session, start: int, lang: str) -> None:
-        self.session, self.lang = session, lang
-        history = session.history
-        before = history[start - 1].world if start else session.replay.initial_world
-        self.narrative = build_narrative(before, history[start:])
+        self.session = session
+        self.lang = lang
+        self.narrative = build_narrative(get_world_after(session, start), session.history[start:])
         headline = compose_headline(self.narrative, lang)
         self.causes = list(headline.causes) or list(self.narrative.claims[-1:])
         self.results = list(headline.results)
@@ -136,15 +138,25 @@ class _CaptionExplainer:
         return CaptionAnswer(text, subject, reaction.settings, reaction.triggers)
 
     def _explain_resource(self, claims: Sequence[Claim], prefixes: tuple[str, ...]) -> CaptionAnswer | None:
-        """Explain one resource of the matching claims. The one that a cause names speaks for those that followed it."""
+        """Explain one resource of the claims whose keys have these prefixes, preferring one that a cause names."""
         matching = [claim for claim in claims if claim.key.startswith(prefixes)]
+        # Promotions and failovers come first.
         matching.sort(key=lambda claim: claim.key not in ("promoted", "failed_over"))
         names = [name for claim in matching for name in claim.resources]
-        members = self.session.replay.timeline(actions=1).configuration.members
-        targets = (target for cause in reversed(self.causes) for target in self._list_targets(cause))
-        named = [name for target in targets for name in members.get(target, ()) if name in names]
-        explanation = self._ask_why((named or names)[0]) if names else None
+        if not names:
+            return None
+        explanation = self._ask_why(self._find_named_by_cause(names) or names[0])
         return _summarize(explanation) if explanation else None
+
+    def _find_named_by_cause(self, names: Sequence[str]) -> str | None:
+        """Return the resource among `names` that a cause refers to, trying the latest cause first."""
+        members = self.session.replay.timeline(actions=1).configuration.members
+        for cause in reversed(self.causes):
+            for target in self._list_targets(cause):
+                for name in members.get(target, ()):
+                    if name in names:
+                        return name
+        return None
 
     def _explain_separation(self) -> CaptionAnswer | None:
         """Explain why a web server and its address are on different nodes."""
@@ -164,13 +176,17 @@ class _CaptionExplainer:
         return _explain_outage(self.session, self.lang)
 
     def _explain_node(self) -> CaptionAnswer | None:
+        """Explain the last node that was fenced, could not be fenced, or is unclean."""
         for claim in reversed([*self.causes, *self.results]):
-            if claim.key.startswith(NODE_CLAIMS) and (explanation := self._ask_why(claim.nodes[0])):
-                if explanation.reaction or explanation.is_problem:
-                    return _summarize(explanation)
+            if not claim.key.startswith(NODE_CLAIMS):
+                continue
+            explanation = self._ask_why(claim.nodes[0])
+            if explanation and (explanation.reaction or explanation.is_problem):
+                return _summarize(explanation)
         return None
 
     def _explain_quorum(self) -> CaptionAnswer | None:
+        """Explain why a node has lost or gained quorum."""
         for claim in (*self.results, *self.causes):
             if claim.key in QUORUM_CLAIMS:
                 node = claim.nodes[0]
@@ -181,13 +197,18 @@ class _CaptionExplainer:
 
     def _explain_stay(self) -> CaptionAnswer | None:
         """Explain why nothing has moved although something could have."""
-        if all(claim.key != "result.unchanged" for claim in self.results) or not self.triggers:
+        is_unchanged = any(claim.key == "result.unchanged" for claim in self.results)
+        if not is_unchanged or not self.triggers:
             return None
         trigger = self.triggers[-1]
         names = self._list_targets(trigger) or [choose_resource(self.session.replay.timeline(actions=1))]
-        if trigger.values.get("kind") == "order" or (present := self._ask_why(names[0])) is None:
+        if trigger.values.get("kind") == "order":
             return None
-        if present.situation != "running" or present.hidden_cause or present.actual_state or not present.nodes:
+        present = self._ask_why(names[0])
+        if present is None:
+            return None
+        is_running = present.situation == "running" and present.nodes
+        if not is_running or present.hidden_cause or present.actual_state:
             return _summarize(present)
         return self._answer(self.reactions.explain_stay(present, trigger), present.subject)
 
@@ -200,6 +221,7 @@ class _CaptionExplainer:
         return list(cause.resources)
 
     def _explain_join(self) -> CaptionAnswer | None:
+        """Explain why a node has joined the cluster or formed one."""
         for claim in self.results:
             if claim.key in ("joined", "cluster_formed"):
                 fields = claim.format_fields(self.narrative.context, self.lang)
@@ -212,24 +234,34 @@ class _CaptionExplainer:
         """Say that the cluster had nothing to do, and what the last input means."""
         sentences = []
         settings: tuple[str, ...] = ()
-        events = (record for step in self.narrative.steps for record in step.records)
-        has_acted = any(isinstance(record, OperationStartRecord | FenceRequestRecord) for record in events)
-        is_running = any(resource.running for resource in self.narrative.last.resources)
-        if is_running and not has_acted and is_only_monitoring(Simulation(self.session.world)):
+        if self._was_idle():
             sentences.append(translate("reaction.idle", self.lang))
         for cause in (*self.results, *reversed(self.causes)):
             if with_rules and (key := _find_meaning(cause)):
-                sentences.append(translate(key, self.lang, **cause.format_fields(self.narrative.context, self.lang)))
-                settings = (cause.values["name"],) if key.startswith("meaning.option.") else ()
+                fields = cause.format_fields(self.narrative.context, self.lang)
+                sentences.append(translate(key, self.lang, **fields))
+                if cause.key in OPTION_CLAIMS:
+                    settings = (cause.values["name"],)
                 break
         names = (name for cause in reversed(self.causes) for name in (*cause.resources, *cause.nodes))
-        return CaptionAnswer(join_sentences(sentences, self.lang), next(names, ""), settings)
+        subject = next(names, "")
+        return CaptionAnswer(join_sentences(sentences, self.lang), subject, settings)
+
+    def _was_idle(self) -> bool:
+        """Return whether resources are running, and the cluster has only monitored them during the captioned steps."""
+        records = (record for step in self.narrative.steps for record in step.records)
+        has_acted = any(isinstance(record, OperationStartRecord | FenceRequestRecord) for record in records)
+        is_running = any(resource.running for resource in self.narrative.last.resources)
+        return is_running and not has_acted and is_only_monitoring(Simulation(self.session.world))
 
 
 def _find_meaning(cause: Claim) -> str:
     """Return the key of the most specific message about what an input means, or ""."""
     key = f"meaning.{cause.key}"
-    if cause.key in ("set", "unset", "resource.set", "resource.unset", "operation.set"):
+    if cause.key in OPTION_CLAIMS:
         key = f"meaning.option.{cause.values['name']}"
     variant = str(cause.values.get("value") or cause.values.get("kind") or cause.values.get("process")).lower()
-    return next((each for each in (f"{key}.{variant}", key) if has_message(each)), "")
+    for candidate in (f"{key}.{variant}", key):
+        if has_message(candidate):
+            return candidate
+    return ""

@@ -77,11 +77,13 @@ class RealTimeClock:
         self._state.show_outcome(outcome)
 
     def _advance(self) -> None:
+        """Let the time since the last tick pass in the session, in multiples of 0.1 seconds."""
         now = monotonic()
         elapsed = round(now - self._ticked_at, 1)
         self._ticked_at += elapsed
         if elapsed <= 0:
             return
         is_due = now - self._refreshed_at >= REFRESH_INTERVAL_SECONDS
-        if self._state.tick(min(elapsed, MAX_TICK_SECONDS), refresh=is_due):
+        has_refreshed = self._state.tick(min(elapsed, MAX_TICK_SECONDS), refresh=is_due)
+        if has_refreshed:
             self._refreshed_at = now

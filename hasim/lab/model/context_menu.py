@@ -6,6 +6,7 @@ from functools import partial
 from itertools import groupby
 from typing import Final
 
+from hasim.core.cib import Cib
 from hasim.core.moves import list_clearable
 from hasim.i18n import join_sentences, translate
 from hasim.lab.model.controller import BoardController
@@ -69,6 +70,7 @@ def format_menu_title(controller: BoardController, selection: Selection) -> str:
 
 
 def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
+    """Yield the items for a node: its machine, its pending fencing, its links, and Why."""
     session, lang = controller.session, controller.lang
     if node not in session.world.machines:
         return
@@ -107,12 +109,13 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
     yield MenuItem("power-off", translate("board.power_off", lang), lambda: controller.power(node, False))
     yield _create_fault_item(controller, "broken", node=node)
     for link, network in enumerate(session.world.network.links):
-        yield _create_fault_item(controller, "plug" if node in network.unplugged else "unplug", link, node=node)
+        kind = "plug" if node in network.unplugged else "unplug"
+        yield _create_fault_item(controller, kind, link, node=node)
     storage = session.world.storage
-    for disk in sorted({get_parent_disk(place) for place in storage.volumes} & set(SHARED_DISKS)):
-        yield _create_fault_item(
-            controller, "disk-found" if (node, disk) in storage.lost else "disk-lost", node=node, disk=disk
-        )
+    used_disks = {get_parent_disk(volume) for volume in storage.volumes}
+    for disk in sorted(used_disks.intersection(SHARED_DISKS)):
+        kind = "disk-found" if (node, disk) in storage.lost else "disk-lost"
+        yield _create_fault_item(controller, kind, node=node, disk=disk)
 
 
 def _iter_daemon_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
@@ -150,6 +153,7 @@ def _iter_confirmation_items(controller: BoardController, node: str) -> Iterator
 
 
 def _iter_resource_items(controller: BoardController, resource: str, node: str = "") -> Iterator[MenuItem]:
+    """Yield the items for a resource. `node` is the node on which it was clicked, if any."""
     session, lang = controller.session, controller.lang
     cib = session.cib()
     if cib is None or resource not in list_movable(session):
@@ -159,23 +163,33 @@ def _iter_resource_items(controller: BoardController, resource: str, node: str =
         yield _create_kill_item(controller, resource, node)
         yield from _iter_stop_failure_items(controller, resource, node)
     yield from list_cleanup_items(controller, resource, node)
+    yield from _iter_move_items(controller, resource, cib)
+    toggle = partial(controller.toggle_scores, resource)
+    yield MenuItem("scores", translate("menu.scores", lang), toggle, checked=controller.scored == resource)
+
+
+def _iter_move_items(controller: BoardController, resource: str, cib: Cib) -> Iterator[MenuItem]:
+    """Yield a move to each other node, and the item that clears an earlier move. A group or clone moves as a whole."""
+    session, lang = controller.session, controller.lang
     top_level_id = find_top_level_id(session, resource)
     definition = read_resources(session.world).get(top_level_id)
     forcible = find_forcible_target(session, top_level_id)
     for target in session.nodes:
         if definition and not is_placed(definition, target):
-            key = "force" if target == forcible else "move"
+            is_forced = target == forcible
+            key = "force" if is_forced else "move"
             label = translate(f"menu.{key}", lang, resource=top_level_id, node=target)
-            yield MenuItem(f"{key}:{target}", label, partial(controller.move, top_level_id, target, target == forcible))
-    if moved := next((name for name in (resource, top_level_id) if list_clearable(cib, name)), None):
-        yield MenuItem("unmove", translate("board.unmove", lang), lambda: controller.unmove(moved))
-    toggle = partial(controller.toggle_scores, resource)
-    yield MenuItem("scores", translate("menu.scores", lang), toggle, checked=controller.scored == resource)
+            yield MenuItem(f"{key}:{target}", label, partial(controller.move, top_level_id, target, is_forced))
+    for name in (resource, top_level_id):
+        if list_clearable(cib, name):
+            yield MenuItem("unmove", translate("board.unmove", lang), partial(controller.unmove, name))
+            return
 
 
 def _iter_stop_failure_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:
     """Yield the item that freezes or resumes a web server. Its agent cannot stop it while it is frozen."""
-    server, lang = find_web_server(controller.session, resource, node), controller.lang
+    server = find_web_server(controller.session, resource, node)
+    lang = controller.lang
     if server is None:
         return
     if server.stopped:
@@ -209,6 +223,7 @@ def _iter_host_items(controller: BoardController, host: str) -> Iterator[MenuIte
 
 
 def _iter_link_items(controller: BoardController, node: str, other: str) -> Iterator[MenuItem]:
+    """Yield the items that cut or restore the connection between a node and another node or a host."""
     session = controller.session
     if other in session.world.network.hosts:
         yield _create_reachability_item(controller, node, other)
@@ -229,15 +244,19 @@ def _iter_network_items(controller: BoardController) -> Iterator[MenuItem]:
         yield MenuItem("heal-all", translate("menu.heal_all", lang), controller.heal)
     choices = [sides for sides in list_partitions(nodes) if set(sides) != current]
     has_submenus = _MIN_NODES_FOR_SUBMENUS <= len(nodes) <= MAX_ENUMERATED_NODES
-    for sizes, alike in groupby(choices, lambda sides: [str(len(side)) for side in sides]):
-        if has_submenus:
-            items = tuple(_create_partition_item(controller, sides, format_sides(sides, lang)) for sides in alike)
-            label = translate("menu.partition.sizes", lang, sizes=" + ".join(sizes))
-            yield MenuItem(f"sizes:{'+'.join(sizes)}", label, submenu=items)
-        else:
-            for sides in alike:
-                label = translate("menu.partition", lang, sides=format_sides(sides, lang))
-                yield _create_partition_item(controller, sides, label)
+    if not has_submenus:
+        for sides in choices:
+            label = translate("menu.partition", lang, sides=format_sides(sides, lang))
+            yield _create_partition_item(controller, sides, label)
+        return
+    for sizes, partitions in groupby(choices, _format_sizes):
+        items = tuple(_create_partition_item(controller, sides, format_sides(sides, lang)) for sides in partitions)
+        label = translate("menu.partition.sizes", lang, sizes=" + ".join(sizes))
+        yield MenuItem(f"sizes:{'+'.join(sizes)}", label, submenu=items)
+
+
+def _format_sizes(sides: Sides) -> list[str]:
+    return [str(len(side)) for side in sides]
 
 
 def _create_partition_item(controller: BoardController, sides: Sides, label: str) -> MenuItem:

@@ -77,7 +77,8 @@ class BoardController(ObservableBoardState):
         if not self.hidden:
             if name in list_movable(self.session):
                 self.select(name)
-            self.explained, self.panel = name, "why"
+            self.explained = name
+            self.panel = "why"
 
     def toggle_scores(self, resource: str) -> None:
         """Show or hide the scores of a resource in the diagram."""
@@ -107,7 +108,8 @@ class BoardController(ObservableBoardState):
         A pause discards undone inputs, so `keep_undone` omits it if there are any, in case the action applies nothing.
         """
         session = self.session
-        if not (self.pause_seconds and self.should_settle) or (keep_undone and session.replay.can_redo):
+        would_discard_undone = keep_undone and session.replay.can_redo
+        if not self.pause_seconds or not self.should_settle or would_discard_undone:
             return
         has_paused = bool(session.history) and session.history[-1].input.is_pause
         if not has_paused and all(session.running().values()) and not is_busy(Simulation(session.world)):
@@ -221,7 +223,8 @@ class BoardController(ObservableBoardState):
         def action() -> None:
             session = self.session
             start = len(session.history)
-            previous_tools, session.replay.tools = session.replay.tools, session.replay.tools or self.tools
+            previous_tools = session.replay.tools
+            session.replay.tools = previous_tools or self.tools
             try:
                 change(session)
             finally:
@@ -246,22 +249,17 @@ class BoardController(ObservableBoardState):
         it stays concealed while results are hidden. The caption then gives the `obstacle`, if one is known.
         """
         rejection: SessionError | None = None
+        let_time_pass = pause or self.pause
 
         def action() -> None:
             nonlocal rejection
-            (pause or self.pause)()
+            let_time_pass()
             start = len(self.session.history)
             try:
                 verb()
             except SessionError as error:
                 rejection = error
-                message = str(error)
-                output = message.partition("\n")[2]  # A tool's own output follows the line that names its command.
-                if attempt:
-                    self.outcome = StepOutcome([attempt], output or message, failed=True)
-                else:
-                    self.outcome = StepOutcome(error=message)
-                self.outcome.reply = obstacle or translate("board.rejected", self.lang)
+                self._log_rejection(str(error), attempt, obstacle)
                 return
             self.show_progress()
             self._log_steps(self.session.history[start:])
@@ -271,6 +269,15 @@ class BoardController(ObservableBoardState):
         self.run_step("", action, grouped=True)
         if rejection is not None:
             raise rejection
+
+    def _log_rejection(self, message: str, attempt: str, obstacle: str) -> None:
+        """Log an error message as the output of the line `attempt`, if any, and use `obstacle` as the caption."""
+        if attempt:
+            _, _, output = message.partition("\n")  # A tool's own output follows the line that names its command.
+            self.outcome = StepOutcome([attempt], output or message, failed=True)
+        else:
+            self.outcome = StepOutcome(error=message)
+        self.outcome.reply = obstacle or translate("board.rejected", self.lang)
 
     def _log_steps(self, steps: Sequence[Step]) -> None:
         """Log the inputs of one command. The link faults of a partition share a line."""
@@ -285,6 +292,7 @@ class BoardController(ObservableBoardState):
             self._log_result(step.result)
 
     def _describe_fault(self, fault: FaultAction) -> str:
+        """Return the log line for a fault, which names its kind and its targets."""
         if fault.kind in ("power-on", "power-off"):
             return create_power_action(fault.where["node"], fault.kind == "power-on", self.lang).note
         names = []
@@ -301,12 +309,10 @@ class BoardController(ObservableBoardState):
 
         def action() -> None:
             step = self.session.step()
-            lines = (
-                [describe_record(record, self.lang) for record in step.records]
-                if step
-                else [translate("board.no_events", self.lang)]
-            )
-            self.outcome.printed = "\n".join(lines)
+            if step:
+                self.outcome.printed = "\n".join(describe_record(record, self.lang) for record in step.records)
+            else:
+                self.outcome.printed = translate("board.no_events", self.lang)
 
         self.run_step(translate("board.next.command", self.lang), action, grouped=True)
 

@@ -43,15 +43,19 @@ class DowntimeModel:
     """
 
     def __init__(self, controller: BoardController) -> None:
-        self._controller, self._lang = controller, controller.lang
+        self._controller = controller
+        self._lang = controller.lang
         self._rates: Mapping[str, float | None] = {}
         self._comparison = "none"
         self._results: dict[str, ExpectedDowntime[Session]] = {}
         self._configuration: object = None
         self._steps: Iterator[int] | None = None
         # The Board shows `trial_note` above a branch of this name.
-        self._example_branch, self._home_branch = translate("exercise.trial_branch", self._lang), ""
-        self.is_pending, self.state_count, self.error = True, 0, ""
+        self._example_branch = translate("exercise.trial_branch", self._lang)
+        self._home_branch = ""
+        self.is_pending = True
+        self.state_count = 0
+        self.error = ""
 
     @property
     def result(self) -> ExpectedDowntime[Session] | None:
@@ -60,11 +64,12 @@ class DowntimeModel:
 
     def select(self, rates: Mapping[str, float | None], comparison: str) -> None:
         """Change the mean times and the key of `COMPARISONS`. The states that were explored are kept."""
-        self._rates, self._comparison = rates, comparison
+        self._rates = rates
+        self._comparison = comparison
         self._restart()
 
     def follow_session(self) -> bool:
-        """Discard an error, or the results for another configuration. Return whether there was any."""
+        """Start again if the configuration has changed or the last run has failed, and return whether it did so."""
         is_outdated = bool(self._results) and _read_configuration(self._own_session.world) != self._configuration
         if is_outdated:
             self._results.clear()
@@ -75,10 +80,14 @@ class DowntimeModel:
 
     def _restart(self) -> None:
         self._steps = None
-        self.is_pending, self.error = True, ""
+        self.is_pending = True
+        self.error = ""
 
     def advance(self, seconds: float) -> None:
-        """Work for about `seconds`. After a change, only apply it if that already gives a result or its bounds."""
+        """Explore states for about `seconds`, or set `error`.
+
+        The first call after a change returns at once if the states that are known already give a result or its bounds.
+        """
         try:
             self.is_pending = self._explore(time.monotonic() + seconds)
         except Exception as error:  # Otherwise the page would wait forever.
@@ -87,7 +96,7 @@ class DowntimeModel:
             self._results.pop(self._comparison, None)
 
     def _explore(self, deadline: float) -> bool:
-        """Return whether work remains."""
+        """Explore states until `time.monotonic` reaches the deadline, and return whether work remains."""
         if self._steps is None:
             result = self._prepare_result()
             self._steps = result._explore()
@@ -101,6 +110,7 @@ class DowntimeModel:
         return False
 
     def _prepare_result(self) -> ExpectedDowntime[Session]:
+        """Return the result for the selected comparison with the current rates, creating it if necessary."""
         from hasim.expected_downtime import ExpectedDowntime  # It imports NumPy.
 
         rates = {**self._rates, "response_time": RESPONSE_SECONDS}

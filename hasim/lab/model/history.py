@@ -1,10 +1,10 @@
-"""Describe the inputs in a session's history."""
+"""Describe the inputs in a session's history, and look up its earlier states."""
 
 from hasim.i18n import translate
 from hasim.i18n.display import UNIT_SECONDS, format_duration
 from hasim.replay.log.inputs import FaultAction, RunAction, SettleAction, WaitAction, WriteAction
 from hasim.replay.terminal.shell_input import format_prompt
-from hasim.session import Step
+from hasim.session import Session, Step
 from hasim.simulator.stack import World
 
 
@@ -32,3 +32,13 @@ def describe_input(step: Step, before: World, lang: str) -> str:
             names = [", ".join(value) if isinstance(value, list) else str(value) for value in values]
             text = f"{kind} {', '.join(names)}"
     return text
+
+
+def get_world_after(session: Session, length: int) -> World:
+    """Return the world after the first `length` inputs."""
+    return session.history[length - 1].world if length > 0 else session.replay.initial_world
+
+
+def list_worlds(session: Session) -> list[World]:
+    """Return the initial world and the world after each input, so that index i is the world before step i."""
+    return [session.replay.initial_world, *(step.world for step in session.history)]

@@ -1,6 +1,7 @@
 """Queries for the resources of a session that can be killed or moved."""
 
 from dataclasses import replace
+from itertools import product
 
 from hasim.core.moves import add_move, read_destinations
 from hasim.core.resource import Primitive
@@ -21,22 +22,28 @@ def list_killable(session: Session, *nodes: str) -> list[str]:
     """Return the ids of the primitives that can be killed on any of the nodes, daemons first."""
     world = session.world
     primitives = [resource for resource in read_resources(world).values() if isinstance(resource, Primitive)]
-    targets = [
-        target for node in nodes for resource in primitives for target in find_kill_targets(world, resource, [node])
-    ]
-    targets.sort(key=lambda target: not isinstance(find_fault_target(world, target.node, target.element), Process))
-    return list(dict.fromkeys(target.primitive.configured_id for target in targets))
+    daemons: list[str] = []
+    others: list[str] = []
+    for node, resource in product(nodes, primitives):
+        for target in find_kill_targets(world, resource, [node]):
+            if isinstance(find_fault_target(world, target.node, target.element), Process):
+                daemons.append(target.primitive.configured_id)
+            else:
+                others.append(target.primitive.configured_id)
+    return list(dict.fromkeys(daemons + others))
 
 
 def find_kill_node(session: Session, resource: str) -> str | None:
     """Return one node on which the resource can be killed, preferring a promoted instance."""
-    definition, view = read_resources(session.world).get(resource), session.view()
+    definition = read_resources(session.world).get(resource)
+    view = session.view()
     targets = list(find_kill_targets(session.world, definition)) if definition else []
     roles = view.resources if view else {}
-    promoted = [
-        target for target in targets if roles.get(target.primitive.configured_id, {}).get(target.node) == "Promoted"
-    ]
-    return next((target.node for target in promoted or targets), None)
+    for target in targets:
+        role_by_node = roles.get(target.primitive.configured_id, {})
+        if role_by_node.get(target.node) == "Promoted":
+            return target.node
+    return targets[0].node if targets else None
 
 
 def find_web_server(session: Session, resource: str, node: str) -> Process | None:
@@ -50,18 +57,21 @@ def find_web_server(session: Session, resource: str, node: str) -> Process | Non
 
 def find_active_nodes(session: Session, resource: str) -> set[str]:
     """Return the nodes on which the resource or any of its members runs."""
-    definition, running = read_resources(session.world).get(resource), session.running()
+    definition = read_resources(session.world).get(resource)
+    running = session.running()
     names = [leaf.configured_id for leaf in definition.leaves()] if definition else [resource]
     return {node for name in names for node in running.get(name, ())}
 
 
 def choose_move_target(session: Session, resource: str) -> str:
     """Return a node on which the resource does not run if there is one, preferring the healthiest."""
-    active, status = find_active_nodes(session, resource), session.view()
+    active = find_active_nodes(session, resource)
+    status = session.view()
     resources = build_cluster_view(session).resources
     members = [item for item in resources if resource in (item.id, *item.parents)]
 
     def rank(node: str) -> tuple[int, ...]:
+        """Return the drawbacks of a node, the most serious first."""
         return (
             node in active,
             status is None or status.nodes.get(node) != "online",
@@ -76,7 +86,8 @@ def choose_move_target(session: Session, resource: str) -> str:
 
 def find_forcible_target(session: Session, name: str) -> str | None:
     """Return the destination of a move that has had no effect, if the scheduler would obey a forced move."""
-    current, resource = find_scheduler_input(session), read_resources(session.world).get(name)
+    current = find_scheduler_input(session)
+    resource = read_resources(session.world).get(name)
     if current is None or resource is None:
         return None
     target = read_destinations(current.cib).get(name)
@@ -85,7 +96,8 @@ def find_forcible_target(session: Session, name: str) -> str | None:
     sources = [node.name for node in resource.active_on if is_placed(resource, node.name)]
     if len(sources) != 1:  # Force bans only a single current node.
         return None
-    forced = add_move(current.cib, name, target, sources, "Promoted" if resource.promotable else "Started")
+    role = "Promoted" if resource.promotable else "Started"
+    forced = add_move(current.cib, name, target, sources, role)
     return target if _is_assigned(replace(current, cib=forced), name, target) else None
 
 
@@ -116,7 +128,8 @@ def list_failed_nodes(session: Session, resource: str) -> list[str]:
 
 def choose_resource(session: Session, selected: str) -> str | None:
     """Return the resource to select after the list has changed, choosing a fence device only as a last resort."""
-    options, resources = list_movable(session), read_resources(session.world)
+    options = list_movable(session)
+    resources = read_resources(session.world)
     if options and not selected and session.history:
         selected = timeline_series.choose_resource(session.replay.timeline())
     devices = {name for name, resource in resources.items() if all(leaf.is_fence_device for leaf in resource.leaves())}

@@ -73,17 +73,19 @@ def parse_scenes(rows: ScriptRows, nodes: Sequence[str]) -> list[LectureScene]:
     has_notes = any("note" in row for row in rows)
     for number, row in enumerate(rows, 1):
         inputs = _parse_inputs(row, number, nodes)
-        waits = bool(inputs) and isinstance(parse_input(inputs[0], nodes).action, WaitAction | SettleAction)
-        if scenes and ("note" not in row if has_notes else waits):
-            scenes[-1] = LectureScene(
-                scenes[-1].note, (*scenes[-1].inputs, *inputs), scenes[-1].hide or bool(row.get("hide"))
-            )
+        hide = bool(row.get("hide"))
+        is_wait = bool(inputs) and isinstance(parse_input(inputs[0], nodes).action, WaitAction | SettleAction)
+        begins_scene = "note" in row if has_notes else not is_wait
+        if begins_scene or not scenes:
+            scenes.append(LectureScene(_parse_note(row, number), inputs, hide))
         else:
-            scenes.append(LectureScene(_parse_note(row, number), inputs, bool(row.get("hide"))))
+            last = scenes[-1]
+            scenes[-1] = LectureScene(last.note, last.inputs + inputs, last.hide or hide)
     return scenes
 
 
 def _parse_inputs(row: Mapping[str, Any], number: int, nodes: Sequence[str]) -> tuple[Mapping[str, Any], ...]:
+    """Return the validated input of a row, or no input if the row has only a note."""
     data = {key: value for key, value in row.items() if key not in SCENE_KEYS}
     if "note" in row and data.keys() <= {"running"}:  # The expected placement is not an input.
         return ()
@@ -123,7 +125,8 @@ class Lecture:
             self.loads(read_text(str(script)))
         else:
             session = self._state.session
-            self.scenes, self._checkpoints = parse_scenes(script, session.nodes), [session.fork()]
+            self.scenes = parse_scenes(script, session.nodes)
+            self._checkpoints = [session.fork()]
             self.position = 0
 
     def loads(self, text: str) -> None:
@@ -148,7 +151,8 @@ class Lecture:
         """Whether inputs were added, undone or replaced since the current scene ended."""
         if not self.scenes:
             return False
-        session, checkpoint = self._state.session, self._checkpoints[self.position]
+        session = self._state.session
+        checkpoint = self._checkpoints[self.position]
         return not (_starts_with(session, checkpoint) and _starts_with(checkpoint, session))
 
     @property
@@ -162,10 +166,11 @@ class Lecture:
         position, lang = self.position, self._state.lang
         if self.is_off_script or not position:
             return {}
-        note = self.scenes[position - 1].note
-        if self.bilingual and isinstance(note, Mapping):
-            return note
-        return {lang: text} if (text := self.scenes[position - 1].get_note(lang)) else {}
+        scene = self.scenes[position - 1]
+        if self.bilingual and isinstance(scene.note, Mapping):
+            return scene.note
+        text = scene.get_note(lang)
+        return {lang: text} if text else {}
 
     @property
     def second_language(self) -> str:
@@ -195,6 +200,7 @@ class Lecture:
         state.run_step("", lambda: self._apply_scene(self.scenes[position]), grouped=True)
 
     def _apply_scene(self, scene: LectureScene) -> None:
+        """Apply and log the inputs of a scene, and keep its end as a checkpoint."""
         state, position = self._state, self.position
         state.reset_what_if()
         if scene.hide:
@@ -229,7 +235,8 @@ class Lecture:
         """Show a scene again as it ended."""
         if not self.scenes:
             return
-        session, checkpoint = self._state.session, self._checkpoints[position]
+        session = self._state.session
+        checkpoint = self._checkpoints[position]
         self.position = position
 
         def rewind() -> None:

@@ -18,6 +18,7 @@ def list_partitions(nodes: Sequence[str]) -> list[Sides]:
 
 
 def _iter_partitions(nodes: Sequence[str]) -> Iterator[Sides]:
+    """Yield every way to divide nodes into sides. The last node is either alone or joins a side of the others."""
     if not nodes:
         yield ()
         return

@@ -30,17 +30,22 @@ def read_relation(constraint: ConstraintSummary, cib: Cib) -> tuple[str, str, st
     element = cib.by_id(constraint.id)
     if element is None or element.children:  # Rules or resource sets
         return None
-    if any(element.get(name) != _DEFAULT_ATTRIBUTES.get(name) for name in set(element.attributes) - _PLAIN_ATTRIBUTES):
+    extra_attributes = set(element.attributes) - _PLAIN_ATTRIBUTES
+    if any(element.get(name) != _DEFAULT_ATTRIBUTES.get(name) for name in extra_attributes):
         return None
     names, score = constraint.resources, constraint.score
     if constraint.kind == "order" and score != 0:
         return names[1], "after", names[0]
-    if constraint.kind == "colocation" and score in (INFINITY, -INFINITY):
-        return names[0], "with" if score == INFINITY else "not_with", names[1]
-    if constraint.node and score in (INFINITY, -INFINITY):
-        return names[0], "always" if score == INFINITY else "never", constraint.node
-    if constraint.node and score:
-        return names[0], "prefers" if score > 0 else "avoids", constraint.node
+    if not score:
+        return None
+    is_mandatory = score in (INFINITY, -INFINITY)
+    is_positive = score > 0
+    if constraint.kind == "colocation" and is_mandatory:
+        return names[0], "with" if is_positive else "not_with", names[1]
+    if constraint.node and is_mandatory:
+        return names[0], "always" if is_positive else "never", constraint.node
+    if constraint.node:
+        return names[0], "prefers" if is_positive else "avoids", constraint.node
     return None
 
 
@@ -62,7 +67,9 @@ def explain_unmet_preference(session: Session, resource: str, node: str, score: 
     while summary.members:
         summary = resources[summary.members[0]]
     nodes = session.running().get(summary.id)
-    if not nodes or node in nodes or summary.stickiness < score or score < 0:
+    runs_elsewhere = nodes and node not in nodes
+    is_outweighed = 0 <= score <= summary.stickiness
+    if not (runs_elsewhere and is_outweighed):
         return ""
     stickiness = format_score(summary.stickiness)
     return translate("builder.sticky", lang, resource=resource, stickiness=stickiness, score=format_score(score))

@@ -10,7 +10,8 @@ def follow_constraints(state: ObservableBoardState) -> None:
 
     def update(_: object) -> None:
         nonlocal known
-        previous, known = known, _read_constraints(state)
+        previous = known
+        known = _read_constraints(state)
         for constraint in known:
             if constraint not in previous:
                 state.scored = constraint.get("rsc") or ""

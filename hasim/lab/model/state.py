@@ -19,7 +19,7 @@ CAPTION = "#caption"
 
 @contextmanager
 def pause_garbage_collection() -> Iterator[None]:
-    """Postpone garbage collection while the user waits. It takes an eighth of the time, and a full one 100 ms."""
+    """Postpone garbage collection, which would take an eighth of a step's time, or 100 ms for a full collection."""
     was_enabled = gc.isenabled()
     gc.disable()
     try:
@@ -106,7 +106,10 @@ class ObservableBoardState(HasTraits):
             "disabled.predicting": self.predicting,
             "disabled.hidden": self.hidden,
         }
-        return next((translate(key, self.lang) for key, applies in reasons.items() if applies), "")
+        for key, applies in reasons.items():
+            if applies:
+                return translate(key, self.lang)
+        return ""
 
     @property
     def is_stale(self) -> bool:
@@ -125,11 +128,13 @@ class ObservableBoardState(HasTraits):
 
     def tick(self, seconds: float, *, refresh: bool = False) -> bool:
         """Advance time. If an event occurred or `refresh` is set, refresh all widgets and return True."""
-        refresh, start = refresh or self.is_stale, self.session.world.time
+        refresh = refresh or self.is_stale
+        start = self.session.world.time
         self.is_ticking = True
         try:
             records = self.session.replay.tick(seconds).records
-            refresh = refresh or (bool(records) and records[-1].time > start)
+            has_new_event = bool(records) and records[-1].time > start
+            refresh = refresh or has_new_event
             if refresh:
                 self.refresh()
             else:
@@ -188,7 +193,8 @@ class ObservableBoardState(HasTraits):
         `keep_panel` is for moving through the history, which is done from a panel.
         """
         self.outcome = StepOutcome([note] if note else [])
-        was_in_step, self.is_in_step = self.is_in_step, True
+        was_in_step = self.is_in_step
+        self.is_in_step = True
         try:
             with self.session.replay.undo_group() if grouped else nullcontext():
                 action()

@@ -26,6 +26,8 @@ RECENT_ACTIONS: Final = 10
 """The number of actions that `suggest_setting` considers."""
 MAX_PREVIEW_INPUTS: Final = 60
 """Up to this length, an alternative is previewed without logs, because building it again to adopt it is quick."""
+_NODE_LOSS_VERBS: Final = ("cut", "partition", "unplug", "power-off", "crash", "broken", "kill", "freeze")
+_PLACEMENT_VERBS: Final = ("power-on", "reboot", "online", "move", "force-move", "unmove", "location")
 
 
 class Choice(NamedTuple):
@@ -39,12 +41,13 @@ def suggest_setting(session: Session) -> str:
     """Return the setting that governs the cluster's reaction to the user's last fault or move."""
     timeline = session.replay.timeline(actions=RECENT_ACTIONS)
     for action in reversed(timeline.actions):
-        if action.verb == "crash-loop" or (action.is_kill and set(action.targets) <= set(timeline.resources)):
+        is_resource_kill = action.is_kill and set(action.targets) <= set(timeline.resources)
+        if action.verb == "crash-loop" or is_resource_kill:
             break
-        if action.verb in ("cut", "partition", "unplug", "power-off", "crash", "broken", "kill", "freeze"):
+        if action.verb in _NODE_LOSS_VERBS:
             has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)
             return "no_quorum_policy" if has_lost_quorum and not timeline.fencings else "fencing"
-        if action.verb in ("power-on", "reboot", "online", "move", "force-move", "unmove", "location"):
+        if action.verb in _PLACEMENT_VERBS:
             return "stickiness"
         if action.verb == "standby":
             return "preferred_node"
@@ -74,7 +77,8 @@ class WhatIfModel:
     """
 
     def __init__(self, controller: BoardController) -> None:
-        self._controller, self._lang = controller, controller.lang
+        self._controller = controller
+        self._lang = controller.lang
         self._builder: AlternativeBuilder[Session] | None = None
         self._quorum_trial: AlternativeBuilder[Session] | None = None
         self._has_logs = False
@@ -85,7 +89,9 @@ class WhatIfModel:
         self.changes: dict[str, SettingChange] = {}
         self.comparison: Comparison[Session] | None = None
         self.is_canceled = False
-        self.version, self.error, self.progress = 0, "", (0, 0)
+        self.version = 0
+        self.error = ""
+        self.progress = (0, 0)
 
     def _take_snapshot(self) -> Session:
         session = self._controller.session
@@ -98,7 +104,8 @@ class WhatIfModel:
         """Catch up with the Board. If inputs were only added, just those will be repeated."""
         if self._controller.session.world is self._session.world:
             return
-        previous, self._session = self._session, self._take_snapshot()
+        previous = self._session
+        self._session = self._take_snapshot()
         self._actual_values.clear()
         builder = self._builder
         self.restart()
@@ -132,12 +139,16 @@ class WhatIfModel:
     def list_choices(self) -> list[Choice]:
         """Return the positions of the slider. If there was no single actual value, the first one changes nothing."""
         name, lang = self.setting, self._lang
-        setting, actual = get_alternative_settings()[name], self._read_actual_values(name, self.resource)
+        setting = get_alternative_settings()[name]
+        actual = self._read_actual_values(name, self.resource)
         chosen = [self.changes[name].value] if name in self.changes else []
-        unchanged = actual if len(actual) == 1 and actual != chosen else []
+        has_single_value = len(actual) == 1
+        unchanged = actual if has_single_value and actual != chosen else []
         values = list(dict.fromkeys([*list_possible_values(self._session, name), *unchanged, *chosen]))
-        if setting.unit:
-            values.sort(key=lambda value: value if value or setting.unit == "score" else inf)  # 0 means "never".
+        if setting.unit == "score":
+            values.sort()
+        elif setting.unit:
+            values.sort(key=lambda value: value or inf)  # 0 means "never".
         choices = [] if unchanged else [Choice(translate("what_if.panel.as_is", lang), None)]
         for value in values:
             change = None if value in unchanged else SettingChange(name, value, self.resource)
@@ -199,13 +210,16 @@ class WhatIfModel:
     def restart(self) -> None:
         """Discard the result and any unfinished work."""
         self._builder = self._quorum_trial = self.comparison = None
-        self.error, self.progress, self.is_canceled = "", (0, 0), False
+        self.error = ""
+        self.progress = (0, 0)
+        self.is_canceled = False
         self.version += 1
 
     def cancel(self) -> None:
         """Stop working until the next change or `restart`."""
         self.restart()
-        self.error, self.is_canceled = translate("what_if.panel.canceled", self._lang), True
+        self.error = translate("what_if.panel.canceled", self._lang)
+        self.is_canceled = True
 
     def adopt(self) -> None:
         """Close the panel, and make the finished alternative the Board's session."""
@@ -240,13 +254,14 @@ class WhatIfModel:
         deadline = time.monotonic() + seconds
         try:
             is_long = len(self._session.history) > MAX_PREVIEW_INPUTS
-            builder = self._builder = self._builder or self._create_builder(logs=is_long)
+            builder = self._builder or self._create_builder(logs=is_long)
+            self._builder = builder
             if not self._build_until(builder, deadline):
                 return
-            trial = self._quorum_trial = self._quorum_trial or create_quorum_trial(builder)
-            if trial and not self._build_until(trial, deadline):
+            self._quorum_trial = self._quorum_trial or create_quorum_trial(builder)
+            if self._quorum_trial and not self._build_until(self._quorum_trial, deadline):
                 return
-            self.comparison = Comparison(builder, trial, lang=self._lang, is_on_board=True)
+            self.comparison = Comparison(builder, self._quorum_trial, lang=self._lang, is_on_board=True)
         except Exception as error:
             self._builder = None
             self.error = str(error) if isinstance(error, SessionError) else self._controller.handle_error(error)
