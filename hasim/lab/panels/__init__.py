@@ -1,1 +1,1 @@
-"""The panels below the diagram. `tabs` arranges them."""
+"""The panels below the diagram. `area` shows the open one."""

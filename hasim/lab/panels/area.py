@@ -30,7 +30,8 @@ class PanelArea:
     """The controller's `panel`. The terminal covers the diagram, other panels the plots, and What if both."""
 
     def __init__(self, controller: BoardController, create: Callable[[str], BoardPanel]) -> None:
-        self._controller, self._create = controller, create
+        self._controller = controller
+        self._create = create
         self._panels: dict[str, BoardPanel] = {}
         self._pages: dict[str, widgets.VBox] = {}
         self._permanent_keys = {"save", "keys"}
@@ -90,7 +91,9 @@ class PanelArea:
         if key in ("terminal", "what_if"):  # Their toolbar buttons name and close them.
             self.widget.children = (page,)
         else:
-            self._header.children[0].value = f"<b>{escape(translate(f'panel.{key}', self._controller.lang))}</b>"
+            title = translate(f"panel.{key}", self._controller.lang)
+            title_widget, _ = self._header.children
+            title_widget.value = f"<b>{escape(title)}</b>"
             self.widget.children = (self._header, page)
 
     def _refresh_panel(self, key: str) -> widgets.Widget:

@@ -18,7 +18,7 @@ from hasim.i18n import format_list, translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_write_action
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_description, create_button, set_disabled
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_classes, add_description, create_button, set_disabled
 from hasim.lab.widgets.cluster_builder import ClusterBuilder
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.text_diff import MONOSPACE_STYLE, diff_lines, render_diff
@@ -38,41 +38,33 @@ PLAIN_ROLES = ("Started",)
 
 def render_dry_run(dry_run: DryRun, lang: str) -> str:
     """Render the complete report of a dry run."""
-    parts = [_render_accepted(dry_run, lang)] if dry_run.accepted else [_render_rejected(dry_run, lang)]
-    return f'<div class="hasim-dry-run" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
+    body = _render_accepted(dry_run, lang) if dry_run.accepted else _render_rejected(dry_run, lang)
+    return f'<div class="hasim-dry-run" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
 
 
 def _render_rejected(dry_run: DryRun, lang: str) -> str:
     """Render the error and the lines that caused it."""
-    rows = [
-        f"<div>{escape(translate('panel.configure.line', lang, number=number))}: "
-        f"<code>{escape(text.strip())}</code></div>"
-        for number, text in find_error_lines(dry_run)
-    ]
-    head = escape(translate("panel.configure.rejected", lang))
-    alert = f'<div role="alert" style="{ALERT_STYLE}">{head}{"".join(rows)}</div>'
-    changes = (
-        _render_section("changes", render_diff(diff_lines(dry_run.before, dry_run.text)), lang)
-        if dry_run.path.endswith(".crm")
-        else ""
-    )
-    return alert + _render_output("output", dry_run.output, lang) + changes
+    alert = escape(translate("panel.configure.rejected", lang))
+    for number, text in find_error_lines(dry_run):
+        label = translate("panel.configure.line", lang, number=number)
+        alert += f"<div>{escape(label)}: <code>{escape(text.strip())}</code></div>"
+    html = f'<div role="alert" style="{ALERT_STYLE}">{alert}</div>'
+    html += _render_output("output", dry_run.output, lang)
+    if dry_run.path.endswith(".crm"):
+        diff = render_diff(diff_lines(dry_run.before, dry_run.text))
+        html += _render_section("changes", diff, lang)
+    return html
 
 
 def _render_accepted(dry_run: DryRun, lang: str) -> str:
     """Render the diff and its effects."""
-    changes = render_diff(diff_lines(dry_run.before, dry_run.after)) or escape(
-        translate("panel.configure.unchanged", lang)
-    )
-    return "".join(
-        [
-            _render_section("changes", changes, lang),
-            _render_section("impacts", _render_impacts(dry_run.impacts, lang), lang) if dry_run.impacts else "",
-            _render_output("transition", dry_run.transition, lang),
-            _render_output("verdict", dry_run.verify_output or translate("panel.configure.valid", lang), lang),
-            _render_output("output", dry_run.output, lang),
-        ]
-    )
+    diff = render_diff(diff_lines(dry_run.before, dry_run.after))
+    html = _render_section("changes", diff or escape(translate("panel.configure.unchanged", lang)), lang)
+    if dry_run.impacts:
+        html += _render_section("impacts", _render_impacts(dry_run.impacts, lang), lang)
+    html += _render_output("transition", dry_run.transition, lang)
+    html += _render_output("verdict", dry_run.verify_output or translate("panel.configure.valid", lang), lang)
+    return html + _render_output("output", dry_run.output, lang)
 
 
 def _render_impacts(impacts: tuple[ResourceImpact, ...], lang: str) -> str:
@@ -84,20 +76,30 @@ def _render_impacts(impacts: tuple[ResourceImpact, ...], lang: str) -> str:
 
 def _format_impact(impact: ResourceImpact, lang: str) -> tuple[list[str], str]:
     """Return the cells and the style of a row."""
-    what = [
-        f"{each.verb} {' → '.join(filter(None, (each.origin, each.destination)))}".strip() for each in impact.actions
-    ]
-    reasons = format_list(impact.list_reasons(lang), lang)
-    text = ", ".join(dict.fromkeys(what)) + (f" ({reasons})" if reasons else "")
-    if impact.failed:
-        text = "; ".join(
-            filter(None, [text, translate("panel.configure.fails", lang, nodes=format_list(list(impact.failed), lang))])
-        )
-    quiet = not text and impact.before == impact.after
-    text = translate("panel.configure.no_change", lang) if quiet else text
+    text = _describe_actions(impact, lang)
+    style = ""
+    if impact.before != impact.after:
+        style = "font-weight:bold"
+    elif not text:
+        text = translate("panel.configure.no_change", lang)
+        style = f"color:{THEME.muted}"
     cells = [impact.resource, _format_roles(impact.before, lang), _format_roles(impact.after, lang), text]
-    ink = f"color:{THEME.muted}" if quiet else "font-weight:bold" if impact.before != impact.after else ""
-    return cells, ink
+    return cells, style
+
+
+def _describe_actions(impact: ResourceImpact, lang: str) -> str:
+    """Return the actions on a resource, their reasons, and the nodes on which it fails, or ""."""
+    actions: list[str] = []
+    for action in impact.actions:
+        nodes = " → ".join(filter(None, (action.origin, action.destination)))
+        actions.append(f"{action.verb} {nodes}".strip())
+    text = ", ".join(dict.fromkeys(actions))
+    if reasons := format_list(impact.list_reasons(lang), lang):
+        text += f" ({reasons})"
+    if impact.failed:
+        failure = translate("panel.configure.fails", lang, nodes=format_list(list(impact.failed), lang))
+        text = f"{text}; {failure}" if text else failure
+    return text
 
 
 def _format_roles(places: NodeRoles, lang: str) -> str:
@@ -112,17 +114,18 @@ def _render_section(title: str, body: str, lang: str) -> str:
 def _render_output(title: str, text: str, lang: str) -> str:
     """Render the output of a tool, or "" if there is none."""
     printed = translate_notices(text, lang).strip("\n")
-    return (
-        _render_section(title, f'<pre style="{OUTPUT_STYLE}">{escape(printed)}</pre>', lang) if printed.strip() else ""
-    )
+    if not printed.strip():
+        return ""
+    return _render_section(title, f'<pre style="{OUTPUT_STYLE}">{escape(printed)}</pre>', lang)
 
 
 class ConfigurationPanel:
     """A configuration editor with a preview area and buttons to preview, apply, and discard changes."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
-        self._read = ""
+        self._controller = controller
+        self._lang = lang
+        self._loaded_text = ""
         self._trial: DryRun | None = None
         forms = [(translate(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
         self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="13em", margin="2px"))
@@ -130,29 +133,23 @@ class ConfigurationPanel:
             description=translate("panel.configuration", lang), layout=widgets.Layout(width="auto")
         )
         self._text.add_class("hasim-unlabeled")
-        self._preview = create_button(translate("panel.configure.preview", lang), self._try, icon="search")
+        self._preview = create_button(translate("panel.configure.preview", lang), self._show_preview, icon="search")
         self._apply = create_button(
-            translate("panel.configure.apply", lang), self._store, style="primary", icon="check"
+            translate("panel.configure.apply", lang), self._apply_text, style="primary", icon="check"
         )
         self._discard = create_button(translate("panel.configure.discard", lang), self._reload, icon="undo")
-        parts = {"form": self._form, "text": self._text, "preview": self._preview}
-        for key, control in {**parts, "apply": self._apply, "discard": self._discard}.items():
-            control.add_class(f"hasim-configure-{key}")
-        self._note, self._found = widgets.HTML(), widgets.HTML()
+        buttons = {"preview": self._preview, "apply": self._apply, "discard": self._discard}
+        add_classes("hasim-configure", {"form": self._form, "text": self._text, **buttons})
+        self._note = widgets.HTML()
+        self._report = widgets.HTML()
         self._commands = CommandList(lang)
         self._form.observe(lambda _: self._reload(), "value")
         self._text.observe(lambda _: self._on_edit(), "value")
-        row = widgets.HBox(
-            [
-                add_description(translate("panel.configure.format", lang), self._form),
-                self._preview,
-                self._apply,
-                self._discard,
-            ]
-        )
+        add_description(translate("panel.configure.format", lang), self._form)
+        row = widgets.HBox([self._form, self._preview, self._apply, self._discard])
         self.builder = ClusterBuilder(controller)
         builder = widgets.VBox([self.builder.widget, self.builder.message]).add_class("hasim-builder")
-        self.widget = widgets.VBox([builder, row, self._note, self._found, self._commands, self._text])
+        self.widget = widgets.VBox([builder, row, self._note, self._report, self._commands, self._text])
         self.widget.add_class("hasim-fill")
 
     @property
@@ -162,27 +159,35 @@ class ConfigurationPanel:
     @property
     def _node(self) -> str | None:
         """Return the node whose configuration is edited, or None if there is no cluster."""
-        return viewpoint.node if (viewpoint := find_viewpoint(self._controller.session.world)) else None
+        viewpoint = find_viewpoint(self._controller.session.world)
+        return viewpoint.node if viewpoint else None
 
     def refresh(self) -> None:
         """Reload the configuration unless there are edits that have not been applied or discarded."""
         self.builder.refresh()
-        now = read_configuration(self._controller.session, self._node, xml=self._xml) if self._node else ""
-        untouched = self._text.value in (self._read, now)
-        behind = not untouched and now != self._read
-        if untouched:
-            self._fill(now)
-        if self._trial is not None and (untouched or now != self._read):
+        current = read_configuration(self._controller.session, self._node, xml=self._xml) if self._node else ""
+        has_edits = self._text.value not in (self._loaded_text, current)
+        is_outdated = has_edits and current != self._loaded_text
+        if not has_edits:
+            self._fill(current)
+        if self._trial is not None and (is_outdated or not has_edits):
             self._clear_preview()
-        key = "no_cluster" if self._node is None else "outdated" if behind else ""
-        note = translate(f"panel.configure.{key}", self._lang) if key else ""
-        self._note.value = (
-            f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>' if note else ""
-        )
+        self._note.value = self._render_note(is_outdated)
         self._update_buttons()
 
+    def _render_note(self, is_outdated: bool) -> str:
+        """Render a note if there is no cluster, or if its configuration has changed since the edits began."""
+        if self._node is None:
+            key = "panel.configure.no_cluster"
+        elif is_outdated:
+            key = "panel.configure.outdated"
+        else:
+            return ""
+        note = translate(key, self._lang)
+        return f'<div class="hasim-configure-note" lang="{self._lang}" style="{PANEL_STYLE}">{note}</div>'
+
     def _fill(self, text: str) -> None:
-        self._read = text
+        self._loaded_text = text
         self._text.value = text
 
     def _update_buttons(self) -> None:
@@ -197,7 +202,7 @@ class ConfigurationPanel:
     def _clear_preview(self) -> None:
         """Drop the result of the preview, because the text or the configuration has changed."""
         self._trial = None
-        self._found.value = ""
+        self._report.value = ""
         self._commands.show(())
 
     def _reload(self) -> None:
@@ -206,7 +211,8 @@ class ConfigurationPanel:
         self._clear_preview()
         self.refresh()
 
-    def _try(self) -> None:
+    def _show_preview(self) -> None:
+        """Apply the edited text to a copy of the cluster, and show what would happen."""
         if self._node is None:
             return
         self._trial = dry_run_config(self._controller.session, self._node, self._text.value, xml=self._xml)
@@ -215,11 +221,11 @@ class ConfigurationPanel:
         if self._trial.accepted:
             path = translate("panel.configure.commands", self._lang, path=self._trial.path)
             page += f'<div style="{PANEL_STYLE}">{escape(path)}</div>'
-        self._found.value = page
+        self._report.value = page
         self._commands.show([(tool, self._trial.command)] if self._trial.accepted else ())
         self._update_buttons()
 
-    def _store(self) -> None:
+    def _apply_text(self) -> None:
         """Save the text on the node and apply it, in one step."""
         trial = self._trial
         if trial is None or not trial.accepted:

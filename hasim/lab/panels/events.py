@@ -42,50 +42,56 @@ class EventsPanel:
     """A table of events with filters for kind, node, resource, text, and time."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
-        self._filters = {name: self._filter(name) for name in WIDTHS}
-        self._choosing = False
+        self._controller = controller
+        self._lang = lang
+        self._filters = {name: self._create_filter(name) for name in WIDTHS}
+        self._is_refreshing = False
         self._table = ClickableHtml(lambda moment: controller.seek(int(moment)))
-        parts = [add_description(translate(f"panel.events.{name}", lang), made) for name, made in self._filters.items()]
+        parts = [
+            add_description(translate(f"panel.events.{name}", lang), control) for name, control in self._filters.items()
+        ]
         wrap = widgets.Layout(flex_flow="row wrap", align_items="center")
         self.widget = widgets.VBox([widgets.HBox(parts, layout=wrap), self._table])
 
-    def _filter(self, name: str) -> widgets.Widget:
+    def _create_filter(self, name: str) -> widgets.Widget:
         layout = widgets.Layout(width=WIDTHS[name], margin="2px")
         every = (translate("panel.events.all", self._lang), EVERY)
         if name in ("kind", "node", "resource"):
-            made = widgets.Dropdown(options=[every], layout=layout)
+            control = widgets.Dropdown(options=[every], layout=layout)
         else:
-            made = widgets.Text(layout=layout)
-        made.add_class(f"hasim-events-{name}")
-        made.observe(lambda _: self._show(), "value")
-        return made
+            control = widgets.Text(layout=layout)
+        control.add_class(f"hasim-events-{name}")
+        control.observe(lambda _: self._show(), "value")
+        return control
 
     def refresh(self) -> None:
         """Update the choices of the filters, and show the events that match."""
-        found = list(iter_event_rows(self._controller.session))
-        kinds = {each.record.kind for each in found}
-        self._choosing = True
+        rows = list(iter_event_rows(self._controller.session))
+        kinds = {each.record.kind for each in rows}
+        self._is_refreshing = True
         try:
             self._update_options("kind", {kind: describe_kind(kind, self._lang) for kind in kinds})
             self._update_options("node", {name: name for name in self._controller.session.nodes})
-            self._update_options("resource", {name: name for each in found for name in each.resources})
+            self._update_options("resource", {name: name for each in rows for name in each.resources})
         finally:
-            self._choosing = False
-        self._show(found)
+            self._is_refreshing = False
+        self._show(rows)
 
     def _update_options(self, name: str, words: dict[str, str]) -> None:
         every = (translate("panel.events.all", self._lang), EVERY)
         offered = sorted((text, value) for value, text in words.items())
         set_options(self._filters[name], (every, *offered))
 
-    def _show(self, found: list[EventRow] | None = None) -> None:
-        if self._choosing:
+    def _show(self, rows: list[EventRow] | None = None) -> None:
+        """Show the rows that match the filters. By default, the rows are read from the session."""
+        if self._is_refreshing:
             return
-        every = list(iter_event_rows(self._controller.session)) if found is None else found
-        wanted = EventFilter(**{name: made.value for name, made in self._filters.items()}, lang=self._lang)
-        passing = [each for each in every if wanted.matches(each)]
-        self._table.html = _render_table(passing[-MAX_EVENTS:], len(passing), len(every), self._lang)
+        if rows is None:
+            rows = list(iter_event_rows(self._controller.session))
+        values = {name: control.value for name, control in self._filters.items()}
+        event_filter = EventFilter(**values, lang=self._lang)
+        matching = [row for row in rows if event_filter.matches(row)]
+        self._table.html = _render_table(matching[-MAX_EVENTS:], len(matching), len(rows), self._lang)
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,24 +138,25 @@ def iter_event_rows(session: Session) -> Iterator[EventRow]:
             yield EventRow(record, moment, moment > past)
 
 
-def _render_table(events: Sequence[EventRow], passing: int, of: int, lang: str) -> str:
+def _render_table(events: Sequence[EventRow], match_count: int, total: int, lang: str) -> str:
     """Render the events as an HTML table, newest first, with the number of matching and total events."""
     rows = [_format_row(each, lang) for each in reversed(events)]
     styles = [{"style": f"color:{THEME.muted};font-style:italic"} if each.future else {} for each in reversed(events)]
-    names = [translate(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "description")]
-    count = translate("panel.events.count", lang, shown=passing, count=of)
-    if passing > len(rows):
+    headers = [translate(f"panel.events.{name}", lang) for name in ("time", "node", "kind", "description")]
+    count = translate("panel.events.count", lang, shown=match_count, count=total)
+    if match_count > len(rows):
         count += translate("panel.events.last", lang, count=len(rows))
     hint = translate("panel.events.hint", lang) if rows else ""
-    body = render_table(names, rows, cell_style=CELL, row_attributes=styles)
+    body = render_table(headers, rows, cell_style=CELL, row_attributes=styles)
     note = f"{escape(count)} <span style='color:{THEME.muted}'>{escape(hint)}</span>"
     return f'<div class="hasim-events" lang="{lang}" style="{PANEL_STYLE}">{note}{body}</div>'
 
 
 def _format_row(event: EventRow, lang: str) -> list[str]:
+    """Return the cells of an event. Its time is a button that goes to that point in the history."""
     seconds = f"{event.record.time / 1000:.1f}"
-    go = escape(translate("panel.events.go", lang, seconds=seconds))
-    link = f'<button type="button" data-value="{event.moment}" title="{go}" style="{LINK}">{seconds}</button>'
+    tip = escape(translate("panel.events.go", lang, seconds=seconds))
+    link = f'<button type="button" data-value="{event.moment}" title="{tip}" style="{LINK}">{seconds}</button>'
     kind = describe_kind(event.record.kind, lang)
     if event.future:
         kind += " " + translate("panel.events.undone", lang)

@@ -42,7 +42,8 @@ class ExplanationPanel:
     """A panel that explains the selected resource, or the resource, node or caption that the user asked about."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
+        self._controller = controller
+        self._lang = lang
         self._answer = widgets.HTML()
         self._remedies = RemedyPicker(controller, lang)
         self.widget = widgets.VBox([self._answer, self._remedies.widget])
@@ -57,7 +58,8 @@ class ExplanationPanel:
             steps = range(0) if controller.is_stale else controller.captioned_steps
             lead = explain_caption(session, steps, self._lang, with_rules=may_reveal)
             name = lead.subject
-        if name not in session.world.machines and name.partition(":")[0] not in list_movable(session):
+        resource_id, _, _ = name.partition(":")  # A clone instance has a number after the colon.
+        if name not in session.world.machines and resource_id not in list_movable(session):
             name = controller.selected
         if lead and not name:
             name = session.nodes[0]
@@ -79,7 +81,11 @@ def _find_primitive(session: Session, name: str) -> str | None:
         if name in (element.id for element in primitive.lineage)
     ]
     instances = list_primitives(cib, int(session.world.now), zone=get_timezone(session.world.timezone))
-    return next((instance for instance in instances if instance == name or instance.partition(":")[0] in members), None)
+    for instance in instances:
+        primitive_id, _, _ = instance.partition(":")
+        if instance == name or primitive_id in members:
+            return instance
+    return None
 
 
 def render_answer(
@@ -97,46 +103,54 @@ def render_answer(
     """
     viewpoint = find_viewpoint(session.world)
     if viewpoint is None:
-        reasons = "".join(f"<p>{escape(finding.cause)}</p>" for finding in session.diagnose(lang=lang))
-        if lead and lead.text:
-            return _wrap(f'<p class="hasim-cause">{escape(lead.text)}</p>{render_more(reasons, lang)}', lang)
-        return _wrap(reasons or escape(translate("panel.why.no_cluster", lang)), lang)
+        return _wrap(_render_without_cluster(session, lead, lang), lang)
     if name is None:
         return _wrap(escape(translate("panel.why.no_resource", lang)), lang)
     cib = viewpoint.cib
-    origins, explanation = StatementIndex(cib), session.why(name, lang=lang).with_tools(tools)
+    origins = StatementIndex(cib)
+    explanation = session.why(name, lang=lang).with_tools(tools)
     if lead and lead.text:
         summary, settings = lead.text, lead.settings
     else:
         summary, settings = explanation.summary, explanation.settings
     link = _render_what_if_link(settings, lang) if with_link else ""
-    parts = [
-        *(f"<p>{escape(text)}</p>" for text in (explanation.summary, *explanation.details) if text != summary),
-        _render_list(
-            "explanation.evidence", [_render_evidence(line, origins, lang) for line in explanation.evidence], lang
-        ),
-        _render_list(
-            "explanation.remedies", [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies], lang
-        ),
-    ]
-    urgent = [item for item in session.diagnose(lang=lang) if item.symptom or item.situation == "refused"]
-    others = [escape(item.cause) for item in urgent if not set(explanation.headline) <= set(item.headline)]
-    parts.append(_render_list("panel.why.other_problems", others, lang))
+    paragraphs = [text for text in (explanation.summary, *explanation.details) if text != summary]
+    evidence = [_render_evidence(line, origins, lang) for line in explanation.evidence]
+    remedies = [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies]
+    urgent = [finding for finding in session.diagnose(lang=lang) if finding.symptom or finding.situation == "refused"]
+    others = [escape(finding.cause) for finding in urgent if not set(explanation.headline).issubset(finding.headline)]
+
+    details = "".join(f"<p>{escape(text)}</p>" for text in paragraphs)
+    details += _render_list("explanation.evidence", evidence, lang)
+    details += _render_list("explanation.remedies", remedies, lang)
+    details += _render_list("panel.why.other_problems", others, lang)
     if primitive := _find_primitive(session, name):
         scores = compare_scores(cib, int(session.world.now), primitive, zone=get_timezone(session.world.timezone))
-        parts.append(_render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem))
-    parts.append(f'<div style="{ORIGIN}">{escape(translate("panel.why.view", lang, node=viewpoint.node))}</div>')
-    return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{link}{render_more("".join(parts), lang)}', lang)
+        details += _render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem)
+    details += _render_footnote(translate("panel.why.view", lang, node=viewpoint.node))
+    return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{link}{render_more(details, lang)}', lang)
+
+
+def _render_without_cluster(session: Session, lead: CaptionAnswer | None, lang: str) -> str:
+    """Render the reasons why no cluster is running, folded below the text of `lead` if it has one."""
+    reasons = "".join(f"<p>{escape(finding.cause)}</p>" for finding in session.diagnose(lang=lang))
+    if lead and lead.text:
+        return f'<p class="hasim-cause">{escape(lead.text)}</p>{render_more(reasons, lang)}'
+    return reasons or escape(translate("panel.why.no_cluster", lang))
+
+
+def _render_footnote(text: str) -> str:
+    return f'<div style="{ORIGIN}">{escape(text)}</div>'
 
 
 def _render_what_if_link(options: Iterable[str], lang: str) -> str:
     """Render a link to the first of the Pacemaker options that the What if panel can change, if any."""
     names = {setting.option: name for name, setting in get_settings().items()}
-    option = next((option for option in options if option in names), None)
-    if option is None:
-        return ""
-    label = escape(translate("panel.why.what_if", lang, option=option))
-    return f'<p><button class="hasim-why-link" data-hasim-link="what_if:{names[option]}">{label}</button></p>'
+    for option in options:
+        if option in names:
+            label = escape(translate("panel.why.what_if", lang, option=option))
+            return f'<p><button class="hasim-why-link" data-hasim-link="what_if:{names[option]}">{label}</button></p>'
+    return ""
 
 
 def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:
@@ -147,54 +161,65 @@ def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:
 def _render_remedy(remedy: Remedy, lang: str, tools: str) -> str:
     """Render a remedy with its description, commands, and side effects."""
     lines = remedy.pcs if tools == PCS else remedy.commands
-    typed = "".join(f'<div style="{LINE}">{escape(line)}</div>' for line in lines)
-    effects = format_list([each.describe(lang) for each in remedy.effects], lang)
-    besides = (
-        f'<div style="{ORIGIN}">{escape(translate("remedy.side_effects", lang, effects=effects))}</div>'
-        if effects
-        else ""
-    )
-    return escape(remedy.describe(lang)) + typed + besides
+    html = escape(remedy.describe(lang))
+    for line in lines:
+        html += f'<div style="{LINE}">{escape(line)}</div>'
+    effects = format_list([effect.describe(lang) for effect in remedy.effects], lang)
+    if effects:
+        html += _render_footnote(translate("remedy.side_effects", lang, effects=effects))
+    return html
 
 
 def _render_breakdowns(scores: ResourceScores, origins: StatementIndex, lang: str, *, is_open: bool) -> str:
     """Render the scores on all nodes in a section that is expanded if `is_open`."""
     breakdowns = "".join(render_breakdown(scores, breakdown, origins, lang) for breakdown in rank_breakdowns(scores))
-    due = _render_list("panel.why.actions", [escape(action.describe(lang)) for action in scores.actions], lang)
-    return (
-        f"<details{' open' if is_open else ''}><summary>{escape(translate('panel.why.breakdown', lang))}</summary>"
-        f'<div style="display:flex;flex-wrap:wrap;gap:10px">{breakdowns}</div>{due}</details>'
-    )
+    actions = _render_list("panel.why.actions", [escape(action.describe(lang)) for action in scores.actions], lang)
+    start_tag = "<details open>" if is_open else "<details>"
+    title = escape(translate("panel.why.breakdown", lang))
+    body = f'<div style="display:flex;flex-wrap:wrap;gap:10px">{breakdowns}</div>{actions}'
+    return f"{start_tag}<summary>{title}</summary>{body}</details>"
 
 
 def rank_breakdowns(scores: ResourceScores) -> list[ScoreBreakdown]:
     """Sort the breakdowns by descending score, with the chosen node first."""
 
-    def place(breakdown: ScoreBreakdown) -> tuple[bool, int]:
-        return breakdown.node != scores.node, UNCONSIDERED_SORT_KEY if breakdown.score is None else -breakdown.score
+    def rank(breakdown: ScoreBreakdown) -> tuple[bool, int]:
+        score_key = UNCONSIDERED_SORT_KEY if breakdown.score is None else -breakdown.score
+        return breakdown.node != scores.node, score_key
 
-    return sorted(scores.breakdowns, key=place)
+    return sorted(scores.breakdowns, key=rank)
 
 
 def render_breakdown(scores: ResourceScores, breakdown: ScoreBreakdown, origins: StatementIndex, lang: str) -> str:
     """Render the score terms for one node, each with the statement that produces it."""
     chosen = breakdown.node == scores.node
     head = breakdown.format_lines(lang)[0]
-    mark = f' <span style="color:{CHOSEN}">✔ {escape(translate("panel.why.selected", lang))}</span>' if chosen else ""
-    margin = None if chosen or scores.node is None else scores.compute_margin(breakdown)
-    if margin is not None and breakdown.node not in scores.unavailable_nodes:
-        shortfall = translate("panel.why.margin", lang, margin=format_score(margin))
-        mark = f' <span style="color:{OTHER}">({escape(shortfall)})</span>'
-    if breakdown.node in scores.unavailable_nodes:
-        mark += f" – {escape(translate('panel.why.down', lang))}"
-    owners = {1: breakdown.resource}
-    rows = []
+    status = _render_node_status(scores, breakdown, lang)
+    # A nested term is part of the score of the resource that its parent names.
+    owner_by_depth = {1: breakdown.resource}
+    body = ""
     for depth, cause in breakdown.flatten():
-        rows.append(_render_score(depth, cause, owners[depth], origins, lang))
-        owners[depth + 1] = cause.resource or owners[depth]
-    body = "".join(rows)
-    edge = BREAKDOWN_STYLE.format(edge=CHOSEN if chosen else OTHER)
-    return f'<div class="hasim-score-breakdown" style="{edge}"><b>{escape(head)}</b>{mark}{body}</div>'
+        owner = owner_by_depth[depth]
+        body += _render_score(depth, cause, owner, origins, lang)
+        owner_by_depth[depth + 1] = cause.resource or owner
+    style = BREAKDOWN_STYLE.format(edge=CHOSEN if chosen else OTHER)
+    return f'<div class="hasim-score-breakdown" style="{style}"><b>{escape(head)}</b>{status}{body}</div>'
+
+
+def _render_node_status(scores: ResourceScores, breakdown: ScoreBreakdown, lang: str) -> str:
+    """Render whether a node was chosen, by how much its score fell short, or that it is unavailable."""
+    is_available = breakdown.node not in scores.unavailable_nodes
+    html = ""
+    if breakdown.node == scores.node:
+        html = f' <span style="color:{CHOSEN}">✔ {escape(translate("panel.why.selected", lang))}</span>'
+    elif scores.node is not None and is_available:
+        margin = scores.compute_margin(breakdown)
+        if margin is not None:
+            shortfall = translate("panel.why.margin", lang, margin=format_score(margin))
+            html = f' <span style="color:{OTHER}">({escape(shortfall)})</span>'
+    if not is_available:
+        html += f" – {escape(translate('panel.why.down', lang))}"
+    return html
 
 
 def _render_score(depth: int, cause: ScoreCause, owner: str, origins: StatementIndex, lang: str) -> str:
@@ -210,12 +235,11 @@ def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str
     if not statement:
         return ""
     summary = escape(translate("panel.why.from", lang, line=statement))
-    rows = "\n".join(
-        f'<mark style="background:{THEME.warning_surface};color:{THEME.text}">{_highlight(text, word)}</mark>'
-        if here
-        else escape(text)
-        for text, here in origins.get_context(statement)
-    )
+    mark_style = f"background:{THEME.warning_surface};color:{THEME.text}"
+    lines: list[str] = []
+    for text, is_statement in origins.get_context(statement):
+        lines.append(f'<mark style="{mark_style}">{_highlight(text, word)}</mark>' if is_statement else escape(text))
+    rows = "\n".join(lines)
     context = f'<pre style="{LINE};white-space:pre-wrap;margin:2px 0 4px 1em">{rows}</pre>'
     return f'<details class="hasim-config-source" style="{ORIGIN}"><summary>{summary}</summary>{context}</details>'
 
@@ -225,7 +249,8 @@ def _highlight(statement: str, word: str) -> str:
     match = re.search(rf"(?<![\w-]){re.escape(word)}(=\S+)?(?![\w-])", statement) if word else None
     if match is None:
         return escape(statement)
-    before, after = statement[: match.start()], statement[match.end() :]
+    before = statement[: match.start()]
+    after = statement[match.end() :]
     return f"{escape(before)}<b>{escape(match[0])}</b>{escape(after)}"
 
 

@@ -27,23 +27,33 @@ def render_history(session: Session, lang: str) -> str:
     """Render the inputs around the current position, newest first, because the panel may fit only a few."""
     steps = (*session.history, *session.replay.redo_stack)
     now = len(session.history)
-    first, last = max(0, now - CONTEXT_INPUTS), min(len(steps), now + UNDONE_INPUTS)
-    begin = [_render_row(0, translate("panel.history.start", lang), now, lang)] if first == 0 else ["<div>…</div>"]
+    first = max(0, now - CONTEXT_INPUTS)
+    last = min(len(steps), now + UNDONE_INPUTS)
     worlds = [session.replay.initial_world, *(step.world for step in steps)]
-    rows = [_render_row(i + 1, _describe_with_time(steps[i], worlds[i], lang), now, lang) for i in range(first, last)]
-    end = ["<div>…</div>"] if last < len(steps) else []
-    note = f'<div style="margin-top:4px;color:{THEME.muted}">{escape(translate("panel.history.note", lang))}</div>'
-    body = "".join([*end, *reversed(rows), *begin, note])
+    ellipsis = "<div>…</div>"
+    body = ellipsis if last < len(steps) else ""
+    for index in reversed(range(first, last)):
+        text = _describe_with_time(steps[index], worlds[index], lang)
+        body += _render_row(index + 1, text, now, lang)
+    if first == 0:
+        body += _render_row(0, translate("panel.history.start", lang), now, lang)
+    else:
+        body += ellipsis
+    body += f'<div style="margin-top:4px;color:{THEME.muted}">{escape(translate("panel.history.note", lang))}</div>'
     return f'<div class="hasim-inputs" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
 
 
 def _render_row(position: int, text: str, now: int, lang: str) -> str:
     """Render one input. Current and undone inputs are marked with text as well as styling."""
-    edge, color, mark = THEME.background, THEME.text, ""
+    edge = THEME.background
+    color = THEME.text
+    mark = ""
     if position == now:
-        edge, mark = THEME.accent, f" ◀ {translate('panel.history.now', lang)}"
+        edge = THEME.accent
+        mark = f" ◀ {translate('panel.history.now', lang)}"
     elif position > now:
-        color, mark = THEME.muted, f" ({translate('panel.history.undone', lang)})"
+        color = THEME.muted
+        mark = f" ({translate('panel.history.undone', lang)})"
     style = ROW.format(edge=edge, ink=color, mono=MONO)
     current = ' aria-current="step"' if position == now else ""
     return f'<div{current} style="{style}">{position}. {escape(text)}<b>{escape(mark)}</b></div>'
@@ -60,21 +70,27 @@ class HistoryPanel:
     """A panel with history and branch controls, and a list of the inputs around the current position."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
-        self._following = False
+        self._controller = controller
+        self._lang = lang
+        self._is_refreshing = False
         self._list = widgets.HTML()
         self.widget = widgets.VBox([self._create_slider_row(), self._create_branch_row(), self._list])
 
-    def _button(self, key: str, on_click: Callable[[], None], icon: str = "") -> widgets.Button:
+    def _create_button(self, key: str, on_click: Callable[[], None], icon: str = "") -> widgets.Button:
         button = create_button(translate(f"panel.history.{key}", self._lang), on_click, icon=icon)
         button.add_class(f"hasim-{key}")
         return button
 
     def _create_slider_row(self) -> widgets.HBox:
         self._slider = widgets.IntSlider(
-            0, 0, 0, description=translate("panel.history.step", self._lang), continuous_update=False,
-            layout=widgets.Layout(width="auto", flex="1 1 12em"), style={"description_width": "initial"},
-        )  # fmt: skip
+            value=0,
+            min=0,
+            max=0,
+            description=translate("panel.history.step", self._lang),
+            continuous_update=False,
+            layout=widgets.Layout(width="auto", flex="1 1 12em"),
+            style={"description_width": "initial"},
+        )
         self._slider.add_class("hasim-history-slider")
         self._slider.observe(self._on_slider_change, "value")
         return widgets.HBox([self._slider])
@@ -86,8 +102,8 @@ class HistoryPanel:
         self._branch.add_class("hasim-branches")
         self._name = widgets.Text(placeholder=translate("panel.history.name", lang), layout=widgets.Layout(width="8em"))
         self._name.add_class("hasim-branch")
-        self._fork = self._button("fork", self._on_fork, "code-fork")
-        self._delete = self._button("delete", controller.delete_branch, "times")
+        self._fork = self._create_button("fork", self._on_fork, "code-fork")
+        self._delete = self._create_button("delete", controller.delete_branch, "times")
         return widgets.HBox(
             [
                 create_label(translate("panel.history.branch", lang)),
@@ -102,20 +118,20 @@ class HistoryPanel:
         """Update the panel to the session's current position."""
         controller, lang = self._controller, self._lang
         past, future = controller.session.history, controller.session.replay.redo_stack
-        self._following = True
+        self._is_refreshing = True
         try:
             self._slider.max = len(past) + len(future)
             self._slider.value = len(past)
             set_options(self._branch, controller.branches.names)
             self._branch.value = controller.branches.name
         finally:
-            self._following = False
+            self._is_refreshing = False
         only_branch = translate("panel.history.only_branch", lang, name=controller.branches.name)
         set_disabled(self._delete, only_branch if len(controller.branches.names) == 1 else "")
         self._list.value = render_history(controller.session, lang)
 
     def _on_slider_change(self, event: dict[str, int]) -> None:
-        if not self._following:
+        if not self._is_refreshing:
             self._controller.seek(event["new"])
 
     def _on_fork(self) -> None:
@@ -123,5 +139,5 @@ class HistoryPanel:
         self._name.value = ""
 
     def _on_branch_change(self, event: dict[str, str]) -> None:
-        if not self._following and event["new"]:
+        if not self._is_refreshing and event["new"]:
             self._controller.switch_branch(event["new"])

@@ -25,12 +25,14 @@ class MorePlotsPanel:
     """A panel that previews one plot as it will be saved."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
+        self._controller = controller
+        self._lang = lang
         self._shown: tuple[object, object] = (None, None)
         kinds = [(translate(f"plot.name.{kind}", lang), kind) for kind in KINDS]
         self.kind = widgets.Dropdown(options=kinds, description=translate("panel.plots.choice", lang))
         self.transition = widgets.Dropdown(description=translate("plot.name.transition", lang))
-        self.links, self.image = widgets.HTML(), widgets.HTML(layout={"flex": "none"})
+        self.links = widgets.HTML()
+        self.image = widgets.HTML(layout={"flex": "none"})
         for dropdown in (self.kind, self.transition):
             dropdown.add_class("hasim-unlabeled").observe(lambda _: self.refresh(), "value")
         row = widgets.HBox([self.kind, self.transition, self.links], layout={"flex": "none"})
@@ -38,29 +40,36 @@ class MorePlotsPanel:
 
     def refresh(self) -> None:
         """Draw the chosen plot, if it or the session has changed."""
-        session, kind, lang = self._controller.session, self.kind.value, self._lang
+        session = self._controller.session
+        kind = self.kind.value
+        lang = self._lang
         if kind == "transition":
             set_options(self.transition, list_transitions(session, lang))
         self.transition.layout.display = None if kind == "transition" else "none"
         call_when_loaded(self.refresh)
         status = get_plot_status(lang)
         choice = (kind, self.transition.value, status)
-        if self._shown[0] is session.world and self._shown[1] == choice:
+        shown_world, shown_choice = self._shown
+        if shown_world is session.world and shown_choice == choice:
             return
         self._shown = (session.world, choice)
         try:
             plots = {} if status else {name: self._render(name) for name in ("png", "svg")}
         except Exception as error:  # Otherwise the previous image would be mistaken for the current one.
-            plots, status = {}, translate("report.failed", lang, error=report_error(error))
+            plots = {}
+            status = translate("report.failed", lang, error=report_error(error))
         self.image.value = escape(status) or plots["png"].to_html()
-        self.links.value = "".join(
-            f'<a download="hasim-{kind}-{session.time:.0f}s.{name}" href="{plot.to_uri()}">'
-            f"{translate(f'panel.plots.{name}', lang)}</a>"
-            for name, plot in plots.items()
-        )
+        links = ""
+        for extension, plot in plots.items():
+            label = translate(f"panel.plots.{extension}", lang)
+            links += f'<a download="hasim-{kind}-{session.time:.0f}s.{extension}" href="{plot.to_uri()}">{label}</a>'
+        self.links.value = links
 
     def _render(self, file_format: str) -> RenderedPlot:
-        session, kind, number = self._controller.session, self.kind.value, self.transition.value
+        """Render the chosen plot as "png" or "svg"."""
+        session = self._controller.session
+        kind = self.kind.value
+        number = self.transition.value
         if kind == "overview":
             followed = self._controller.followed
             return render_overview(

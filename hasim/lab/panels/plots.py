@@ -55,7 +55,8 @@ class PlotsPanel(ObservingView):
 
     def __init__(self, controller: BoardController, animator: ClusterAnimator) -> None:
         super().__init__(controller)
-        self._animator, lang = animator, controller.lang
+        self._animator = animator
+        lang = controller.lang
         self._source = (controller.session, controller.session.fork())
         labels = {key: translate(f"diagram.step.{key}", lang) for key in ("back", "next", "start", "events", "now")}
         labels |= {
@@ -71,7 +72,8 @@ class PlotsPanel(ObservingView):
     def refresh(self) -> None:
         """Take a snapshot of the session if it has changed and its result may be shown."""
         controller, session = self._controller, self._controller.session
-        if not controller.hidden and session.world is not self._source[1].world:
+        _, snapshot = self._source
+        if not controller.hidden and session.world is not snapshot.world:
             self._source = (session, session.fork())
 
     def _receive(self, message: dict[str, Any]) -> None:
@@ -87,7 +89,9 @@ class PlotsPanel(ObservingView):
         """Return the image, the reason it is unavailable, or a request to retry."""
         call_when_loaded(self._invalidate)
         with RENDER_LOCK, pause_garbage_collection():
-            lang, moments, (session, snapshot) = self._controller.lang, self._animator.moments, self._source
+            lang = self._controller.lang
+            moments = self._animator.moments
+            session, snapshot = self._source
             reply = PlotReply(
                 request=request,
                 revision=self._animator.revision,

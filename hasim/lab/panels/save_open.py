@@ -4,7 +4,6 @@ import os
 import sys
 import warnings
 from html import escape
-from typing import Any
 from urllib.parse import urlsplit
 
 import ipywidgets as widgets
@@ -18,7 +17,7 @@ from hasim.i18n import join_sentences, translate
 from hasim.lab.model.autosave import ProgressCallback, describe_replay_mismatch
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import PAGE
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_upload
+from hasim.lab.widgets.base import PANEL_STYLE, add_classes, create_button, create_upload
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.files.autosave_journal import drop_partial_line
@@ -47,30 +46,36 @@ def replay_session_file(text: str, lang: str, progress: ProgressCallback | None 
 
 def _locate_service() -> tuple[str, str]:
     """Return the service that runs this kernel and its URL, which is empty in a page without the extension."""
-    host, request = os.environ.get("BINDER_LAUNCH_HOST"), os.environ.get("BINDER_PERSISTENT_REQUEST")
+    host = os.environ.get("BINDER_LAUNCH_HOST")
+    request = os.environ.get("BINDER_PERSISTENT_REQUEST")
     if host and request:  # This server is private and temporary, so the link launches the same commit again.
         return "binder", f"{host.rstrip('/')}/{request}"
-    return "lite" if sys.platform == "emscripten" else PAGE.service, PAGE.server_url
+    service = "lite" if sys.platform == "emscripten" else PAGE.service
+    return service, PAGE.server_url
 
 
 class SaveOpenPanel:
     """A panel with controls for saving the session and for opening another session."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
+        self._controller = controller
+        self._lang = lang
         self._shown = ""
-        self._file, self._report, self._note = widgets.HTML(), widgets.HTML(), widgets.HTML()
+        self._file = widgets.HTML()
+        self._report = widgets.HTML()
+        self._note = widgets.HTML()
         self._link = CommandList(lang)
         self._hint = widgets.HTML()
         self._upload = create_upload(translate("save.upload", lang), ".jsonl,.txt", self._on_upload)
-        as_link = create_button(translate("save.link", lang), self._make_link, icon="link")
-        as_report = create_button(translate("save.report", lang), self._make_report, icon="file-text-o")
-        for key, made in {"link": as_link, "url": self._link, "report": as_report, "upload": self._upload}.items():
-            made.add_class(f"hasim-save-{key}")
-        out = widgets.HBox([self._file, as_link, as_report, self._report])
-        into = widgets.HBox([self._upload])
-        self._where = widgets.HTML()
-        self.widget = widgets.VBox([self._where, out, self._link, self._hint, into, self._note])
+        link_button = create_button(translate("save.link", lang), self._make_link, icon="link")
+        report_button = create_button(translate("save.report", lang), self._make_report, icon="file-text-o")
+        add_classes(
+            "hasim-save", {"link": link_button, "url": self._link, "report": report_button, "upload": self._upload}
+        )
+        save_row = widgets.HBox([self._file, link_button, report_button, self._report])
+        open_row = widgets.HBox([self._upload])
+        self._location = widgets.HTML()
+        self.widget = widgets.VBox([self._location, save_row, self._link, self._hint, open_row, self._note])
 
     def refresh(self) -> None:
         """Offer the current session for download, and hide any link or report generated from an earlier state."""
@@ -85,17 +90,17 @@ class SaveOpenPanel:
         self._hint.value = ""
         self._report.value = ""
         autosave = self._controller.autosave
-        where = (
-            translate("save.location", self._lang, file=autosave.file_name)
-            if autosave
-            else translate("save.disabled", self._lang)
-        )
-        self._where.value = self._sheet(where)
+        if autosave:
+            location = translate("save.location", self._lang, file=autosave.file_name)
+        else:
+            location = translate("save.disabled", self._lang)
+        self._location.value = self._render_message(location)
 
-    def _sheet(self, text: str, role: str = "status") -> str:
+    def _render_message(self, text: str, role: str = "status") -> str:
         return f'<div role="{role}" lang="{self._lang}" style="{PANEL_STYLE}">{escape(text)}</div>' if text else ""
 
     def _make_link(self) -> None:
+        """Show a link that opens the session, or the reason why there is none."""
         service, base_url = _locate_service()
         if not base_url:
             self._offer_file(translate("save.link.unavailable", self._lang))
@@ -111,29 +116,36 @@ class SaveOpenPanel:
         else:
             self._link.lines = [{"tool": "", "text": url}]
             is_private = urlsplit(url).hostname in LOOPBACK_HOSTS
-            self._hint.value = self._sheet(translate("save.link.local" if is_private else "save.link.hint", self._lang))
+            self._hint.value = self._render_message(
+                translate("save.link.local" if is_private else "save.link.hint", self._lang)
+            )
             if unmasked:
-                self._hint.value += self._sheet(translate("save.link.unmasked", self._lang), "alert")
+                self._hint.value += self._render_message(translate("save.link.unmasked", self._lang), "alert")
 
     def _offer_file(self, reason: str) -> None:
         message = join_sentences([reason, translate("save.link.use_file", self._lang)], self._lang)
-        self._hint.value = self._sheet(message, "alert")
+        self._hint.value = self._render_message(message, "alert")
 
     def _make_report(self) -> None:
+        """Render the session as an HTML report, and offer it for download."""
         predictions = [PredictionRow(*judged.to_row()) for judged in self._controller.prediction_log.graded]
         page = render_report(
-            self._controller.session, self._lang, predictions=predictions, progress=self._progress("report.progress")
+            self._controller.session,
+            self._lang,
+            predictions=predictions,
+            progress=self._create_progress_callback("report.progress"),
         )
-        name, label = f"{self._controller.session.replay.scenario}.html", translate("save.report.download", self._lang)
+        name = f"{self._controller.session.replay.scenario}.html"
+        label = translate("save.report.download", self._lang)
         self._report.value = render_download_link(page, name, "text/html", label, "save-report-file")
         self._note.value = ""
 
-    def _progress(self, key: str) -> Any:
-        def tell(done: int, of: int) -> None:
-            if done % 10 == 0 or done == of:
-                self._note.value = self._sheet(translate(key, self._lang, done=done, all=of))
+    def _create_progress_callback(self, key: str) -> ProgressCallback:
+        def show_progress(done: int, total: int) -> None:
+            if done % 10 == 0 or done == total:
+                self._note.value = self._render_message(translate(key, self._lang, done=done, all=total))
 
-        return tell
+        return show_progress
 
     def _on_upload(self, content: bytes) -> None:
         try:
@@ -146,11 +158,11 @@ class SaveOpenPanel:
     def _open(self, text: str) -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
         try:
-            session, problems = replay_session_file(text, self._lang, self._progress("save.opening"))
+            session, problems = replay_session_file(text, self._lang, self._create_progress_callback("save.opening"))
         except (ValueError, CibError) as error:
             self._show_error(str(error))
         else:
             self._controller.open(session, note="\n".join(problems))
 
     def _show_error(self, reason: str) -> None:
-        self._note.value = self._sheet(translate("save.unreadable", self._lang, error=reason), "alert")
+        self._note.value = self._render_message(translate("save.unreadable", self._lang, error=reason), "alert")

@@ -55,7 +55,9 @@ class TerminalPane(FrontendWidget):
     ) -> None:
         labels = {name: translate(f"panel.terminal.{name}", lang) for name in TerminalLabels.__annotations__}
         super().__init__(pane_id=uuid4().hex, nodes=list(controller.session.nodes), labels=labels, **options)
-        self._controller, self._node, self._lang = controller, node, lang
+        self._controller = controller
+        self._node = node
+        self._lang = lang
         self._terminals = {} if terminals is None else terminals
         self._editor_keys: dict[str, str] = {}
         """The key of the open editor on each node. An editor's unsaved text exists only in the browser."""
@@ -101,7 +103,8 @@ class TerminalPane(FrontendWidget):
 
     def handle_request(self, message: TerminalMessage) -> None:
         """Handle a request from the browser once. The browser waits for the reply even if the request fails."""
-        if earlier := next((reply for reply in self._replies if reply["id"] == message["id"]), None):
+        earlier = next((reply for reply in self._replies if reply["id"] == message["id"]), None)
+        if earlier:
             with self.hold_sync():
                 self.reply = earlier
                 self.send_state(["text", "state", "reply"])  # The first update may have been lost.
@@ -118,6 +121,7 @@ class TerminalPane(FrontendWidget):
                 self.reply = reply
 
     def _dispatch(self, request: TerminalRequest) -> TerminalLine | None:
+        """Pass a request to the selected terminal. Return the completed line if it asks for a completion."""
         terminal, run = self.terminal, self._controller.run_in_terminal
         terminal.sync(self._controller.session)
         match request:
@@ -147,15 +151,17 @@ class TerminalPane(FrontendWidget):
 
     def _complete(self, line: str, cursor: int) -> TerminalLine:
         """Complete a line. The browser counts the cursor position in UTF-16 code units."""
-        before = line.encode("utf-16-le", "replace")[: 2 * cursor].decode("utf-16-le", "ignore")
-        completion = self.terminal.complete(line, len(before))
-        units = len(completion.line[: completion.cursor].encode("utf-16-le", "replace")) // 2
-        return {"line": completion.line, "cursor": units}
+        bytes_before_cursor = line.encode("utf-16-le", "replace")[: 2 * cursor]
+        index = len(bytes_before_cursor.decode("utf-16-le", "ignore"))
+        completion = self.terminal.complete(line, index)
+        bytes_before_cursor = completion.line[: completion.cursor].encode("utf-16-le", "replace")
+        return {"line": completion.line, "cursor": len(bytes_before_cursor) // 2}
 
     def _forget_closed_editor(self) -> None:
         """Discard the closed editor's key, so that an editor opened by the next pasted command gets a new key."""
         mode = self.terminal.mode
-        if not (isinstance(mode, EditorMode) and mode.error) and not self._controller.outcome.error:
+        has_save_failed = isinstance(mode, EditorMode) and mode.error
+        if not has_save_failed and not self._controller.outcome.error:
             self._editor_keys.pop(self._node, None)
 
 
@@ -166,7 +172,8 @@ class TerminalPanel:
         self._controller = controller
         self._echoed: object = None
         nodes = controller.session.nodes
-        self.panes = tuple(TerminalPane(controller, node, lang) for node in (*nodes, *nodes)[:2])
+        pane_nodes = (nodes * 2)[:2]  # A single node is shown in both panes.
+        self.panes = tuple(TerminalPane(controller, node, lang) for node in pane_nodes)
         self.widget = widgets.HBox(self.panes)
         self.widget.add_class("hasim-terminals")
         controller.observe(self._on_tick, "ticks")
@@ -176,12 +183,10 @@ class TerminalPanel:
     def refresh(self) -> None:
         """Update both panes from the session. The first one switches to the node of a newly echoed command."""
         for step in self._controller.session.history[-2:]:  # A command is followed by the wait for its effect.
-            if (
-                ECHO_KEY in step.input.metadata
-                and step is not self._echoed
-                and isinstance(step.input.action, RunAction)
-            ):
-                self._echoed, self.panes[0]._node = step, step.input.action.node
+            is_new_echo = ECHO_KEY in step.input.metadata and step is not self._echoed
+            if is_new_echo and isinstance(step.input.action, RunAction):
+                self._echoed = step
+                self.panes[0]._node = step.input.action.node
         for pane in self.panes:
             pane.refresh()
 

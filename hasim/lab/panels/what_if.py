@@ -65,7 +65,9 @@ class WhatIfPanel:
     """The controls of a `WhatIfModel`. Each request from the page advances it by one time slice."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang, self._is_showing = controller, lang, False
+        self._controller = controller
+        self._lang = lang
+        self._is_showing = False
         self.model = model = WhatIfModel(controller)
         self._choices: list[Choice] = []
         self.setting = widgets.Dropdown(description=translate("what_if.panel.setting", lang))
@@ -93,7 +95,9 @@ class WhatIfPanel:
             name: create_button("", partial(self._run, model.remove, name), tip=tip, icon="times")
             for name in (*get_alternative_settings(), COMMAND)
         }
-        self.changes, self.commands, self.explanation = widgets.HBox(), widgets.HTML(), widgets.HTML()
+        self.changes = widgets.HBox()
+        self.commands = widgets.HTML()
+        self.explanation = widgets.HTML()
         self.progress = widgets.IntProgress(style={"description_width": "initial"})
         self._work = widgets.HBox([self.progress, self.cancel])
         self.plot = ComparisonWidget()
@@ -158,6 +162,7 @@ class WhatIfPanel:
             self._is_showing = False
 
     def _show_controls(self) -> None:
+        """Update the dropdowns, the slider, the list of changes, and the Adopt button from the model."""
         model, lang = self.model, self._lang
         settings = tuple((translate(f"setting.name.{name}", lang), name) for name in model.list_settings())
         set_options(self.setting, settings)
@@ -167,7 +172,8 @@ class WhatIfPanel:
         self.resource.value = model.resource or ""
         self.resource.layout.visibility = None if resources else "hidden"
         self._choices = choices = model.list_choices()
-        index = [choice.change for choice in choices].index(model.changes.get(model.setting))
+        current_change = model.changes.get(model.setting)
+        index = [choice.change for choice in choices].index(current_change)
         self._show_slider(tuple(choice.label for choice in choices), index)
         # Two columns for each label let the track start and end at the center of one.
         self._scale.layout.grid_template_columns = f"repeat({2 * len(choices)}, minmax(0, 1fr))"
@@ -200,7 +206,9 @@ class WhatIfPanel:
         previous.close()
 
     def _show_progress(self) -> None:
-        model, (done, total) = self.model, self.model.progress
+        """Show the progress bar and its button while the model is working or has been canceled."""
+        model = self.model
+        done, total = model.progress
         is_working = model.is_pending and done > 0
         if is_working:
             text = translate("what_if.panel.progress", self._lang, done=done, total=total)
@@ -213,6 +221,7 @@ class WhatIfPanel:
         self._work.layout.display = None if is_working or model.is_canceled else "none"
 
     def _show_result(self) -> None:
+        """Show the commands and the explanation of the comparison, or clear them if there is none."""
         comparison, lang = self.model.comparison, self._lang
         self.enforce_quorum.layout.display = None if comparison and comparison.needs_quorum else "none"
         if comparison is None:
@@ -236,7 +245,8 @@ class WhatIfPanel:
 
         The image takes a request of its own, because the texts of the result determine how much room it has.
         """
-        model, reply = self.model, ComparisonReply(request=request, svg="", text="")
+        model = self.model
+        reply = ComparisonReply(request=request, svg="", text="")
         if CELL.is_running or request["version"] != model.version:
             return reply
         with RENDER_LOCK, pause_garbage_collection():
@@ -248,7 +258,8 @@ class WhatIfPanel:
                 call_when_loaded(self._restart)
                 reply["text"] = "\n".join([*model.comparison.titles, status])
             else:
-                size, palette = (request["width"], request["height"]), DARK if request["dark"] else LIGHT
+                size = (request["width"], request["height"])
+                palette = DARK if request["dark"] else LIGHT
                 try:
                     reply["svg"] = render_comparison(model.comparison, size, palette)
                 except Exception as error:  # Otherwise the page would wait forever.
@@ -259,14 +270,16 @@ class WhatIfPanel:
 def _render_unchanged_settings(comparison: Comparison[Session], lang: str) -> str:
     """Render the fencing state and the quorum policy that both clusters share, if either one has lost a node."""
     sessions = comparison.original, comparison.alternative
-    if not any(row.state in LOST_STATES for session in sessions for row in session.replay.timeline().node_states):
+    states = (row.state for session in sessions for row in session.replay.timeline().node_states)
+    if not any(state in LOST_STATES for state in states):
         return ""
     before, after = (serialize_settings(build_cluster_view(session), lang) for session in sessions)
-    return "".join(
-        f'<span class="hasim-setting {each["tone"]}">{escape(each["label"])}: <b>{escape(each["value"])}</b></span>'
-        for each in after
-        if each in before
-    )
+    html = ""
+    for setting in after:
+        if setting in before:
+            text = f"{escape(setting['label'])}: <b>{escape(setting['value'])}</b>"
+            html += f'<span class="hasim-setting {setting["tone"]}">{text}</span>'
+    return html
 
 
 def _render_commands(commands: Sequence[str], lang: str) -> str:

@@ -1,7 +1,7 @@
 """Styles, helper functions and the base class that the widgets share."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from html import escape
 from typing import Any
 
@@ -81,6 +81,20 @@ def set_disabled(widget: widgets.Widget, reason: str, *, tip: str = "") -> None:
     widget.tooltip = reason or tip
 
 
+def set_class(widget: widgets.Widget, name: str, is_on: bool) -> None:
+    """Add a CSS class to a widget, or remove it."""
+    if is_on:
+        widget.add_class(name)
+    else:
+        widget.remove_class(name)
+
+
+def add_classes(prefix: str, controls: Mapping[str, widgets.Widget]) -> None:
+    """Give each control the CSS class ``PREFIX-KEY``, where KEY is its key in `controls`."""
+    for key, control in controls.items():
+        control.add_class(f"{prefix}-{key}")
+
+
 def set_options(widget: widgets.Widget, options: tuple[Any, ...]) -> None:
     """Replace the options of a dropdown, keeping the selection if it still exists."""
     if tuple(widget.options) == options:
@@ -102,6 +116,7 @@ def add_description(text: str, widget: widgets.Widget) -> widgets.Widget:
     widget.style.description_width = "initial"
     width = widget.layout.width
     if width is not None and width.endswith("em"):
+        # A Japanese character is about 1.1 em wide, and a Latin one 0.6 em.
         label_width = sum(1.1 if ord(letter) > 0xFF else 0.6 for letter in text) + 1
         widget.layout.width = f"calc({width} + {label_width:.1f}em)"
     return widget

@@ -18,6 +18,7 @@ from hasim.views.palette import THEME
 
 CardStatus = Literal["open", "done", "skipped"]
 _MARKS: Final = {True: ("✔", THEME.ok), False: ("✘", THEME.error), None: ("○", THEME.muted)}
+_MARK_LABEL_KEYS: Final = {True: "exercise.met", False: "exercise.open", None: "exercise.unchecked"}
 _PROGRESS_STYLE: Final = f"float:right;margin-left:8px;color:{THEME.muted}"
 _WARNING_STYLE: Final = f"border-left:3px solid {THEME.warning};margin:4px 0;padding-left:8px"
 _COPY_STYLE: Final = f"border:1px solid {THEME.divider};border-radius:8px;padding:8px 12px"
@@ -84,7 +85,9 @@ class Card(FrontendWidget):
 
     def __init__(self, kind: str, card_lang: str, **traits: Any) -> None:
         super().__init__(**traits)
-        self._kind, self._lang, self.copy = kind, card_lang, StaticCopy()
+        self._kind = kind
+        self._lang = card_lang
+        self.copy = StaticCopy()
         self.actions: dict[str, CardAction] = {}
         self.html = ""
         self.on_msg(lambda _, message, __: self.click(message.get("action", "")))
@@ -179,7 +182,7 @@ def render_checklist(goals: Sequence[tuple[str, bool | None]], observations: Seq
     rows = []
     for (text, is_met), observation in zip_longest(goals, observations[: len(goals)]):
         mark, color = _MARKS[is_met]
-        label = translate({True: "exercise.met", False: "exercise.open", None: "exercise.unchecked"}[is_met], lang)
+        label = translate(_MARK_LABEL_KEYS[is_met], lang)
         icon = f'<span role="img" aria-label="{label}" style="color:{color}">{mark}</span>'
         rows.append(f'<div role="listitem">{icon} {render_code_spans(text)}{render_note(observation or "")}</div>')
     return f'<div class="hasim-card-goals" role="list">{"".join(rows)}</div>' if rows else ""

@@ -30,7 +30,8 @@ class RemovableList:
     """A list of labels, each with a button that calls `remove` with its ID."""
 
     def __init__(self, remove: Callable[[str], object], lang: str) -> None:
-        self._remove, self._lang = remove, lang
+        self._remove = remove
+        self._lang = lang
         self._items: dict[tuple[str, str], widgets.HBox] = {}
         self.widget = widgets.HBox().add_class("hasim-builder-list")
 
@@ -55,14 +56,16 @@ class ClusterBuilder:
     """
 
     def __init__(self, controller: BoardController, before_edit: Callable[[], None] = lambda: None) -> None:
-        self._controller, self._before_edit = controller, before_edit
+        self._controller = controller
+        self._before_edit = before_edit
         self._lang = lang = controller.lang
         self._suggestion = ""
         self._targets: list[str] = []
         self._existing: set[tuple[str, str, str] | None] = set()
         self._reported: StepOutcome | None = None
         self.name = widgets.Text()
-        self.subject, self.target = widgets.Dropdown(), widgets.Dropdown()
+        self.subject = widgets.Dropdown()
+        self.target = widgets.Dropdown()
         options = [(translate(f"builder.relation.{key}", lang), key) for key in relations.RELATIONS]
         self.relation = widgets.Dropdown(options=options)
         fields = {"name": self.name, "subject": self.subject, "relation": self.relation, "target": self.target}
@@ -107,7 +110,9 @@ class ClusterBuilder:
         """Show notes, and the commands or the error of the last step, until the next step."""
         self._reported = outcome = self._controller.outcome
         lines = escape("\n".join(outcome.lines if commands is None else commands))
-        html = "".join(f"<p>{escape(note)}</p>" for note in notes if note) + (lines and f"<pre>{lines}</pre>")
+        html = "".join(f"<p>{escape(note)}</p>" for note in notes if note)
+        if lines:
+            html += f"<pre>{lines}</pre>"
         self.message.value = render_alert(outcome.error) if outcome.error else f'<div role="status">{html}</div>'
 
     def _suggest_name(self, cib: Cib) -> None:
@@ -117,13 +122,15 @@ class ClusterBuilder:
             self.name.value = self._suggestion = next(unused, choose_id(cib, "service"))
 
     def _update_resources(self, cib: Cib) -> None:
-        """List what a constraint can refer to, which excludes the contents of clones and bundles."""
-        labels, services = {}, []
+        """List the resources, except the contents of clones and bundles, and select a newly added one."""
+        labels: dict[str, str] = {}
+        services: list[str] = []
         for top in cib.resources.all("primitive", "group", "clone", "master", "bundle"):
-            is_group = top.tag == "group"
-            labels[top.id] = translate("builder.group", self._lang, name=top.id) if is_group else top.id
-            if is_group:
+            if top.tag == "group":
+                labels[top.id] = translate("builder.group", self._lang, name=top.id)
                 labels |= {member.id: member.id for member in top.all("primitive")}
+            else:
+                labels[top.id] = top.id
             if top.tag in ("primitive", "group") and top.get("class") != "stonith":
                 services.append(top.id)
         self.resources.show(labels)
@@ -137,17 +144,17 @@ class ClusterBuilder:
             self.target.index = 0
 
     def _update_targets(self) -> None:
+        """Offer the nodes as targets of a location, and the other resources as targets of any other constraint."""
         session, subject = self._controller.session, self.subject.value
         if self.relation.value in relations.LOCATION_SCORES:
             set_options(self.target, tuple(session.nodes))
         else:  # A group already relates its members.
-            tops = (session.cib() or Cib.empty()).resources.children
-            families = ({part.id for part in top.walk()} for top in tops)
-            related = next((family for family in families if subject in family), set())
+            related = _find_related_ids(session.cib() or Cib.empty(), subject)
             set_options(self.target, tuple(id for id in self._targets if id not in related))
         self._update_button()
 
     def _update_button(self) -> None:
+        """Disable the button that adds a constraint if the choice is incomplete or the constraint exists."""
         choice = self.subject.value, self.relation.value, self.target.value
         reason = ""
         if None in choice:
@@ -168,9 +175,12 @@ class ClusterBuilder:
             self.refresh()
 
     def _add_constraint(self) -> None:
+        """Add the chosen constraint, and say so if stickiness keeps it from moving the resource."""
         if self.constraint_button.disabled:  # The second click of a double click is already on its way.
             return
-        subject, relation, target = self.subject.value, self.relation.value, self.target.value
+        subject = self.subject.value
+        relation = self.relation.value
+        target = self.target.value
         is_added = self.edit(lambda session: relations.add_relation(session, subject, relation, target))
         if is_added and relation in relations.LOCATION_SCORES and not self._controller.hidden:
             session = self._controller.session
@@ -183,3 +193,12 @@ class ClusterBuilder:
         self._controller.edit_configuration(change)
         self.show_outcome()
         return not self._controller.outcome.error
+
+
+def _find_related_ids(cib: Cib, resource: str) -> set[str]:
+    """Return all IDs within the top-level resource that is or contains `resource`."""
+    for top in cib.resources.children:
+        ids = {element.id for element in top.walk()}
+        if resource in ids:
+            return ids
+    return set()

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 import traitlets
 
+from hasim.lab.model.history import get_world_after, list_worlds
 from hasim.lab.notebook import CELL, wait_for_delivery
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
 from hasim.replay.log.steps import Step, find_last_group
@@ -60,6 +61,14 @@ class _SeekTarget(NamedTuple):
     cutoff: float = inf
 
 
+class _Caption(NamedTuple):
+    """A state of the cluster, with its headline in the first and the second language."""
+
+    view: ClusterView
+    summary: str
+    translation: str
+
+
 class ClusterAnimator:
     """An adapter that sends new steps to a ClusterWidget as an animation. After an undo, it sends a still frame.
 
@@ -67,21 +76,23 @@ class ClusterAnimator:
     """
 
     def __init__(self, widget: ClusterWidget | None, lang: str) -> None:
-        self._widget, self.lang = widget, lang
+        self._widget = widget
+        self.lang = lang
         self._numbers = count(1)
         self._number = 0
         self._origin: World | None = None
+        """The initial world of the session whose animation has ended last. `_shown_history` has its steps."""
         self._shown_history: tuple[Step, ...] = ()
         self._next: tuple[World | None, tuple[Step, ...]] = None, ()
+        """The values that `_origin` and `_shown_history` take when the current animation ends."""
         self._unfinished: ShownAnimation | None = None
         self._shown_world: World | None = None
-        self._episode: tuple[int, int] | None = None
+        self._live_caption: tuple[int, int] | None = None
         """The index of the first captioned step and the number of events since then. Set while the clock runs."""
-        self._steppable: tuple[AnimationFrame, ...] = ()
+        self._event_frames: tuple[AnimationFrame, ...] = ()
         """The frames of the last animation that had events."""
         self._frames: tuple[AnimationFrame, ...] = ()
-        self._caption: tuple[ClusterView, str, str] | None = None
-        """The last result, with its headline in the first and the second language."""
+        self._caption: _Caption | None = None
         self._announcement: tuple[World | None, str] = None, ""
         self._start = self._seek_start = 0
         """The index of the first step of `_frames`, and of the step whose events the page has."""
@@ -103,37 +114,42 @@ class ClusterAnimator:
     def _find_new_steps(self, session: Session) -> tuple[World, tuple[Step, ...]]:
         """Return the last shown state and the steps since then. No steps are new after an undo or a branch switch."""
         shown, history = self._shown_history, session.history
-        if self._origin is not session.replay.initial_world or any(
-            a is not b for a, b in zip(shown, history, strict=False)
-        ):
+        has_diverged = any(old is not current for old, current in zip(shown, history, strict=False))
+        if self._origin is not session.replay.initial_world or has_diverged:
             return session.world, ()
         new = history[len(shown) :]
         if new and new[0].input.is_pause:
             return new[0].world, new[1:]
-        return (shown[-1].world if shown else session.replay.initial_world), new
+        before = shown[-1].world if shown else session.replay.initial_world
+        return before, new
 
     def _continues_shown_state(self, session: Session) -> bool:
         """Return whether the session has only moved forward. A tick replaces the previous tick with a longer one."""
         origin, shown = self._next
         if origin is not session.replay.initial_world or len(session.history) < len(shown):
             return False
-        return all(
-            old is new or (old.input.is_tick and new.input.is_tick and old.world.time <= new.world.time)
-            for old, new in zip(shown, session.history, strict=False)
-        )
+        for old, new in zip(shown, session.history, strict=False):
+            if old is new:
+                continue
+            is_longer_tick = old.input.is_tick and new.input.is_tick and old.world.time <= new.world.time
+            if not is_longer_tick:
+                return False
+        return True
 
     def forget(self) -> None:
         """Show the next state without an animation, even if it continues the one that is shown."""
-        self._origin = self._episode = self._shown_world = None
+        self._origin = self._live_caption = self._shown_world = None
 
     def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
         before, new = self._find_new_steps(session)
         if new and not self._number and self._widget is not None:
-            if not (frame := build_first_frame(before, new, self.lang)).text:
+            frame = build_first_frame(before, new, self.lang)
+            if not frame.text:
                 return  # The previous caption may remain.
-            self._number, self._shown_world = next(self._numbers), None
-            self._send(session, name, ClusterAnimation((frame,)), more=True)
+            self._number = next(self._numbers)
+            self._shown_world = None
+            self._send(session, name, ClusterAnimation((frame,)), is_incomplete=True)
             sys.stderr.flush()  # Wait for the kernel's I/O thread, which would otherwise be starved during the step.
             wait_for_delivery()
 
@@ -170,23 +186,27 @@ class ClusterAnimator:
         before, new = self._find_new_steps(session)
         if not new and self._shown_world is session.world:
             return
-        self._episode = None
+        self._live_caption = None
         if not new and self._show_last_scene(session, name, scene_starts):
             return
         animation = build_animation(before, new, self.lang) if new else build_still(session.world)
         # A command that only inspects the cluster, such as crm_mon, must not discard the events of the last step.
-        keep_events = bool(new) and not animation.summary and not any(frame.events for frame in animation.frames)
-        self._publish(session, name, before, new, animation, at_rest=not new or keep_events, keep_events=keep_events)
+        keep_events = bool(new) and not animation.summary and not _has_events(animation)
+        self._publish(
+            session, name, before, new, animation, skip_animation=not new or keep_events, keep_events=keep_events
+        )
         self._mark_shown(session, may_continue=bool(new))
 
     def _show_last_scene(self, session: Session, name: str, starts: Sequence[int]) -> bool:
         """Show the present with the caption and the events of the last scene that has any. Return whether one does."""
         history = session.history
-        for start in (start for start in reversed(starts) if start < len(history)):
-            before = history[start - 1].world if start else session.replay.initial_world
+        for start in reversed(starts):
+            if start >= len(history):
+                continue
+            before = get_world_after(session, start)
             animation = build_animation(before, history[start:], self.lang)
-            if animation.summary or any(frame.events for frame in animation.frames):
-                self._publish(session, name, before, history[start:], animation, at_rest=True)
+            if animation.summary or _has_events(animation):
+                self._publish(session, name, before, history[start:], animation, skip_animation=True)
                 self._unfinished = None
                 self._mark_shown(session, may_continue=False)
                 return True
@@ -199,34 +219,42 @@ class ClusterAnimator:
         if any(not step.input.is_tick for step in new):
             animation = build_animation(before, new, self.lang)
             if animation.summary:
-                self._episode = len(history) - len(new), _count_events(new)
-                self._publish(session, name, before, new, animation, at_rest=True)
+                self._live_caption = len(history) - len(new), _count_events(new)
+                self._publish(session, name, before, new, animation, skip_animation=True)
                 self._mark_shown(session, may_continue=True)
                 return
         if not self._continues_shown_state(session):
-            self._episode = None
-        start, shown_events = self._episode or (find_last_group(history), -1)
+            self._live_caption = None
+        start, shown_events = self._live_caption or (find_last_group(history), -1)  # -1 forces an update.
         steps = history[start:]
-        self._episode = start, _count_events(steps)
-        if self._episode[1] != shown_events or self._shown_world is None:
-            before = history[start - 1].world if start else session.replay.initial_world
-            self._publish(session, name, before, steps, build_animation(before, steps, self.lang), at_rest=True)
+        event_count = _count_events(steps)
+        self._live_caption = start, event_count
+        if event_count != shown_events or self._shown_world is None:
+            before = get_world_after(session, start)
+            self._publish(session, name, before, steps, build_animation(before, steps, self.lang), skip_animation=True)
             self._unfinished = None
         elif self._widget is not None:
-            view = build_cluster_view(session.world)
-            index = len(self._widget.view_data["frames"]) - 1 if self._widget.view_data else 0
-            self.moments[index] = Moment(view.time, view)
-            self._frames = (*self._frames[:-1], replace(self._frames[-1], view=view))
-            frame = serialize_view(view, self.lang)
-            self._widget.present = {"number": self._widget.number, "frame": frame}
+            self._update_last_frame(self._widget, build_cluster_view(session.world))
         self._mark_shown(session, may_continue=False)
 
+    def _update_last_frame(self, widget: ClusterWidget, view: ClusterView) -> None:
+        """Replace the state in the last frame without starting a new animation."""
+        index = len(widget.view_data["frames"]) - 1 if widget.view_data else 0
+        self.moments[index] = Moment(view.time, view)
+        self._frames = (*self._frames[:-1], replace(self._frames[-1], view=view))
+        widget.present = {"number": widget.number, "frame": serialize_view(view, self.lang)}
+
     def seek(self, session: Session, time: float | None = None, offset: int = 0) -> None:
-        """Send the events of the step at `time`, or of the next step in the direction `offset`, without undoing any."""
-        if self._widget is None or not (shown := self._widget.view_data) or self._shown_world is not session.world:
+        """Let the page step through the events of another group of steps, without changing the session.
+
+        The group is the one at `time` or, if that is None, the next one in the direction of `offset` (1 or -1).
+        Groups without events are skipped.
+        """
+        if self._widget is None or not self._widget.view_data or self._shown_world is not session.world:
             return
         history = session.history
-        worlds = (session.replay.initial_world, *(step.world for step in history))
+        shown = self._widget.view_data
+        worlds = list_worlds(session)
         starts = _list_group_starts(history, self._start)
         ends = dict(pairwise(starts))  # Only the groups before the current animation have an end.
         for target in self._list_seek_targets(starts, worlds, time, offset):
@@ -238,17 +266,21 @@ class ClusterAnimator:
                     continue
                 earlier = build_animation(worlds[first], history[first : ends[start]], self.lang)
                 frames = (*earlier.frames, replace(frames[-1], events=()))
-            passed = _count_events_until(frames, cutoff)
-            if passed:
+            passed_events = _count_events_until(frames, cutoff)
+            if passed_events:
                 break
         self._seek_start = start
-        later_time = worlds[_skip_pause(history, ends[start])].time if start in ends else None
+        later_time = None
+        if start in ends:
+            next_start = _skip_pause(history, ends[start])
+            later_time = worlds[next_start].time
+        is_forward = offset > 0
         self._widget.view_data = {
             **shown,
             "frames": self._serialize(frames),
             "revision": self.revision,
-            "position": passed - 1 if is_match and offset <= 0 else 0,
-            "has_earlier": start > 0 and (is_match or offset > 0),
+            "position": passed_events - 1 if is_match and not is_forward else 0,
+            "has_earlier": start > 0 and (is_match or is_forward),
             "later_time": later_time,
             "skip_animation": True,
         }
@@ -258,6 +290,7 @@ class ClusterAnimator:
     ) -> list[_SeekTarget]:
         """Return the groups of steps that `seek` tries, in order, until one of them has events."""
         if time is None:
+            # The groups beyond the one that the page has, nearest first. A negative offset goes backward.
             matches = [start for start in starts[::offset] if (start - self._seek_start) * offset > 0]
             targets = [_SeekTarget(start, is_match=True) for start in matches]
         else:
@@ -271,7 +304,8 @@ class ClusterAnimator:
         """Serialize frames for the diagram, and make them the moments of the plots."""
         self.revision += 1
         self.moments = _list_moments(frames)
-        self.moments[len(frames) - 1] = _list_moments(self._frames[-1:])[0]  # It is always the present.
+        present = self._frames[-1].view  # The last frame always shows the present.
+        self.moments[len(frames) - 1] = Moment(present.time, present)
         return [frame.to_json(self.lang) for frame in frames]
 
     def _publish(
@@ -282,24 +316,36 @@ class ClusterAnimator:
         new: tuple[Step, ...],
         animation: ClusterAnimation,
         *,
-        at_rest: bool,
+        skip_animation: bool,
         keep_events: bool = False,
     ) -> None:
         """Send the complete animation of the `new` steps to the widget."""
         self._number = self._number or next(self._numbers)
         self.animation = animation
-        self._start = self._seek_start = self._start if keep_events else len(session.history) - len(new)
-        also = build_headline(before, new, self.second_language) if new and self.second_language else ""
+        end = len(session.history)
+        start = end - len(new)
+        if not keep_events:
+            self._start = start
+        self._seek_start = self._start
+        translation = build_headline(before, new, self.second_language) if new and self.second_language else ""
         view = animation.frames[-1].view
-        if keep_events and self._caption and self._caption[0] == view:  # The previous caption is still true.
-            animation, also = replace(animation, summary=self._caption[1]), self._caption[2]
+        if keep_events and self._caption and self._caption.view == view:  # The previous caption is still true.
+            animation = replace(animation, summary=self._caption.summary)
+            translation = self._caption.translation
         else:
-            end = len(session.history)
-            self.captioned_steps = range(end - len(new) if animation.summary else end, end)
-        self._caption = view, animation.summary, also
+            self.captioned_steps = range(start if animation.summary else end, end)
+        self._caption = _Caption(view, animation.summary, translation)
         origin = before if new else None
-        self._send(session, name, animation, at_rest=at_rest, before=origin, also=also, keep_events=keep_events)
-        self._unfinished = ShownAnimation(self._key, before, self.animation) if new else None
+        self._send(
+            session,
+            name,
+            animation,
+            skip_animation=skip_animation,
+            before=origin,
+            translation=translation,
+            keep_events=keep_events,
+        )
+        self._unfinished = ShownAnimation(self._animation_id, before, self.animation) if new else None
 
     def _mark_shown(self, session: Session, *, may_continue: bool) -> None:
         """End the animation, unless further steps of the running cell may continue it."""
@@ -310,13 +356,14 @@ class ClusterAnimator:
 
     def finish(self) -> ShownAnimation | None:
         """End the current animation and return it, if any. Further steps start a new one."""
-        finished, self._unfinished = self._unfinished, None
+        finished = self._unfinished
+        self._unfinished = None
         self._number = 0
         self._origin, self._shown_history = self._next
         return finished
 
     @property
-    def _key(self) -> str:
+    def _animation_id(self) -> str:
         """The name of the current animation in the page."""
         return f"{self._widget.board if self._widget else 'session'}-{self._number}"
 
@@ -340,17 +387,12 @@ class ClusterAnimator:
     def show_message(self, session: Session, name: str, text: str) -> None:
         """Replace the diagram with a message."""
         clock = f"{to_local_time(session.world.now, session.world.timezone):%H:%M:%S}"
-        self._number, self._shown_world = next(self._numbers), None
+        self._number = next(self._numbers)
+        self._shown_world = None
         self.captioned_steps = range(0)
-        self._send(
-            session,
-            name,
-            ClusterAnimation(
-                (AnimationFrame(ClusterView((), has_status=False, time=session.world.time, clock=clock)),)
-            ),
-            veil=text,
-            at_rest=True,
-        )
+        empty_view = ClusterView((), has_status=False, time=session.world.time, clock=clock)
+        animation = ClusterAnimation((AnimationFrame(empty_view),))
+        self._send(session, name, animation, placeholder=text, skip_animation=True)
         self._number = 0
 
     def _send(
@@ -359,44 +401,50 @@ class ClusterAnimator:
         name: str,
         animation: ClusterAnimation,
         *,
-        veil: str = "",
-        more: bool = False,
-        at_rest: bool = False,
+        placeholder: str = "",
+        is_incomplete: bool = False,
+        skip_animation: bool = False,
         before: World | None = None,
-        also: str = "",
+        translation: str = "",
         keep_events: bool = False,
     ) -> None:
+        """Send an animation to the widget, if there is one.
+
+        A `placeholder` is a text that replaces the diagram. `is_incomplete` says that more frames will follow.
+        Moves and reboots since the state `before` are marked. With `keep_events`, the user can still step through the
+        events of the previous animation.
+        """
         if self._widget is None:
             return
-        world = None if more or animation.summary else session.world  # A headline hides the hint.
-        hint = "" if veil else describe_outage(animation.frames[-1].view, self.lang, world)
+        world = None if is_incomplete or animation.summary else session.world  # A headline hides the hint.
+        hint = "" if placeholder else describe_outage(animation.frames[-1].view, self.lang, world)
         announced_world, announcement = self._announcement
         if session.world is announced_world:
             hint = announcement
-        self._frames = (*self._steppable, *animation.frames) if keep_events else animation.frames
-        if not (keep_events or more):
-            self._steppable = animation.frames if any(frame.events for frame in animation.frames) else ()
+        self._frames = (*self._event_frames, *animation.frames) if keep_events else animation.frames
+        if not (keep_events or is_incomplete):
+            self._event_frames = animation.frames if _has_events(animation) else ()
         moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if before else {}
         self._widget.present = None
         self._widget.view_data = {
             "number": self._number,
-            "animation_id": self._key,
+            "animation_id": self._animation_id,
             "from_cell": CELL.is_running,
             "session": name,
             "lang": self.lang,
             "frames": self._serialize(self._frames),
             "revision": self.revision,
             "position": None,
-            "has_earlier": self._start > 0 and not (more or veil),
+            "has_earlier": self._start > 0 and not (is_incomplete or placeholder),
             "later_time": None,
-            "summary": "" if more else animation.summary,
-            "skip_animation": at_rest,
-            "incomplete": more,
-            "placeholder": veil,
+            "summary": "" if is_incomplete else animation.summary,
+            "skip_animation": skip_animation,
+            "incomplete": is_incomplete,
+            "placeholder": placeholder,
             "question": "",
             "moved": moved,
             "rebooted": list_rebooted_nodes(before, session.world) if before else [],
-            "translation": also,
+            "translation": translation,
             "labels": translate_labels(self.lang, hint),
         }
 
@@ -429,6 +477,10 @@ def _count_events(steps: tuple[Step, ...]) -> int:
     return sum(len(step.records) for step in steps)
 
 
+def _has_events(animation: ClusterAnimation) -> bool:
+    return any(frame.events for frame in animation.frames)
+
+
 def list_rebooted_nodes(before: World, after: World) -> list[str]:
     """Return the nodes that are running in both states, but have booted in between."""
     running = {name: machine for name, machine in before.machines.items() if machine.on}
@@ -441,14 +493,19 @@ def list_rebooted_nodes(before: World, after: World) -> list[str]:
 
 def find_moved_instances(before: ClusterView, after: ClusterView) -> dict[str, str]:
     """Return the previous node of each instance that moved between two nodes or took over the promoted role."""
-    old, new = _group_nodes_by_key(before), _group_nodes_by_key(after)
-    moved = {key: old[key][0] for key, on in new.items() if len(on) == len(old.get(key, ())) == 1 and on != old[key]}
-    promoted = {item.resource.id: item.node.name for item in before.instances if item.role == "Promoted"}
-    roles = {(item.resource.id, item.node.name): item.role for item in before.instances}
+    old_nodes_by_key = _group_nodes_by_key(before)
+    moved: dict[str, str] = {}
+    for key, new_nodes in _group_nodes_by_key(after).items():
+        old_nodes = old_nodes_by_key.get(key, [])
+        if len(old_nodes) == len(new_nodes) == 1 and old_nodes != new_nodes:
+            moved[key] = old_nodes[0]
+    promoted_nodes = {item.resource.id: item.node.name for item in before.instances if item.role == "Promoted"}
+    old_roles = {(item.resource.id, item.node.name): item.role for item in before.instances}
     for item in after.instances:
         name = item.resource.id
-        if item.role == "Promoted" and name in promoted and roles.get((name, item.node.name)) != "Promoted":
-            moved[item.key] = promoted[name]
+        was_promoted = old_roles.get((name, item.node.name)) == "Promoted"
+        if item.role == "Promoted" and not was_promoted and name in promoted_nodes:
+            moved[item.key] = promoted_nodes[name]
     return moved
 
 

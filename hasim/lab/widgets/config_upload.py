@@ -10,7 +10,7 @@ from hasim.export.templating import render_table
 from hasim.i18n import format_list, translate
 from hasim.importers import ConfigImportError, ImportedConfig, ImportMode, SchedulerForecast, parse_config
 from hasim.importers.cib_explainer import CibExplainer
-from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, create_button, create_label, create_upload
+from hasim.lab.widgets.base import ALERT_STYLE, PANEL_STYLE, add_classes, create_button, create_label, create_upload
 from hasim.views.palette import THEME
 
 CELL = f"border:1px solid {THEME.divider};padding:3px 8px;text-align:left;vertical-align:top"
@@ -24,9 +24,8 @@ def render_import_notes(config: ImportedConfig, lang: str) -> str:
     mode = "import.summary.live" if config.mode is ImportMode.LIVE else "import.summary.static"
     nodes = translate("import.count.nodes", lang, count=len(config.nodes))
     resources = translate("import.count.resources", lang, count=config.resource_count)
-    summary = (
-        f"{translate(f'import.format.{config.format}', lang)} {translate(mode, lang, nodes=nodes, resources=resources)}"
-    )
+    summary = translate(f"import.format.{config.format}", lang)
+    summary += " " + translate(mode, lang, nodes=nodes, resources=resources)
     names = [translate(f"import.column.{name}", lang) for name in ("element", "handling", "consequence")]
     rows = [(item.kind, item.describe(lang), item.describe_reason(lang)) for item in config.differences]
     rows += [
@@ -43,25 +42,25 @@ def render_forecast(forecast: SchedulerForecast, lang: str) -> str:
     """Render the scheduler's actions, the resulting placement, and why resources would stay stopped."""
     actions = "".join(f"<li><code>{escape(line)}</code></li>" for line in forecast.actions)
     action_list = f"<ul>{actions}</ul>" if actions else f"<p>{escape(translate('import.actions.none', lang))}</p>"
-    names = [translate(f"import.placement.{name}", lang) for name in ("resource", "before", "after", "change")]
-    moved = {name: translate("import.placement.changed", lang) for name in forecast.moved}
+    body = f"<p><b>{escape(translate('import.actions', lang))}</b></p>{action_list}"
+    body += f"<p><b>{escape(translate('import.placement', lang))}</b></p>{_render_placement(forecast, lang)}"
+    return f'<div class="hasim-import-forecast" role="status" lang="{lang}" style="{PANEL_STYLE}">{body}</div>'
+
+
+def _render_placement(forecast: SchedulerForecast, lang: str) -> str:
+    """Render a table of each resource's nodes before and after. Those that move or stay stopped come first."""
+    headers = [translate(f"import.placement.{name}", lang) for name in ("resource", "before", "after", "change")]
+    remarks = {name: translate("import.placement.changed", lang) for name in forecast.moved}
     if forecast.stopped:
         explainer = CibExplainer(forecast.cib, lang)
-        moved |= {name: explainer.why(name).cause for name in forecast.stopped[:MAX_CAUSES]}
-    rows = [
-        (
-            name,
-            _format_roles(forecast.before[name], lang),
-            _format_roles(forecast.after.get(name, {}), lang),
-            moved.get(name, ""),
-        )
-        for name in sorted(forecast.before, key=lambda name: (name not in moved, name))
-    ]
-    parts = [f"<p><b>{escape(translate('import.actions', lang))}</b></p>", action_list]
-    parts += [f"<p><b>{escape(translate('import.placement', lang))}</b></p>", _render_table(names, rows)]
-    return (
-        f'<div class="hasim-import-forecast" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
-    )
+        for name in forecast.stopped[:MAX_CAUSES]:
+            remarks[name] = explainer.why(name).cause
+    rows: list[list[str]] = []
+    for name in sorted(forecast.before, key=lambda name: (name not in remarks, name)):
+        before = _format_roles(forecast.before[name], lang)
+        after = _format_roles(forecast.after.get(name, {}), lang)
+        rows.append([name, before, after, remarks.get(name, "")])
+    return _render_table(headers, rows)
 
 
 def _format_roles(roles: Mapping[str, str], lang: str) -> str:
@@ -82,24 +81,24 @@ class ConfigUpload:
     """A form that imports a pasted or uploaded configuration and calls `on_import` if it can be simulated."""
 
     def __init__(self, lang: str, on_import: Callable[[ImportedConfig], None]) -> None:
-        self._lang, self._live = lang, on_import
-        self._taken: ImportedConfig | None = None
+        self._lang = lang
+        self._on_import = on_import
+        self._config: ImportedConfig | None = None
         self._text = widgets.Textarea(
             description=translate("import.paste", lang), rows=6, layout=widgets.Layout(width="98%"),
             style={"description_width": "initial"},
         )  # fmt: skip
         self._upload = create_upload(translate("import.upload", lang), ".xml,.txt,.crm,.cib,.conf", self.load)
-        go = create_button(translate("import.submit", lang), self._on_paste, style="primary", icon="sign-in")
-        for key, control in (("text", self._text), ("upload", self._upload), ("submit", go)):
-            control.add_class(f"hasim-import-{key}")
+        button = create_button(translate("import.submit", lang), self._on_paste, style="primary", icon="sign-in")
+        add_classes("hasim-import", {"text": self._text, "upload": self._upload, "submit": button})
         intro = widgets.HTML(
             f'<div lang="{lang}" style="{PANEL_STYLE}">{escape(translate("import.intro", lang))}</div>'
         )
         self._notes = widgets.HTML()
-        self._ask = self._create_forecast_form()
+        self._forecast_form = self._create_forecast_form()
         self._answer = widgets.HTML()
         self.widget = widgets.VBox(
-            [intro, self._text, widgets.HBox([self._upload, go]), self._notes, self._ask, self._answer]
+            [intro, self._text, widgets.HBox([self._upload, button]), self._notes, self._forecast_form, self._answer]
         )
 
     def _create_forecast_form(self) -> widgets.HBox:
@@ -107,14 +106,12 @@ class ConfigUpload:
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="14em", margin="2px"))
         events = [(translate(f"import.what_if.{key}", lang), key) for key in (DEAD, DOWN, NOTHING)]
         self._event = widgets.Dropdown(options=events, layout=widgets.Layout(width="16em", margin="2px"))
-        go = create_button(translate("import.what_if.run", lang), self._forecast, style="primary", icon="question")
-        for key, control in (("node", self._node), ("event", self._event), ("predict", go)):
-            control.add_class(f"hasim-import-{key}")
-        labels = create_label(translate("import.what_if", lang)), create_label(translate("import.what_if.node", lang))
-        return widgets.HBox(
-            [labels[0], self._event, labels[1], self._node, go],
-            layout=widgets.Layout(display="none", flex_flow="row wrap"),
-        )
+        button = create_button(translate("import.what_if.run", lang), self._forecast, style="primary", icon="question")
+        add_classes("hasim-import", {"node": self._node, "event": self._event, "predict": button})
+        event_label = create_label(translate("import.what_if", lang))
+        node_label = create_label(translate("import.what_if.node", lang))
+        layout = widgets.Layout(display="none", flex_flow="row wrap")
+        return widgets.HBox([event_label, self._event, node_label, self._node, button], layout=layout)
 
     def _on_paste(self) -> None:
         if self._text.value.strip():
@@ -135,24 +132,26 @@ class ConfigUpload:
             if self._text.value == data:  # Otherwise the pasted text would remain in the page and the notebook.
                 self._text.value = config.dump_sanitized() or data
             if config.mode is ImportMode.LIVE:
-                self._live(config)
+                self._on_import(config)
 
     def _show_error(self, reason: str) -> None:
         self._notes.value = f'<div role="alert" lang="{self._lang}" style="{ALERT_STYLE}">{escape(reason)}</div>'
 
     def show_notes(self, config: ImportedConfig) -> None:
         """Show the import notes of a configuration."""
-        self._taken = config
+        self._config = config
         self._notes.value = render_import_notes(config, self._lang)
         self._answer.value = ""
         static = config.mode is ImportMode.STATIC
         self._node.options = config.nodes if static else ()
         self._node.value = config.nodes[0] if static and config.nodes else None
-        self._ask.layout.display = None if static else "none"
+        self._forecast_form.layout.display = None if static else "none"
 
     def _forecast(self) -> None:
-        if self._taken is None:
+        """Show what the scheduler would do after the selected event on the selected node."""
+        if self._config is None:
             return
-        node = (self._node.value,) if self._node.value else ()
-        dead, down = (node if self._event.value == event else () for event in (DEAD, DOWN))
-        self._answer.value = render_forecast(self._taken.forecast(dead=dead, down=down), self._lang)
+        nodes = (self._node.value,) if self._node.value else ()
+        dead = nodes if self._event.value == DEAD else ()
+        down = nodes if self._event.value == DOWN else ()
+        self._answer.value = render_forecast(self._config.forecast(dead=dead, down=down), self._lang)

@@ -23,8 +23,8 @@ def list_warnings(rows: Sequence[DowntimeRow], warnings: Sequence[str], lang: st
     """Return the `warnings` of a result without advice for Python, and one more if fencing seems to be useless."""
     replacements = {translate(old, lang): translate(new, lang) for old, new in _PANEL_WARNINGS.items()}
     sentences = [replacements.get(warning, warning) for warning in warnings]
-    downtimes = {row.values["fencing"]: row.solution.downtime for row in rows if "fencing" in row.values}
-    if downtimes and downtimes[False] <= downtimes[True]:
+    downtime_by_fencing = {row.values["fencing"]: row.solution.downtime for row in rows if "fencing" in row.values}
+    if downtime_by_fencing and downtime_by_fencing[False] <= downtime_by_fencing[True]:
         sentences.append(translate("playground.downtime.needs_fencing", lang))
     return sentences
 
@@ -37,10 +37,10 @@ def format_key(row: DowntimeRow, cause: CauseTotal) -> str:
 def describe_example(row: DowntimeRow, cause: CauseTotal, lang: str) -> str:
     """Name a cause, and list the events of its example."""
     name = wording.name_cause(cause, row.chain.services, lang)
-    events = [
-        translate(f"playground.downtime.event.{event.kind.name.lower()}", lang, **event._asdict())
-        for event in (edge.event for edge in cause.route)
-    ]
+    events: list[str] = []
+    for edge in cause.route:
+        kind = edge.event.kind.name.lower()
+        events.append(translate(f"playground.downtime.event.{kind}", lang, **edge.event._asdict()))
     story = " → ".join(events) or translate("playground.downtime.event.none", lang)
     return translate("playground.downtime.example", lang, cause=name, label=row.label, events=story)
 

@@ -10,6 +10,7 @@ import ipywidgets as widgets
 from hasim.core.cib import Cib, Dialect
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
+from hasim.lab.model.history import list_worlds
 from hasim.lab.notebook import find_variable_name
 from hasim.lab.widgets.base import create_label
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
@@ -30,13 +31,14 @@ ToolCommands = tuple[tuple[str, str], ...]
 
 def find_last_equivalents(session: Session, name: str = "session") -> ToolCommands:
     """Return the equivalents of the last command. A fault is returned as a Python call on the variable `name`."""
-    worlds = [session.replay.initial_world, *(step.world for step in session.history)]
+    worlds = list_worlds(session)
     for before, step in reversed(list(zip(worlds, session.history, strict=False))):
         match step.input.action:
             case RunAction(at, line):
                 return find_equivalents(before, at, line, step)
             case FaultAction(kind, where):
-                arguments = ", ".join([f'"{kind}"', *(f"{name}={json.dumps(value)}" for name, value in where.items())])
+                keywords = [f"{key}={json.dumps(value)}" for key, value in where.items()]
+                arguments = ", ".join([f'"{kind}"', *keywords])
                 return ((PYTHON, f"{name}.fault({arguments})"),)
             case WriteAction():
                 return ()
@@ -45,9 +47,9 @@ def find_last_equivalents(session: Session, name: str = "session") -> ToolComman
 
 def find_equivalents(before: World, node: str, line: str, step: Step) -> ToolCommands:
     """Return the equivalents of the command line that `step` ran, or the line itself if there are none."""
-    commands = _flatten(translate_runtime_command(line, before.dialect).items()) or _derive_from_cib_change(
-        get_node_cib(before, node), get_node_cib(step.world, node), before.dialect
-    )
+    commands = _flatten(translate_runtime_command(line, before.dialect).items())
+    if not commands:
+        commands = _derive_from_cib_change(get_node_cib(before, node), get_node_cib(step.world, node), before.dialect)
     return commands or ((SHELL, line),)
 
 
@@ -93,10 +95,10 @@ class CommandList(FrontendWidget):
         A terminal would execute a line break or other control character as soon as it is pasted. Lines that contain
         such characters are therefore replaced by an equivalent printable line.
         """
-        plain = [(tool, line if line.isprintable() else quote_command("eval", line)) for tool, line in lines]
-        rows: list[CommandRow] = [
-            {"tool": translate(f"command.tool.{tool}", self._lang), "text": line} for tool, line in plain
-        ]
+        rows: list[CommandRow] = []
+        for tool, line in lines:
+            text = line if line.isprintable() else quote_command("eval", line)
+            rows.append({"tool": translate(f"command.tool.{tool}", self._lang), "text": text})
         self.lines = rows
 
 
@@ -104,7 +106,8 @@ class EquivalentCommandsPanel:
     """A panel that shows the output of the last step, and its command in crm, pcs and low-level syntax."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
+        self._controller = controller
+        self._lang = lang
         self._label = create_label("")
         self.commands = CommandList(lang).add_class("hasim-equivalents")
         self._output = widgets.HTML()
@@ -118,4 +121,4 @@ class EquivalentCommandsPanel:
         label = translate("panel.commands.last" if commands else "panel.commands.none", self._lang)
         self._label.value = escape(label)
         printed = escape(self._controller.outcome.printed)
-        self._output.value = printed and f'<pre class="hasim-printed">{printed}</pre>'
+        self._output.value = f'<pre class="hasim-printed">{printed}</pre>' if printed else ""

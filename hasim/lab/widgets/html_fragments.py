@@ -34,9 +34,11 @@ def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
             parts.append(_render_output(outcome.earlier_output.get(index, "")))
     printed = "" if hidden else _render_output(outcome.printed)
     text = "\n".join(filter(None, [*parts, printed]))
+    if not text:
+        return error
     classes = "hasim-log hasim-failed" if outcome.failed and printed else "hasim-log"
     link = f'tabindex="0" data-hasim-link="commands" title="{escape(translate("panel.commands", lang))}"'
-    return (f'<pre class="{classes}" lang="{lang}" {link}>{text}</pre>' if text else "") + error
+    return f'<pre class="{classes}" lang="{lang}" {link}>{text}</pre>{error}'
 
 
 def _render_output(text: str) -> str:

@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import replace
 from html import escape
-from itertools import chain, count
 
 import ipywidgets as widgets
 
@@ -13,7 +12,7 @@ from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, fin
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
-from hasim.lab.widgets.base import PANEL_STYLE, create_button, create_label, set_options
+from hasim.lab.widgets.base import PANEL_STYLE, add_classes, create_button, create_label, set_options
 from hasim.replay.log.admin_node import require_admin_node
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.tools.equivalents.verbs import CRM
@@ -30,28 +29,24 @@ class RemedyPicker:
     """A widget for selecting a node and applying one of its remedies on the current branch or a new branch."""
 
     def __init__(self, controller: BoardController, lang: str) -> None:
-        self._controller, self._lang = controller, lang
+        self._controller = controller
+        self._lang = lang
         self._resource: str | None = None
         self._found: RemedySearchResult | None = None
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="9em", margin="2px"))
         self._offer = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
         self._apply_button = create_button(translate("whatif.apply", lang), self.apply, icon="check")
         self._branch_button = create_button(translate("whatif.try", lang), self.apply_on_branch, icon="code-fork")
-        for control, kind in (
-            (self._node, "node"),
-            (self._offer, "offer"),
-            (self._apply_button, "apply"),
-            (self._branch_button, "try"),
-        ):
-            control.add_class(f"hasim-remedies-{kind}")
+        controls = {"node": self._node, "offer": self._offer, "apply": self._apply_button, "try": self._branch_button}
+        add_classes("hasim-remedies", controls)
         self._node.observe(lambda _: self._search(), "value")
         self._offer.observe(lambda _: self._show(), "value")
         self._page = widgets.HTML()
-        asked = widgets.HBox([create_label(translate("whatif.prompt", lang)), self._node])
+        node_row = widgets.HBox([create_label(translate("whatif.prompt", lang)), self._node])
         self._action_row = widgets.HBox(
             [create_label(translate("whatif.option", lang)), self._offer, self._apply_button, self._branch_button]
         )
-        self.widget = widgets.VBox([asked, self._page, self._action_row])
+        self.widget = widgets.VBox([node_row, self._page, self._action_row])
 
     def set_resource(self, resource: str | None) -> None:
         """Set the resource, keeping the selected node."""
@@ -66,17 +61,19 @@ class RemedyPicker:
         cib = session.cib()
         self._found = None
         if cib is not None and self._resource and self._node.value:
-            now, where = int(session.world.now), get_timezone(session.world.timezone)
-            found = find_remedies(cib, now, self._resource, self._node.value, zone=where)
-            corrections = suggest_corrections(cib, now, self._resource, self._node.value, zone=where)
+            now = int(session.world.now)
+            zone = get_timezone(session.world.timezone)
+            found = find_remedies(cib, now, self._resource, self._node.value, zone=zone)
+            corrections = suggest_corrections(cib, now, self._resource, self._node.value, zone=zone)
             verifier = Verifier(session.world, session.records(), self._lang)
             remedies = verifier.verify_placement((*corrections, *found.remedies), self._resource, self._node.value)
             self._found = replace(found, remedies=tuple(remedies))
-        offers = len(self._found.remedies) if self._found is not None else 0
-        set_options(self._offer, tuple((str(number), number) for number in range(1, offers + 1)))
+        remedy_count = len(self._found.remedies) if self._found is not None else 0
+        set_options(self._offer, tuple((str(number), number) for number in range(1, remedy_count + 1)))
         self._show()
 
     def _show(self) -> None:
+        """Show the remedies, and enable the buttons unless the selected one must be applied by hand."""
         chosen = self._get_selected()
         self._action_row.layout.display = "none" if chosen is None else None
         for button in (self._apply_button, self._branch_button):
@@ -87,7 +84,9 @@ class RemedyPicker:
 
     def _get_selected(self) -> Remedy | None:
         result, number = self._found, self._offer.value
-        return result.remedies[number - 1] if result is not None and number and number <= len(result.remedies) else None
+        if result is None or not number or number > len(result.remedies):
+            return None
+        return result.remedies[number - 1]
 
     def apply(self) -> None:
         """Apply the selected remedy as one undoable step."""
@@ -104,13 +103,14 @@ class RemedyPicker:
                 _apply_changes(self._controller, remedy.changes)
 
     def _choose_branch_name(self, result: RemedySearchResult) -> str:
+        """Return an unused branch name for a resource and a node, adding a number if necessary."""
         name = translate("whatif.branch", self._lang, resource=result.resource, node=result.node)
-        taken = self._controller.branches.names
-        return next(
-            candidate
-            for candidate in chain((name,), (f"{name} {number}" for number in count(2)))
-            if candidate not in taken
-        )
+        candidate = name
+        number = 2
+        while candidate in self._controller.branches.names:
+            candidate = f"{name} {number}"
+            number += 1
+        return candidate
 
 
 def _apply_changes(controller: BoardController, changes: Sequence[RemedyChange]) -> None:
@@ -139,15 +139,16 @@ def render_remedies(result: RemedySearchResult, chosen: int | None, lang: str, t
 
 
 def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str, tools: str) -> str:
-    rows = "".join(
-        f'<li>{escape(item.describe(lang))}<div style="{MONO}">{escape(item.get_command(tools))}</div>'
-        f'<div style="{MONO};color:{THEME.muted}">{escape(item.low)}</div></li>'
-        for item in remedy.changes
-    )
-    moved = [item.describe(lang) for item in remedy.effects] or [translate("effect.none", lang)]
-    besides = escape(translate("whatif.side_effects", lang, effects=format_list(moved, lang)))
+    """Render a numbered remedy with its risk, commands, and side effects."""
+    rows = ""
+    for change in remedy.changes:
+        command = f'<div style="{MONO}">{escape(change.get_command(tools))}</div>'
+        low_level = f'<div style="{MONO};color:{THEME.muted}">{escape(change.low)}</div>'
+        rows += f"<li>{escape(change.describe(lang))}{command}{low_level}</li>"
+    effects = [item.describe(lang) for item in remedy.effects] or [translate("effect.none", lang)]
+    side_effects = escape(translate("whatif.side_effects", lang, effects=format_list(effects, lang)))
     mark = " ◀" if chosen else ""
     style = OFFER.format(edge=CHOSEN if chosen else OTHER)
     title = f"{number}.{mark}{escape(remedy.describe_risk(lang))}"
-    body = f'<b>{title}</b><ul style="margin:0">{rows}</ul><div style="color:{THEME.muted}">{besides}</div>'
+    body = f'<b>{title}</b><ul style="margin:0">{rows}</ul><div style="color:{THEME.muted}">{side_effects}</div>'
     return f'<div class="hasim-remedy" style="{style}">{body}</div>'

@@ -28,7 +28,8 @@ class StaticCopy:
 
     def __init__(self) -> None:
         self.display_id = f"hasim-copy-{uuid4().hex}"
-        self._html, self._is_displayed = "", False
+        self._html = ""
+        self._is_displayed = False
 
     def display(self, widget: widgets.Widget) -> None:
         """Display `widget` without its repr, followed by the copy. A batch run displays only the copy."""
@@ -45,7 +46,8 @@ class StaticCopy:
 
     def update(self, html: str) -> None:
         """Replace the content of the copy. This can be called before `display`, and from widget callbacks."""
-        self._html, is_changed = html, html != self._html
+        is_changed = html != self._html
+        self._html = html
         if is_changed and self._is_displayed:
             self._publish(update=True)
 

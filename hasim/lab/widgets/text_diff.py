@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from difflib import SequenceMatcher
 from html import escape
-from itertools import groupby
 
 from hasim.views.palette import THEME
 
@@ -32,41 +31,52 @@ class DiffLine:
 
 def diff_lines(before: str, after: str) -> list[DiffLine]:
     """Return all lines of both texts. A changed line appears as removed and added, with the changes marked."""
-    old, new = before.splitlines(), after.splitlines()
+    old = before.splitlines()
+    new = after.splitlines()
     lines: list[DiffLine] = []
-    for kind, a, b, c, d in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+    for kind, old_start, old_end, new_start, new_end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+        old_block = old[old_start:old_end]
+        new_block = new[new_start:new_end]
         if kind == "equal":
-            lines += [DiffLine(" ", text) for text in old[a:b]]
-        elif kind == "replace" and b - a == d - c:
-            lines += [line for pair in zip(old[a:b], new[c:d], strict=True) for line in _diff_line(*pair)]
+            lines += [DiffLine(" ", text) for text in old_block]
+        elif kind == "replace" and len(old_block) == len(new_block):
+            for old_line, new_line in zip(old_block, new_block, strict=True):
+                lines += _diff_line(old_line, new_line)
         else:
-            lines += [DiffLine("-", text) for text in old[a:b]] + [DiffLine("+", text) for text in new[c:d]]
+            lines += [DiffLine("-", text) for text in old_block]
+            lines += [DiffLine("+", text) for text in new_block]
     return lines
 
 
 def _diff_line(old: str, new: str) -> list[DiffLine]:
+    """Return a changed line as a removed and an added line, with the characters that differ marked."""
     if max(len(old), len(new)) > MAX_MARKED_LENGTH:
         return [DiffLine("-", old), DiffLine("+", new)]
-    opcodes = [
-        opcode for opcode in SequenceMatcher(None, old, new, autojunk=False).get_opcodes() if opcode[0] != "equal"
-    ]
-    removed = tuple((a, b) for _, a, b, _, _ in opcodes if b > a)
-    added = tuple((c, d) for _, _, _, c, d in opcodes if d > c)
-    return [DiffLine("-", old, removed), DiffLine("+", new, added)]
+    removed: list[tuple[int, int]] = []
+    added: list[tuple[int, int]] = []
+    for kind, old_start, old_end, new_start, new_end in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
+        if kind in ("replace", "delete"):
+            removed.append((old_start, old_end))
+        if kind in ("replace", "insert"):
+            added.append((new_start, new_end))
+    return [DiffLine("-", old, tuple(removed)), DiffLine("+", new, tuple(added))]
 
 
 def render_diff(lines: list[DiffLine]) -> str:
     """Render the changes with `CONTEXT_LINES` lines around each, or "" if there are none."""
-    near = {
-        index + step
-        for index, line in enumerate(lines)
-        if line.sign != " "
-        for step in range(-CONTEXT_LINES, CONTEXT_LINES + 1)
-    }
-    parts: list[str] = []
-    for shown, group in groupby(enumerate(lines), lambda pair: pair[0] in near):
-        parts += [_render_line(line) for _, line in group] if shown else ['<div aria-hidden="true">⋮</div>']
-    return f'<div class="hasim-difference" style="{MONOSPACE_STYLE}">{"".join(parts)}</div>' if near else ""
+    shown: set[int] = set()
+    for index, line in enumerate(lines):
+        if line.sign != " ":
+            shown.update(range(index - CONTEXT_LINES, index + CONTEXT_LINES + 1))
+    if not shown:
+        return ""
+    body = ""
+    for index, line in enumerate(lines):
+        if index in shown:
+            body += _render_line(line)
+        elif index == 0 or index - 1 in shown:  # The first of the omitted lines
+            body += '<div aria-hidden="true">⋮</div>'
+    return f'<div class="hasim-difference" style="{MONOSPACE_STYLE}">{body}</div>'
 
 
 def _render_line(line: DiffLine) -> str:

@@ -19,7 +19,15 @@ from hasim.lab.model.kill_and_move_targets import (
     find_top_level_id,
     list_movable,
 )
-from hasim.lab.widgets.base import ClickHandler, ObservingView, create_button, set_disabled, set_options
+from hasim.lab.widgets.base import (
+    ClickHandler,
+    ObservingView,
+    add_classes,
+    create_button,
+    set_class,
+    set_disabled,
+    set_options,
+)
 from hasim.views.palette import THEME
 
 
@@ -32,7 +40,8 @@ class Toolbar(ObservingView):
         self._target = controller.session.nodes[0]
         self._is_forced = False
         # Each layout and style is a model that the page must load, so the controls share them.
-        self._layout, self._style = widgets.Layout(), widgets.ButtonStyle()
+        self._layout = widgets.Layout()
+        self._style = widgets.ButtonStyle()
         self._resource = self._create_dropdown("resource")
         self._resource.observe(self._on_resource_chosen, "value")
         self._kill = self._create_button("toolbar.kill", self._on_kill, button_style="danger", icon="bolt")
@@ -101,10 +110,10 @@ class Toolbar(ObservingView):
         no_undo = "" if controller.session.replay.can_undo else translate("disabled.undo", lang)
         set_disabled(self._undo, no_undo, tip=translate("board.undo", lang))
         set_disabled(self._what_if, controller.what_if_obstacle, tip=translate("toolbar.what_if.tip", lang))
-        time = (self._pause, self._undo) if controller.clock_running else (self._undo,)
+        time_buttons = (self._pause, self._undo) if controller.clock_running else (self._undo,)
         if controller.investigating:
             set_options(self._node, tuple(controller.session.world.machines))
-            self.widget.children = (*self._investigation_controls, *time, self._terminal)
+            self.widget.children = (*self._investigation_controls, *time_buttons, self._terminal)
             return
         self.widget.children = (
             self._resource,
@@ -112,7 +121,7 @@ class Toolbar(ObservingView):
             self._cleanup,
             self._move,
             self._what_if,
-            *time,
+            *time_buttons,
             self._terminal,
             self._more,
         )
@@ -140,7 +149,10 @@ class Toolbar(ObservingView):
         self._resource.value = self._selected or None
 
     def _update_move(self, no_resource: str) -> None:
-        """Offer a move or, as the resource's menu does, to force one that has had no effect."""
+        """Make the Move button offer a move, or a forced move if the last one has had no effect.
+
+        `no_resource` is the reason to disable the button because no resource is selected, or "".
+        """
         session, lang = self._controller.session, self._controller.lang
         moved = find_top_level_id(session, self._selected)
         forcible = find_forcible_target(session, moved)
@@ -167,14 +179,15 @@ class AutosaveBar(ObservingView):
     def __init__(self, controller: BoardController, autosave: Autosave) -> None:
         super().__init__(controller)
         lang = controller.lang
-        self._autosave, self._lang = autosave, lang
+        self._autosave = autosave
+        self._lang = lang
         self._text = widgets.HTML()
         resume = create_button(translate("save.resume", lang), self._resume, style="primary")
-        afresh = create_button(translate("save.start_new", lang), self._decline)
-        afresh.tooltip = translate("save.offer.hint", lang)
+        start_over = create_button(translate("save.start_new", lang), self._decline)
+        start_over.tooltip = translate("save.offer.hint", lang)
         resume.add_class("hasim-resume")
-        afresh.add_class("hasim-start-over")
-        self._buttons = widgets.HBox([resume, afresh])
+        start_over.add_class("hasim-start-over")
+        self._buttons = widgets.HBox([resume, start_over])
         self.widget = widgets.HBox([self._text, self._buttons])
         self.widget.add_class("hasim-autosave")
         self.refresh()
@@ -190,17 +203,17 @@ class AutosaveBar(ObservingView):
             sentences.append(translate("save.stopped", lang, reason=autosave.error))
         self._show(join_sentences(sentences, lang), autosave.resumable is not None)
 
-    def _show(self, notice: str, buttons: bool) -> None:
+    def _show(self, notice: str, has_buttons: bool) -> None:
         text = escape(notice)
         self._text.value = f'<div role="status" lang="{self._lang}" tabindex="0">{text}</div>' if text else ""
-        self._buttons.layout.display = None if buttons else "none"
+        self._buttons.layout.display = None if has_buttons else "none"
         self.widget.layout.display = None if text else "none"
-        (self.widget.add_class if buttons else self.widget.remove_class)("hasim-offer")
+        set_class(self.widget, "hasim-offer", has_buttons)
 
     def _resume(self) -> None:
-        def progress(done: int, of: int) -> None:
-            if done % 10 == 0 or done == of:
-                self._show(translate("save.resuming", self._lang, done=done, all=of), False)
+        def progress(done: int, total: int) -> None:
+            if done % 10 == 0 or done == total:
+                self._show(translate("save.resuming", self._lang, done=done, all=total), False)
 
         self._autosave.resume(progress)
         self.refresh()
@@ -222,20 +235,23 @@ class LectureBar(ObservingView):
         )
         self._reveal = create_button(translate("lecture.reveal", lang), lecture.advance, style="success", icon="eye")
         self._resume = create_button(translate("lecture.resume", lang), lecture.advance, style="warning", icon="reply")
-        self._both = create_button(translate("lecture.bilingual", lang), lecture.toggle_bilingual, icon="language")
-        self._text = create_button(translate("lecture.exit_projector", lang), self._leave_large_mode, icon="times")
-        parts = {
-            "back": self._back, "next": self._next, "reveal": self._reveal, "resume": self._resume,
-            "both": self._both, "text": self._text,
-        }  # fmt: skip
-        for key, button in parts.items():
-            button.add_class(f"hasim-lecture-{key}")
-        for button in (self._both, self._text):  # They show only their icons.
+        self._bilingual = create_button(translate("lecture.bilingual", lang), lecture.toggle_bilingual, icon="language")
+        self._exit = create_button(translate("lecture.exit_projector", lang), self._leave_large_mode, icon="times")
+        buttons = {
+            "back": self._back,
+            "next": self._next,
+            "reveal": self._reveal,
+            "resume": self._resume,
+            "both": self._bilingual,
+            "text": self._exit,
+        }
+        add_classes("hasim-lecture", buttons)
+        for button in (self._bilingual, self._exit):  # They show only their icons.
             button.tooltip = button.description
         self._position = widgets.HTML()
         self._position.add_class("hasim-lecture-position")
         navigation = [self._back, self._next, self._reveal, self._resume, self._position]
-        self.widget = widgets.HBox([*navigation, self._both, self._text])
+        self.widget = widgets.HBox([*navigation, self._bilingual, self._exit])
         self.widget.add_class("hasim-lecture")
         self.refresh()
 
@@ -245,17 +261,19 @@ class LectureBar(ObservingView):
     def refresh(self) -> None:
         """Update the position, and show the buttons that apply."""
         lecture, controller = self._controller.lecture, self._controller
-        position, last = lecture.position, len(lecture.scenes)
+        position = lecture.position
+        last = len(lecture.scenes)
         off_script = lecture.is_off_script and not controller.hidden
+        has_script = last > 0
         shown = {
-            self._back: last,
-            self._next: last and not controller.hidden and not off_script,
+            self._back: has_script,
+            self._next: has_script and not controller.hidden and not off_script,
             self._reveal: controller.hidden,
             self._resume: off_script,
-            self._position: last,
-            self._both: last and controller.large,
-            self._text: controller.large,
-            self.widget: last or controller.hidden or controller.large,
+            self._position: has_script,
+            self._bilingual: has_script and controller.large,
+            self._exit: controller.large,
+            self.widget: has_script or controller.hidden or controller.large,
         }
         for control, visible in shown.items():
             control.layout.display = None if visible else "none"

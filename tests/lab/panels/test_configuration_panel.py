@@ -27,11 +27,11 @@ def test_edit_is_stored_only_after_preview_and_apply(board: Board) -> None:
     panel._preview.click()
     assert board.session.history == ()
     assert not panel._apply.disabled
-    assert "<b>2</b>" in panel._found.value
+    assert "<b>2</b>" in panel._report.value
     assert panel._commands.lines[0]["text"] == "crm configure load update /root/cluster.crm"
     panel._apply.click()
     assert "migration-threshold=2" in board.session.run("node1", "crm configure show").stdout
-    assert open_panel(board)._found.value == ""
+    assert open_panel(board)._report.value == ""
     assert panel._apply.disabled
 
 
@@ -58,11 +58,11 @@ def test_invalid_edit_disables_apply_and_keeps_text(board: Board) -> None:
     edit(panel, "group web", "grupe web")
     panel._preview.click()
     assert panel._apply.disabled
-    assert 'role="alert"' in panel._found.value
+    assert 'role="alert"' in panel._report.value
     assert "grupe" in panel._text.value
     panel._discard.click()
     assert "grupe" not in panel._text.value
-    assert panel._found.value == ""
+    assert panel._report.value == ""
 
 
 def test_edit_after_preview_disables_apply(board: Board) -> None:

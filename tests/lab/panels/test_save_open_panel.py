@@ -169,9 +169,9 @@ def test_imported_cluster_fails_over() -> None:
 def test_static_import_offers_forecast() -> None:
     panel = import_cluster(lang="en")
     panel.box.load(STATIC_CIB)
-    assert panel.box._ask.layout.display is None
+    assert panel.box._forecast_form.layout.display is None
     assert panel.box._node.value == "alpha"
-    places = panel.box._taken.forecast().before["a"]
+    places = panel.box._config.forecast().before["a"]
     panel.box._node.value = next(iter(places))
     panel.box._event.value = "failure"
     panel.box._forecast()
