@@ -14,20 +14,29 @@ from hasim.host_files import HIDDEN_FOLDER
 
 ENV_VARIABLE = "HASIM_AUTOSAVE"
 """The environment variable: ``off``, ``on``, or the folder to keep sessions in."""
-OFF, ON = frozenset({"off", "0", "no", "false"}), frozenset({"", "on", "1", "yes", "true"})
+OFF, ON = frozenset({"off", "0", "no", "false"}), frozenset({"on", "1", "yes", "true"})
 
 
 def get_autosave_folder(argument: bool | str | None = None) -> Path | None:
     """Return the folder for a Board's `autosave` argument, or None if autosave is off."""
-    setting = os.environ.get(ENV_VARIABLE, "")
-    if argument is None:
-        lowered = setting.lower()
-        if lowered in OFF or (not setting and (is_voila() or not _is_notebook())):
-            return None
-        return get_notebook_folder() / HIDDEN_FOLDER if lowered in ON else Path(setting).expanduser()
-    if argument is False:
+    setting = _read_default_setting() if argument is None else argument
+    if setting is False:
         return None
-    return get_notebook_folder() / HIDDEN_FOLDER if argument is True else Path(argument).expanduser()
+    if setting is True:
+        return get_notebook_folder() / HIDDEN_FOLDER
+    return Path(setting).expanduser()
+
+
+def _read_default_setting() -> bool | str:
+    """Return the environment variable as a Boolean or a path. If it is unset, only notebooks outside Voila save."""
+    setting = os.environ.get(ENV_VARIABLE, "")
+    if not setting:
+        return not is_voila() and _is_notebook()
+    if setting.lower() in OFF:
+        return False
+    if setting.lower() in ON:
+        return True
+    return setting
 
 
 def is_voila(environment: Mapping[str, str] = os.environ) -> bool:

@@ -98,9 +98,8 @@ class Board(widgets.Box):  # type: ignore[misc]
         self.controller = controller = BoardController(session, lang or session.lang)
         if script is not None:
             controller.lecture.load(script)
-        self.view = view = BoardView(
-            controller, title or find_variable_name(session, session.name or session.replay.scenario)
-        )
+        title = title or find_variable_name(session, session.name or session.replay.scenario)
+        self.view = view = BoardView(controller, title)
         super().__init__([view.widget])
         self.add_class("hasim-embedded")  # Only a container renders this box. The dock renders its child.
         self._has_placeholder = False
@@ -273,6 +272,7 @@ class Board(widgets.Box):  # type: ignore[misc]
         return f"<Board {self.view.title!r}>"
 
     def _ipython_display_(self) -> None:
+        """Display the Board: as a picture in a batch run, and otherwise in the dock or below the cell."""
         self._has_placeholder = True
         view = self.view
         DOCK.add(view)
@@ -283,10 +283,12 @@ class Board(widgets.Box):  # type: ignore[misc]
         if is_batch_run():
             display_output({**bundle, "text/html": self._render_picture()})
             return
-        widget = move_board(view) if is_board_inline() else view.widget
-        model = {"version_major": 2, "version_minor": 0, "model_id": widget.model_id}
-        if is_board_inline():  # A page that cannot display any widget shows the plain text.
+        widget = view.widget
+        if is_board_inline():
+            widget = move_board(view)
+            # A page that cannot display any widget shows the plain text.
             bundle["text/plain"] = f"{translate('extensions.needed', self.lang)}\n\n{INSTALL_COMMAND}"
+        model = {"version_major": 2, "version_minor": 0, "model_id": widget.model_id}
         display_output({**bundle, WIDGET_MIME_TYPE: model})
         if PAGE.has_extension and widgets.__version__.startswith("7."):
             print(translate("extensions.old_ipywidgets", self.lang))

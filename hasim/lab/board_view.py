@@ -20,7 +20,7 @@ from hasim.lab.notebook import get_cell_id, wait_for_delivery
 from hasim.lab.panels.area import MENU_PANELS, BoardPanel, PanelArea
 from hasim.lab.panels.plots import PlotsPanel
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, handle_key
-from hasim.lab.widgets.base import create_button
+from hasim.lab.widgets.base import create_button, set_class
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
@@ -43,7 +43,8 @@ class BoardView:
     """A view that creates and arranges the widgets that observe one controller."""
 
     def __init__(self, controller: BoardController, title: str) -> None:
-        self.controller, self.title = controller, title
+        self.controller = controller
+        self.title = title
         self.name = f"board-{uuid4().hex[:12]}"
         self.cell_id = get_cell_id()
         self.cluster_widget = ClusterWidget(board=self.name)
@@ -52,7 +53,9 @@ class BoardView:
         self._log = widgets.HTML().add_class("hasim-output")
         self._listener = InputListener(self.name, HANDLED_KEYS, self._handle_input)
         self._autosave_bar: AutosaveBar | None = None
-        self._menu: tuple[tuple[str, int], World, list[MenuItem]] | None = None
+        self._menu_key: tuple[str, int] | None = None
+        self._menu_world: World | None = None
+        self._menu_items: list[MenuItem] = []
         self.plots = PlotsPanel(controller, self.animator)
         self.cluster_widget.on_msg(lambda _, content, __: self.animator.seek(controller.session, **content))
         self.panels = PanelArea(controller, self._create_panel)
@@ -102,6 +105,7 @@ class BoardView:
         self.widget.children = (self.toolbar.widget, *rows, self._status, self._listener)
 
     def _on_investigating(self, change: dict[str, bool]) -> None:
+        """Rearrange the Board when an investigation hides the diagram, or ends and reveals it."""
         if change["new"]:
             self.controller.large = self.controller.hidden = False
         else:
@@ -158,7 +162,9 @@ class BoardView:
 
     def open_menu(self, pick: str) -> None:
         """Open the overflow menu, or the context menu of a selection in the diagram, such as "node:node1"."""
-        controller, lang, self._menu = self.controller, self.controller.lang, None
+        controller = self.controller
+        lang = self.controller.lang
+        self._menu_key = None
         if pick == OVERFLOW:
             self._listener.show_menu(pick, translate("toolbar.more", lang), self._list_items(pick), lang)
         elif not controller.has_hidden_steps:  # The menu items would reveal the result.
@@ -171,7 +177,8 @@ class BoardView:
     def run_menu_item(self, pick: str, key: str) -> None:
         """Run an item of a menu or open its submenu, if it still applies."""
         items = self._list_items(pick)
-        for item in (*items, *(child for parent in items for child in parent.submenu)):
+        submenu_items = [child for parent in items for child in parent.submenu]
+        for item in items + submenu_items:
             if item.key != key:
                 continue
             if item.submenu:
@@ -181,19 +188,23 @@ class BoardView:
                 self.controller.call_from_widget(item.action)
 
     def _list_items(self, pick: str) -> list[MenuItem]:
+        """Return the menu items for a toolbar button or for a selection in the diagram."""
         if pick == OVERFLOW:
             return list_overflow_items(self.controller, MENU_PANELS, self._open_panel)
         if pick == CLEANUP:
             return list_cleanup_items(self.controller, self.controller.selected)
         # Reuse the items of the open menu, because listing them inspects every process and would delay the click.
         key, world = (pick, self.controller.revision), self.controller.session.world
-        if self._menu is None or self._menu[0] != key or self._menu[1] is not world:
-            self._menu = key, world, list_menu_items(self.controller, Selection.parse(pick))
-        return self._menu[2]
+        if self._menu_key != key or self._menu_world is not world:
+            self._menu_items = list_menu_items(self.controller, Selection.parse(pick))
+            self._menu_key = key
+            self._menu_world = world
+        return self._menu_items
 
     def _clean_up(self) -> None:
         """Clean up the selected resource, or ask where if it has failed on several nodes."""
-        controller, items = self.controller, self._list_items(CLEANUP)
+        controller = self.controller
+        items = self._list_items(CLEANUP)
         if controller.has_hidden_steps:  # The failed nodes would reveal the result.
             controller.call_from_widget(controller.cleanup, controller.selected)
         elif len(items) == 1:
@@ -245,35 +256,48 @@ class BoardView:
             handle_key(self.controller, key)
 
     def _on_refresh(self, _: object) -> None:
+        """Update the lecture note, the diagram, and the log."""
         controller, lang = self.controller, self.controller.lang
-        note = controller.lecture.note
-        if controller.branches.name == translate("exercise.trial_branch", lang):
-            warning = translate("exercise.trial_warning", lang, button=translate("exercise.return", lang))
-            note = {lang: controller.trial_note or warning}
-        if self._lecture_rows.children or note or controller.lecture.scenes or controller.hidden or controller.large:
-            self._note.value = render_lecture_note(note)
-            self._lecture_rows.children = (self._note, self._lecture_bar.widget)
-            self._on_mode_change(None)
+        self._update_lecture_rows()
         previous = self.cluster_widget.number
-        reply, controller.outcome.reply = controller.outcome.reply, ""
+        reply = controller.outcome.reply
+        controller.outcome.reply = ""
         self.animator.second_language = controller.lecture.second_language
         try:
-            if controller.hidden:
-                self.animator.show_question(controller.session, translate("lecture.placeholder", lang))
-            elif not controller.investigating:
-                with self.cluster_widget.hold_sync():
-                    if controller.clock_running:
-                        self.animator.show_present(controller.session, self.title)
-                    else:
-                        self.animator.show(controller.session, self.title, controller.lecture.scene_starts)
-                    self.animator.show_reply(reply)
-                    self._update_scores()
+            self._update_diagram(reply)
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))
         controller.captioned_steps = self.animator.captioned_steps
         if self.cluster_widget.number != previous and not controller.is_ticking:
             wait_for_delivery()  # This step had no separate first frame.
         self._log.value = render_log(lang, controller.outcome, hidden=controller.hidden)
+
+    def _update_lecture_rows(self) -> None:
+        """Show the note of the scene or of a test copy. The rows are created when they are first needed."""
+        controller, lang = self.controller, self.controller.lang
+        note = controller.lecture.note
+        if controller.branches.name == translate("exercise.trial_branch", lang):
+            warning = translate("exercise.trial_warning", lang, button=translate("exercise.return", lang))
+            note = {lang: controller.trial_note or warning}
+        needs_rows = note or controller.lecture.scenes or controller.hidden or controller.large
+        if self._lecture_rows.children or needs_rows:
+            self._note.value = render_lecture_note(note)
+            self._lecture_rows.children = (self._note, self._lecture_bar.widget)
+            self._on_mode_change(None)
+
+    def _update_diagram(self, reply: str) -> None:
+        """Show the new steps, unless they are concealed. A non-empty `reply` replaces the caption."""
+        controller = self.controller
+        if controller.hidden:
+            self.animator.show_question(controller.session, translate("lecture.placeholder", controller.lang))
+        elif not controller.investigating:
+            with self.cluster_widget.hold_sync():
+                if controller.clock_running:
+                    self.animator.show_present(controller.session, self.title)
+                else:
+                    self.animator.show(controller.session, self.title, controller.lecture.scene_starts)
+                self.animator.show_reply(reply)
+                self._update_scores()
 
     def _update_scores(self) -> None:
         """Show the scores of the chosen resource, unless they would reveal a hidden result."""
@@ -305,12 +329,19 @@ class BoardView:
         self.panels.reset()
 
     def _on_mode_change(self, _: object) -> None:
+        """Give the Board a CSS class for each mode that is on."""
         controller = self.controller
         self._listener.large = controller.large
-        modes = {"large": controller.large, "investigating": controller.investigating}
-        modes |= {"terminal-open": controller.terminal_open, "what-if-open": controller.what_if_open}
-        modes |= {"project": controller.is_project, "nothing-to-plot": self.has_nothing_to_plot}
-        modes |= {"scripted": bool(controller.lecture.scenes), "bilingual": controller.lecture.bilingual}
-        modes["on-script"] = bool(controller.lecture.scene_starts)
+        modes = {
+            "large": controller.large,
+            "investigating": controller.investigating,
+            "terminal-open": controller.terminal_open,
+            "what-if-open": controller.what_if_open,
+            "project": controller.is_project,
+            "nothing-to-plot": self.has_nothing_to_plot,
+            "scripted": bool(controller.lecture.scenes),
+            "bilingual": controller.lecture.bilingual,
+            "on-script": bool(controller.lecture.scene_starts),
+        }
         for name, is_on in modes.items():
-            (self.widget.add_class if is_on else self.widget.remove_class)(f"hasim-{name}")
+            set_class(self.widget, f"hasim-{name}", is_on)

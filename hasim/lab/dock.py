@@ -81,10 +81,9 @@ class BoardDock:
     def show(self, view: BoardView) -> None:
         """Bring a Board to the front, unless it was replaced or merely shares the front Board's session."""
         front = self._views.get(self._front)
-        follows = (
-            front is not None and front.controller.session is view.controller.session and not front.controller.is_stale
-        )
-        if view.name in self._views and not follows:
+        if front is not None and front.controller.session is view.controller.session and not front.controller.is_stale:
+            return
+        if view.name in self._views:
             self._bring_to_front(view)
 
     def activate(self, view: BoardView) -> None:
@@ -94,6 +93,7 @@ class BoardDock:
             self._bring_to_front(view)
 
     def _bring_to_front(self, view: BoardView) -> None:
+        """Put a Board in front, note that the running cell uses it, and tell the page if either is new."""
         cell_id = get_cell_id()
         is_new_cell = bool(cell_id) and self._cells.get(cell_id) != view.name
         if is_new_cell:
@@ -103,6 +103,7 @@ class BoardDock:
             self.send_state()
 
     def get_state(self) -> DockState:
+        """Return the state of the dock in the form that the page receives."""
         boards: list[DockedBoard] = [
             {
                 "key": key,

@@ -57,8 +57,9 @@ def install_extensions() -> None:
 def _map_files(package: str, prefix: str, folder: Path) -> dict[Path, Path]:
     """Map each file that a package has installed below `prefix` to the corresponding path in `folder`."""
     files = next((distribution.files for distribution in distributions(name=package)), None)
-    return {
-        Path(file.locate()): folder / relative_path
-        for file in files or ()
-        if (relative_path := file.as_posix().partition(prefix)[2])
-    }
+    targets: dict[Path, Path] = {}
+    for file in files or ():
+        _, _, relative_path = file.as_posix().partition(prefix)
+        if relative_path:
+            targets[Path(file.locate())] = folder / relative_path
+    return targets

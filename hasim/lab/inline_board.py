@@ -31,8 +31,10 @@ def is_board_inline() -> bool:
 
 def move_board(view: BoardView, *, replay: bool = False) -> widgets.VBox:
     """Return a new container with the Board, and empty the previous one. `replay` plays the last animation again."""
-    if (previous := _containers.get(view.name)) is not None:
-        children, previous.children = previous.children, ()
+    previous = _containers.get(view.name)
+    if previous is not None:
+        children = previous.children
+        previous.children = ()
     else:
         text = escape(translate("extensions.needed", view.controller.lang))
         text += f'<pre style="user-select:all;white-space:pre-wrap">{INSTALL_COMMAND}</pre>'

@@ -49,7 +49,7 @@ class CellBinder(Protocol):
         """The id of the running cell, or "" unless it is an unedited cell of the lesson."""
 
     def show_deferral(self) -> bool:
-        """If the running card needs a reset that the learner has not asked for, say so instead and return True."""
+        """Return whether the running card must wait for the learner to allow a reset. If so, display a notice."""
 
     def can_wait(self, question_id: str) -> bool:
         """Return whether the question of a cell can stay open while the current cell runs."""
@@ -73,7 +73,8 @@ VIEWS: WeakSet[BoardView] = WeakSet()
 
 def activate(view: BoardView) -> None:
     """Make the cell magics use the session of a Board."""
-    CURRENT.session, CURRENT.view = view.controller.session, view
+    CURRENT.session = view.controller.session
+    CURRENT.view = view
     CURRENT.views_by_session[id(CURRENT.session)] = view
     VIEWS.add(view)
 

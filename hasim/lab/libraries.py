@@ -93,7 +93,9 @@ async def prepare_cell(source: str) -> None:
     if _schedule_download not in shell.events.callbacks["post_run_cell"]:
         shell.events.register("post_run_cell", _schedule_download)
         shell.set_custom_exc((ModuleNotFoundError,), _show_import_error)
-    if language() == "ja" or re.search(r"""["']ja["']""", source) or measure_width(source) > len(source):
+    names_japanese = re.search(r"""["']ja["']""", source)
+    has_wide_characters = measure_width(source) > len(source)
+    if language() == "ja" or names_japanese or has_wide_characters:
         _plot_packages.add(FONT_PACKAGE)
     required = list_required_packages(source)
     _start_download(required)
@@ -104,12 +106,13 @@ def _show_import_error(
     shell: Any, kind: type, error: ModuleNotFoundError, traceback: TracebackType, tb_offset: int | None = None
 ) -> None:
     """Say why a library is unavailable, in place of a traceback."""
-    name, lang = (error.name or "").replace("_", "-"), language()
+    name = (error.name or "").replace("_", "-")
+    lang = language()
     if name == "numpy":  # It is downloaded with matplotlib.
         name = "matplotlib"
     if name not in (*LIBRARIES, FONT_PACKAGE):
         shell.showtraceback((kind, error, traceback), tb_offset=tb_offset)
-    elif name not in _downloads or not _downloads[name].done():  # The cell's source did not reveal that it needs it.
+    elif not _has_download_ended(name):  # The cell's source did not reveal that it needs it.
         _start_download([name])
         print(translate("libraries.run_again", lang, name=name))
     elif name == TABLE_LIBRARY:
@@ -118,10 +121,12 @@ def _show_import_error(
         print(get_plot_status(lang) or translate("libraries.download_failed", lang, names=name))
 
 
+def _has_download_ended(name: str) -> bool:
+    return name in _downloads and _downloads[name].done()
+
+
 def _is_loading() -> bool:
-    return sys.platform == "emscripten" and not all(
-        name in _downloads and _downloads[name].done() for name in _plot_packages
-    )
+    return sys.platform == "emscripten" and not all(map(_has_download_ended, _plot_packages))
 
 
 def _schedule_download(_: object) -> None:

@@ -1,5 +1,6 @@
 """Access to the running IPython kernel: the current cell, its outputs and the notebook's variables."""
 
+import os
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
@@ -79,6 +80,11 @@ def is_batch_run() -> bool:
     return not (accepts_input or PAGE.has_extension or is_voila())
 
 
+def is_unattended() -> bool:
+    """Return whether lessons run without waiting for the learner; see `PREDICT_ENV_VAR`."""
+    return os.environ.get(PREDICT_ENV_VAR) == "off"
+
+
 def call_after_cell(callback: Callable[[], None]) -> None:
     """Call a function once, when the running cell ends."""
     shell: Any = get_ipython()
@@ -114,20 +120,26 @@ def is_unrequested() -> bool:
 @contextmanager
 def impersonate_cell(cell_id: str) -> Iterator[None]:
     """Work on behalf of another cell, so that a new Board uses the autosave file of that cell."""
-    previous, CELL.impersonated_id = CELL.impersonated_id, cell_id
+    previous = CELL.impersonated_id
+    CELL.impersonated_id = cell_id
     try:
         yield
     finally:
         CELL.impersonated_id = previous
 
 
+def get_namespace() -> dict[str, Any]:
+    """Return the notebook's variables, or an empty dictionary outside IPython."""
+    return getattr(get_ipython(), "user_ns", {})
+
+
 def find_variable_name(session: object, default: str) -> str:
     """Return the name of a notebook variable that holds `session`, or `default`."""
-    namespace = getattr(get_ipython(), "user_ns", {})
+    namespace = get_namespace()
     return next((name for name, value in namespace.items() if value is session and name[0] != "_"), default)
 
 
 def rebind_variables(old: object, new: object) -> None:
     """Assign `new` to every notebook variable that holds `old`."""
-    namespace = getattr(get_ipython(), "user_ns", {})
+    namespace = get_namespace()
     namespace.update({name: new for name, value in namespace.items() if value is old and name[0] != "_"})

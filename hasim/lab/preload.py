@@ -30,7 +30,8 @@ MESSAGE_PAUSE_SECONDS: Final = 0.3
 
 async def preload_modules(names: Sequence[str]) -> None:
     """Compile and import modules in the given order. A failure is left for the code that uses them to report."""
-    header, start = get_parent_message().get("header"), time.monotonic()
+    header = get_parent_message().get("header")
+    start = time.monotonic()
     try:
         for _ in _import_in_steps(names):
             if time.monotonic() - start < SLICE_SECONDS:
@@ -38,12 +39,14 @@ async def preload_modules(names: Sequence[str]) -> None:
             await asyncio.sleep(PAUSE_SECONDS)
             if get_parent_message().get("header") != header:
                 await asyncio.sleep(MESSAGE_PAUSE_SECONDS)
-            header, start = get_parent_message().get("header"), time.monotonic()
+            header = get_parent_message().get("header")
+            start = time.monotonic()
     except Exception:
         logging.getLogger("hasim").debug("Preloading failed", exc_info=True)
 
 
 def _import_in_steps(names: Sequence[str]) -> Iterator[None]:
+    """Compile and then import modules, yielding after each file or import."""
     specs: dict[str, ModuleSpec | None] = {}
     for name in names:
         yield from _compile_in_steps(name, specs)
@@ -79,6 +82,7 @@ def _compile_in_steps(name: str, specs: dict[str, ModuleSpec | None]) -> Iterato
 def _find_imports(code: CodeType, package: str | None) -> Iterator[str]:
     """Yield the absolute names that a module imports outside its functions. Some may be attributes, not modules."""
     instructions = [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
+    # The two instructions before IMPORT_NAME load the number of leading dots and the names after `import`.
     for level, members, instruction in zip(instructions, instructions[1:], instructions[2:], strict=False):
         if instruction.opname == "IMPORT_NAME":
             module = resolve_name("." * level.argval + instruction.argval, package)

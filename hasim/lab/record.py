@@ -46,7 +46,8 @@ class RecordKeeper:
         self._saved_sessions = {key: text for key, text in saved.sessions.items() if key not in self._record.sessions}
         saved.sessions = {}
         saved.add_missing(self._record)
-        self._record, self._is_connected = saved, True
+        self._record = saved
+        self._is_connected = True
         self._send(saved)
 
     def attach(self, *prefixes: str) -> None:
@@ -90,6 +91,7 @@ class RecordKeeper:
         return self._saved_sessions.pop(key, "")
 
     def _keep(self, key: str, entry: NotebookRecord) -> None:
+        """Add an entry unless its key has one, and save it in the notebook and in the file that kernels share."""
         stored = self._load(key)
         self._record.add_missing(entry)
         self._publish(key)
@@ -101,17 +103,19 @@ class RecordKeeper:
 
     def _load(self, key: str) -> NotebookRecord:
         """Adopt the entries for a key that other kernels have stored, even under the notebook's former name."""
-        stored, known = NotebookRecord(), self._record.select(key)
+        stored = NotebookRecord()
+        known = self._record.select(key)
         if path := _get_record_path():
             for file in (path, *list_orphaned_files(path.parent, RECORD_SUFFIX)):
                 with suppress(OSError, ValueError):
-                    stored.add_missing(NotebookRecord.from_json(json.loads(read_text(str(file)))))
+                    stored.add_missing(_read_record(file))
         self._record.add_missing(stored.select(key))
         if self._record.select(key) != known:
             self._publish(key)
         return stored
 
     def _publish(self, key: str) -> None:
+        """Save the entries for a key in the notebook, through the extension or in the outputs that `attach` made."""
         if self._is_connected:
             self._send(self._record.select(key))
         for prefixes in self._display_ids:
@@ -131,9 +135,13 @@ def read_done_keys(folder: Path) -> list[str]:
     found = []
     for path in folder.glob(f"*{RECORD_SUFFIX}"):
         with suppress(OSError, ValueError):
-            record = NotebookRecord.from_json(json.loads(read_text(str(path))))
+            record = _read_record(path)
             found.append((path.stat().st_mtime, list(record.select(DONE_PREFIX).answers)))
     return [key for _, keys in sorted(found) for key in keys]
+
+
+def _read_record(path: Path) -> NotebookRecord:
+    return NotebookRecord.from_json(json.loads(read_text(str(path))))
 
 
 def _get_record_path() -> Path | None:

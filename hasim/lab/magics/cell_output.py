@@ -37,12 +37,14 @@ _mirror_ids: list[str] = []
 
 def display_results(source: str) -> None:
     """Display the result for each session that the last cell changed, then preload a module for the next steps."""
-    displayed, has_changed = _pop_displayed_state(), False
+    displayed = _pop_displayed_state()
+    has_changed = False
     for session, animator in _iter_sessions():
         change = animator.finish()
         if change is not None and _is_visible_change(change, session):
             _display_result(change, session, animator.lang, with_plot=displayed is not session.world)
-            has_changed |= session is kernel.CURRENT.session
+            if session is kernel.CURRENT.session:
+                has_changed = True
     _display_inline_board(source, has_changed=has_changed)
     if PRELOADED not in sys.modules:
         with suppress(RuntimeError):  # There is no event loop.
@@ -64,7 +66,8 @@ def _display_inline_board(source: str, *, has_changed: bool) -> None:
     view = kernel.CURRENT.view
     if view is None or CELL.has_board or _mirror_ids or not is_board_inline():  # A prediction already has the Board.
         return
-    if has_changed or kernel.CURRENT.lesson or source.lstrip().startswith(("%%on ", "%%write ", "%%predict ")):
+    uses_cluster = source.lstrip().startswith(("%%on ", "%%write ", "%%predict "))
+    if has_changed or kernel.CURRENT.lesson or uses_cluster:
         StaticCopy().display(move_board(view, replay=has_changed))
 
 
@@ -90,7 +93,8 @@ def _pop_displayed_state() -> object:
         return None
     from hasim.plotting._axes import DescribedFigure
 
-    state, DescribedFigure.last_overview = DescribedFigure.last_overview, None
+    state = DescribedFigure.last_overview
+    DescribedFigure.last_overview = None
     return state
 
 
@@ -102,7 +106,9 @@ def _is_visible_change(change: ShownAnimation, session: Session) -> bool:
 
 
 def _display_result(change: ShownAnimation, session: Session, lang: str, *, with_plot: bool) -> None:
-    display_id, mirrors = uuid4().hex, tuple(_mirror_ids)
+    """Display the caption and the figure of a change. If matplotlib is still loading, add the figure later."""
+    display_id = uuid4().hex
+    mirrors = tuple(_mirror_ids)
     view = kernel.CURRENT.views_by_session.get(id(session))
     is_on_board = view is not None
 
@@ -127,8 +133,10 @@ def _build_bundle(
     change: ShownAnimation, session: Session, lang: str, *, with_plot: bool, is_on_board: bool
 ) -> tuple[dict[str, str], dict[str, Any]]:
     """Return the MIME bundle and its metadata."""
-    sentence, status = change.animation.summary, get_plot_status(lang)
-    data, metadata = {"text/plain": sentence}, {}
+    sentence = change.animation.summary
+    status = get_plot_status(lang)
+    data = {"text/plain": sentence}
+    metadata: dict[str, Any] = {}
     body = _render_small(status) if status else ""
     if with_plot and not status:
         plot = render_overview(session, lang)
@@ -137,5 +145,6 @@ def _build_bundle(
         body = plot.to_html()  # JupyterLab and nbconvert ignore the "alt" metadata of an image output.
     caption = f'<figcaption style="margin:0 0 4px">{escape(sentence)}</figcaption>'
     attributes = f'class="hasim-result" data-hasim-animation="{change.name}" lang="{lang}" style="{STYLE}"'
-    attributes += ' data-hasim-on-board="true"' if is_on_board else ""
+    if is_on_board:
+        attributes += ' data-hasim-on-board="true"'
     return data | {"text/html": f"<figure {attributes}>{caption}{body}</figure>"}, metadata

@@ -24,18 +24,22 @@ def locate_cursor(text: str, cursor: int) -> tuple[list[str], str, int] | None:
     header, newline, _ = text.partition("\n")
     if not header.startswith(MAGIC) or not newline or cursor <= len(header):
         return None
-    begin = text.rfind("\n", 0, cursor) + 1
-    end = text.find("\n", cursor)
-    return header.split()[1:], text[begin : end if end >= 0 else len(text)], cursor - begin
+    nodes = header.split()[1:]
+    line_start = text.rfind("\n", 0, cursor) + 1
+    line, _, _ = text[line_start:].partition("\n")
+    return nodes, line, cursor - line_start
 
 
 def _create_context(session: Session, nodes: list[str]) -> NodeCompletionSource | None:
+    """Return the source of completions for the first known node of an ``%%on`` line, or None."""
     from hasim.simulator.tools.completion import NodeCompletionSource
 
-    node = next(
-        (name for name in nodes if name in session.world.machines), session.nodes[0] if nodes == ["all"] else None
-    )
-    return NodeCompletionSource(session.world, node) if node is not None else None
+    for node in nodes:
+        if node in session.world.machines:
+            return NodeCompletionSource(session.world, node)
+    if nodes == ["all"]:
+        return NodeCompletionSource(session.world, session.nodes[0])
+    return None
 
 
 def match_completions(context: completer.CompletionContext) -> Any:
@@ -54,8 +58,8 @@ def match_completions(context: completer.CompletionContext) -> Any:
     from hasim.simulator.tools.completion import complete
 
     names, line, column = location
-    scene = _create_context(session, names)
-    start, candidates = complete(line, column, scene) if scene is not None else (column, [])
+    source = _create_context(session, names)
+    start, candidates = complete(line, column, source) if source is not None else (column, [])
     completions = [
         completer.SimpleCompletion(candidate.text, type=_COMPLETION_TYPES.get(candidate.kind, candidate.kind))
         for candidate in candidates
@@ -71,9 +75,13 @@ def get_help(code: str, cursor: int) -> str:
     """Return help for the word at the cursor of an ``%%on`` cell, or ""."""
     from hasim.simulator.tools.completion import get_help_at
 
-    location, session = locate_cursor(code, cursor), kernel.CURRENT.session
-    scene = _create_context(session, location[0]) if location is not None and session is not None else None
-    return get_help_at(location[1], location[2], scene) if location is not None and scene is not None else ""
+    location = locate_cursor(code, cursor)
+    session = kernel.CURRENT.session
+    if location is None or session is None:
+        return ""
+    nodes, line, column = location
+    source = _create_context(session, nodes)
+    return get_help_at(line, column, source) if source is not None else ""
 
 
 def register_completer() -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from contextlib import suppress
 from functools import partial
@@ -29,12 +28,20 @@ from hasim.lab.autosave_folder import hash_text
 from hasim.lab.card_progress import CardProgress
 from hasim.lab.dock import DOCK
 from hasim.lab.magics.cell_output import mirror_results
-from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_output, get_cell_id, get_request_metadata, is_batch_run
+from hasim.lab.notebook import (
+    CELL,
+    display_output,
+    get_cell_id,
+    get_request_metadata,
+    is_batch_run,
+    is_unattended,
+)
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import render_more
 from hasim.lab.widgets.card import (
     Card,
     CardAction,
+    CardStatus,
     render_credit,
     render_instruction,
     render_note,
@@ -101,7 +108,7 @@ def predict(line: str, cell: str) -> None:
     events = getattr(get_ipython(), "events", None)
     if events is not None and run_pending_cell not in events.callbacks["pre_run_cell"]:
         events.register("pre_run_cell", run_pending_cell)
-    if os.environ.get(PREDICT_ENV_VAR) == "off":
+    if is_unattended():
         before = kernel.get_session().fork("")
         _run(cell)
         session = kernel.get_session()
@@ -120,7 +127,9 @@ _pending: list[PredictionPrompt] = []
 def run_pending_cell(next_cell: object = None) -> None:
     """Run the cell of an unanswered prompt before another cell starts, unless it is the same cell."""
     lesson = kernel.CURRENT.lesson
-    due = [prompt for prompt in _pending if not (next_cell and lesson and lesson.can_wait(prompt.cell_id))]
+    due = list(_pending)
+    if next_cell and lesson:
+        due = [prompt for prompt in due if not lesson.can_wait(prompt.cell_id)]
     for prompt in due:  # Running a prompt's cell calls this function again.
         prompt.stop_watching()
     if DOCK.resuming:  # The page will ask the question again.
@@ -168,14 +177,18 @@ class PredictionPrompt:
     """The question, answer buttons and result for one ``%%predict`` cell."""
 
     def __init__(self, question: ClusterQuestion, cell: str) -> None:
-        self._question, self._cell = question, cell
+        self._question = question
+        self._cell = cell
         view, lesson = kernel.CURRENT.view, kernel.CURRENT.lesson
         self._lesson = lesson.bind_question() if lesson else kernel.QuestionHooks()
         assert view is not None
         controller = view.controller
-        self._view, self._controller, self._lang = view, controller, controller.lang
+        self._view = view
+        self._controller = controller
+        self._lang = controller.lang
         self._choices = list_choices(question, controller.session, self._lang)
-        self._result_id, self._verdict = uuid4().hex, ""
+        self._result_id = uuid4().hex
+        self._verdict = ""
         self._progress = CardProgress()
         self._note = render_note(translate("predict.about_cell", self._lang))
         self._is_observation = False
@@ -185,7 +198,8 @@ class PredictionPrompt:
         self._key = f"{PREDICTION_PREFIX}{self.cell_id}:{hash_text(f'{question}{cell}')}"
         self._first_answer = RECORD.get_answer(self._key)
         self._is_practice = self._first_answer == SKIPPED
-        self.card, self._out = Card("predict", self._lang), widgets.Output()
+        self.card = Card("predict", self._lang)
+        self._out = widgets.Output()
         self._out.observe(lambda _: self._render(), "outputs")
         self._render()
 
@@ -212,12 +226,11 @@ class PredictionPrompt:
             self._controller.unobserve(self._on_refresh, "revision")
 
     def _on_refresh(self, _: object) -> None:
-        if (
-            self in _pending[-1:]
-            and self._answer is None
-            and not CELL.is_running
-            and (credit := self._lesson.claim_credit())
-        ):
+        """Close the question if the learner has done by hand what its cell does."""
+        is_latest_prompt = self in _pending[-1:]
+        if not is_latest_prompt or self._answer is not None or CELL.is_running:
+            return
+        if credit := self._lesson.claim_credit():
             self.stop_watching()
             self._show_observation(credit)
 
@@ -225,9 +238,12 @@ class PredictionPrompt:
         """State the result instead of asking for it, because the learner has seen it. No answer is recorded."""
         self._progress.mark_done()
         lang = self._lang
-        fact = describe_truth(self._question, self._question.solve(credit.after, credit.before), lang, credit.after)
+        truth = self._question.solve(credit.after, credit.before)
+        fact = describe_truth(self._question, truth, lang, credit.after)
         html = render_credit(credit.steps, lang) + escape(translate("predict.observed", lang, fact=fact))
-        self._answer, self._is_observation, self._verdict = "", True, self._hold_back(html) + SHOW_EXPLANATION
+        self._answer = ""
+        self._is_observation = True
+        self._verdict = self._hold_back(html) + SHOW_EXPLANATION
         self._render()
 
     def _hold_back(self, html: str, style: str = "") -> str:
@@ -237,31 +253,40 @@ class PredictionPrompt:
         return f'<div class="hasim-result" data-hasim-animation="{animation}" role="status" {style}>{html}</div>'
 
     def _render(self) -> None:
-        lang, chosen = self._lang, self._answer
-        if chosen is None:
-            saved = render_note(translate("predict.open", lang)) + self._render_first_answer()
-        else:
-            printed = escape("".join(output.get("text", "") for output in self._out.outputs))
-            saved = render_note(chosen and translate("predict.answer", lang, answer=self._choices.get(chosen, chosen)))
-            saved += f"<pre>{printed}</pre>" if printed else ""
-        progress = self._progress.render(lang)
+        """Update the card."""
+        lang = self._lang
+        status: CardStatus = "open"
+        if self._verdict:
+            status = "done" if self._answer or self._is_observation else "skipped"
         title = translate("predict.title_practice" if self._is_practice else "predict.title", lang)
         self.card.show(
-            "open" if not self._verdict else "done" if chosen or self._is_observation else "skipped",
-            render_instruction(title, format_question(self._question, lang), progress),
+            status,
+            render_instruction(title, format_question(self._question, lang), self._progress.render(lang)),
             feedback=self._verdict or self._note,
-            actions=[
-                CardAction(
-                    f"choice:{answer}",
-                    label,
-                    partial(self.submit, answer) if chosen is None else None,
-                    answer == chosen,
-                )
-                for answer, label in self._choices.items()
-                if not self._is_observation
-            ],
-            saved=saved,
+            actions=[] if self._is_observation else self._list_actions(),
+            saved=self._render_saved(),
         )
+
+    def _list_actions(self) -> list[CardAction]:
+        """Return a button for each choice. They are disabled once the question is answered or skipped."""
+        actions: list[CardAction] = []
+        for answer, label in self._choices.items():
+            callback = partial(self.submit, answer) if self._answer is None else None
+            actions.append(CardAction(f"choice:{answer}", label, callback, is_selected=answer == self._answer))
+        return actions
+
+    def _render_saved(self) -> str:
+        """Render the answer and the cell's output for the copy of the card that is saved with the notebook."""
+        if self._answer is None:
+            return render_note(translate("predict.open", self._lang)) + self._render_first_answer()
+        html = ""
+        if self._answer:
+            label = self._choices.get(self._answer, self._answer)
+            html = render_note(translate("predict.answer", self._lang, answer=label))
+        printed = "".join(output.get("text", "") for output in self._out.outputs)
+        if printed:
+            html += f"<pre>{escape(printed)}</pre>"
+        return html
 
     def _render_first_answer(self) -> str:
         """Render the answer from an earlier run of the cell, or return "" if there is none."""
@@ -273,7 +298,8 @@ class PredictionPrompt:
 
     def submit(self, answer: str) -> None:
         """Record the answer ("" to skip), run the cell, and show the result after the animation."""
-        self._answer, self._note = answer, ""
+        self._answer = answer
+        self._note = ""
         self._render()
         controller = self._controller
         controller.clock_running = False  # The verdict needs the cluster to settle.
@@ -281,7 +307,8 @@ class PredictionPrompt:
         with self._out:
             is_valid = self._lesson.prepare(answer)
         if not is_valid:  # The answer is about a cluster that is no longer there.
-            self._answer, self._note = None, render_note(translate("predict.ask_again", self._lang))
+            self._answer = None
+            self._note = render_note(translate("predict.ask_again", self._lang))
             self._render()
             return
         self.stop_watching()
@@ -289,36 +316,52 @@ class PredictionPrompt:
         with self._out, mirror_results(self._result_id):
             _run(self._cell)
         self._lesson.finish()
-        html, edge = self._render_verdict(result := prediction.grade(controller.session))
+        result = prediction.grade(controller.session)
+        html, color = self._render_verdict(result)
         if answer and not self._is_practice:
-            controller.prediction_log.add(result)
-            question = format_question(self._question, self._lang)
-            commands = "; ".join(line for line in self._cell.splitlines() if line and not line.startswith("%%"))
-            texts = {"question": question, "cell": commands, "label": self._choices.get(answer, answer)}
-            texts["truth"] = self._choices.get(result.truth, result.truth)
-            RECORD.keep_answer(self._key, {**texts, "answer": answer, "correct": edge == RIGHT})
+            self._record_answer(result, is_correct=color == RIGHT)
         if answer:
             self._progress.mark_done()
         elif not is_batch_run():
             RECORD.keep_answer(self._key, SKIPPED)
-        style = f'style="border-left:3px solid {edge};padding-left:8px"'
+        style = f'style="border-left:3px solid {color};padding-left:8px"'
         self._verdict = self._hold_back(html + self._render_first_answer(), style) + SHOW_EXPLANATION
         self._render()
+
+    def _record_answer(self, result: GradedPrediction, *, is_correct: bool) -> None:
+        """Add a graded answer to the Board's predictions and to the notebook's record."""
+        self._controller.prediction_log.add(result)
+        answer = result.prediction.answer
+        commands = [line for line in self._cell.splitlines() if line and not line.startswith("%%")]
+        entry = {
+            "question": format_question(self._question, self._lang),
+            "cell": "; ".join(commands),
+            "label": self._choices.get(answer, answer),
+            "truth": self._choices.get(result.truth, result.truth),
+            "answer": answer,
+            "correct": is_correct,
+        }
+        RECORD.keep_answer(self._key, entry)
 
     def _render_verdict(self, result: GradedPrediction) -> tuple[str, str]:
         """Return the HTML of the verdict and its color. Only the start of a long reason is shown at first."""
         answer = result.prediction.answer
-        if not (result.truth and answer):
-            key, edge = "predict.skipped" if result.truth else "check.no_cluster", OPEN
+        if not result.truth:
+            key, color = "check.no_cluster", OPEN
+        elif not answer:
+            key, color = "predict.skipped", OPEN
         elif result.hit:
-            key, edge = "predict.correct", RIGHT
+            key, color = "predict.correct", RIGHT
         elif result.prediction.is_tied(self._controller.session):
-            key, edge = "predict.also_correct", RIGHT
+            key, color = "predict.also_correct", RIGHT
         else:
-            key, edge = "predict.incorrect", WRONG
-        session, lang, reason = self._controller.session, self._lang, ""
+            key, color = "predict.incorrect", WRONG
+        session = self._controller.session
+        lang = self._lang
+        reason = ""
         text = translate(key, lang, fact=describe_truth(self._question, result.truth, lang, session), node=answer)
-        if edge == WRONG and (before := result.prediction.before) is not None:
+        before = result.prediction.before
+        if color == WRONG and before is not None:
             reason = explain_answer(self._question, answer, before, session, lang)
         lead, rest = split_lead(reason, lang)
-        return escape(join_sentences([text, lead], lang)) + render_more(escape(rest), lang), edge
+        return escape(join_sentences([text, lead], lang)) + render_more(escape(rest), lang), color

@@ -39,7 +39,8 @@ def use(session: Session) -> None:
     >>> from hasim.lab import use
     >>> use(Session("tutorial"))
     """
-    kernel.CURRENT.session, kernel.CURRENT.view = session, None
+    kernel.CURRENT.session = session
+    kernel.CURRENT.view = None
     register_magics()
 
 
@@ -84,12 +85,15 @@ def _suggest_on_magic(result: Any) -> None:
     """Suggest ``%%on`` if a cell has failed because it starts with a shell command."""
     cell = normalize("NFKC", result.info.raw_cell if result.info else "")  # It may be typed in full-width characters.
     lines = [line.split() for line in cell.splitlines() if line.strip() and not line.lstrip().startswith("#")]
-    session, words = kernel.CURRENT.session, lines[0] if lines else [""]
+    command, *arguments = lines[0] if lines else [""]
+    is_assignment = arguments and arguments[0].startswith("=")
     # Commands such as `crm_mon -1` and `corosync-cfgtool -s` are valid Python with an undefined name.
     error = result.error_in_exec
-    is_undefined = isinstance(error, NameError) and error.name == re.split(r"\W", words[0])[0]
+    first_name = re.split(r"\W", command)[0]
+    is_undefined = isinstance(error, NameError) and error.name == first_name
     has_failed = result.error_before_exec is not None or is_undefined
-    if session is not None and has_failed and not "".join(words[1:2]).startswith("=") and lookup(words[0]) is not None:
+    session = kernel.CURRENT.session
+    if session is not None and has_failed and not is_assignment and lookup(command) is not None:
         print(translate("magic.shell_command", session.lang, usage=f"%%on {session.nodes[0]}"))
 
 
@@ -131,13 +135,20 @@ def on(line: str, cell: str) -> None:
         _pause()
         for node in nodes:
             for command in split_commands(cell):
-                typed = format_prompt(session.world, node) + command
-                result = session.run(node, command)
-                if kernel.CURRENT.view is not None:
-                    kernel.CURRENT.view.controller.show_progress()
-                answer = translate_notices(result.stdout + result.stderr, session.lang)
-                print(typed, answer, sep="\n", end="" if answer.endswith("\n") or not answer else "\n")
+                _run_and_print(session, node, command)
         _finish()
+
+
+def _run_and_print(session: Session, node: str, command: str) -> None:
+    """Run a command on a node, and print it with its prompt and its output."""
+    prompt = format_prompt(session.world, node)
+    result = session.run(node, command)
+    if kernel.CURRENT.view is not None:
+        kernel.CURRENT.view.controller.show_progress()
+    output = translate_notices(result.stdout + result.stderr, session.lang)
+    if output and not output.endswith("\n"):
+        output += "\n"
+    print(f"{prompt}{command}\n{output}", end="")
 
 
 def write(line: str, cell: str) -> None:
@@ -184,6 +195,7 @@ def write(line: str, cell: str) -> None:
 
 
 def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]:
+    """Return the nodes that a magic names, expanding ``all``. Raises UsageError if one is unknown or none is given."""
     if not names:
         raise UsageError(translate("magic.usage", session.lang, usage=usage))
     if names == ["all"] and "all" not in session.world.machines:

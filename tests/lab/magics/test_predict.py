@@ -41,7 +41,7 @@ def test_online_question_uses_view_of_given_node(start: Session) -> None:
 def test_non_interactive_mode_prints_answer(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], line: str, ends: Any, lang: str
 ) -> None:
-    monkeypatch.setenv(predict.PREDICT_ENV_VAR, "off")
+    monkeypatch.setenv("HASIM_PREDICT", "off")
     ran: list[str] = []
     monkeypatch.setattr(predict, "_run", ran.append)
     Board(Session("tutorial", lang=lang))
@@ -134,7 +134,7 @@ def test_node_with_an_equal_score_is_a_correct_answer() -> None:
 def test_invalid_question_raises_before_the_cell_runs(
     start: Session, monkeypatch: pytest.MonkeyPatch, line: str, message: str
 ) -> None:
-    monkeypatch.setenv(predict.PREDICT_ENV_VAR, "off")
+    monkeypatch.setenv("HASIM_PREDICT", "off")
     monkeypatch.setattr(predict, "_run", pytest.fail)
     Board(start.fork(""))
     with pytest.raises(UsageError, match=message):
