@@ -26,7 +26,9 @@ class AcceptancePlayer:
     """A player that shows one case after another on the Board's current branch, which must be a temporary one."""
 
     def __init__(self, view: BoardView, cases: Sequence[AcceptanceCase], on_change: Callable[[], None]) -> None:
-        self._view, self._cases, self._on_change = view, cases, on_change
+        self._view = view
+        self._cases = cases
+        self._on_change = on_change
         self._copy: Session = view.controller.session
         self._timer: asyncio.TimerHandle | None = None
         self.index = -1
@@ -48,7 +50,8 @@ class AcceptancePlayer:
         self._show_case(self.index + 1)
         data = self._view.cluster_widget.view_data
         frames = data["frames"][:-1] if data else []
-        self._schedule(sum(frame["duration"] for frame in frames) / 1000, self._reveal)
+        animation_seconds = sum(frame["duration"] for frame in frames) / 1000
+        self._schedule(animation_seconds, self._reveal)
         self._on_change()
 
     def pause(self) -> None:
@@ -67,6 +70,7 @@ class AcceptancePlayer:
         self._on_change()
 
     def _reveal(self) -> None:
+        """Show the result of the current fault. Continue after a delay if it was survived, or else finish."""
         if not self._cases[self.index].trial.is_survived:
             self.skip()
             return
@@ -75,8 +79,10 @@ class AcceptancePlayer:
         self._on_change()
 
     def _show_case(self, index: int) -> None:
-        controller, case = self._view.controller, self._cases[index]
-        self.index, self.is_revealed = index, False
+        controller = self._view.controller
+        case = self._cases[index]
+        self.index = index
+        self.is_revealed = False
         controller.trial_note = translate("acceptance.note", controller.lang, number=index + 1, fault=case.trial.name)
         self._view.animator.forget()
         controller.restore(case.before)
@@ -88,6 +94,7 @@ class AcceptancePlayer:
             self._timer = asyncio.get_running_loop().call_later(seconds, self._handle_timeout, action)
 
     def _handle_timeout(self, action: Callable[[], None]) -> None:
+        """Run a scheduled action, or pause if the learner has started to do something else."""
         with RENDER_LOCK:  # Keeps a cell from starting in the kernel's other thread.
             controller = self._view.controller
             is_untouched = controller.session is self._copy and self._copy.world is self._cases[self.index].after.world
@@ -120,7 +127,8 @@ def render_results(cases: Sequence[AcceptanceCase], lang: str, *, is_last_runnin
     """Render a table with the outcome and the downtime of each fault, unless there are none."""
     rows = []
     for number, case in enumerate(cases, 1):
-        is_survived, downtime = case.trial.is_survived, ""
+        is_survived = case.trial.is_survived
+        downtime = ""
         if is_last_running and number == len(cases):
             outcome = translate("acceptance.running", lang)
         else:

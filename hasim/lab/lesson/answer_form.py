@@ -14,6 +14,7 @@ from hasim.lab.widgets.card import Card, CardField, CardForm
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import hide_history
+from hasim.session import Session
 from hasim.simulator.linux.time_formats import find_time_of_day
 
 
@@ -21,7 +22,9 @@ class AnswerForm:
     """The form of a card. Its values are an input of the session, so they are saved, undone, and graded with it."""
 
     def __init__(self, card: Card, view: BoardView, lang: str) -> None:
-        self._card, self._view, self._lang = card, view, lang
+        self._card = card
+        self._view = view
+        self._lang = lang
         self._task: Task | None = None
         self._kinds: list[str] = []
         card.on_msg(lambda _, message, __: self.submit(message.get("fields", ())))
@@ -30,7 +33,8 @@ class AnswerForm:
         """Return the form of a task that began after `since` inputs, or None if the task has no question."""
         session, lang = self._view.controller.session, self._lang
         if task is not self._task:
-            self._task, self._kinds = task, self._list_kinds(task, since)
+            self._kinds = self._list_kinds(task, since)
+            self._task = task
         if not self._kinds:
             return None
         given = read_answer(session.history[since:])
@@ -50,24 +54,30 @@ class AnswerForm:
         return {"fields": fields, "submit": translate("answer_form.submit", lang), "note": note}
 
     def _list_kinds(self, task: Task, since: int) -> list[str]:
+        """Return the kind of each field of the task's first question, or an empty list if it has none."""
         for arguments in _iter_questions([goal.condition for goal in task.goals]):
             with suppress(ExerciseError):  # Checking the goal reports the error.
-                answer = find_answer(
-                    hide_history(self._view.controller.session, since).replay.initial_world, **arguments
-                )
+                task_session = hide_history(self._view.controller.session, since)
+                answer = find_answer(task_session.replay.initial_world, **arguments)
                 return ["time", *map(answer.get_kind, answer.words[1:])]
         return []
 
     def submit(self, values: Sequence[str]) -> None:
         """Record an answer, unless it is empty or the card no longer shows the form."""
         fields = [" ".join(value.split()) for value in values]
-        if not (any(fields) and self._card.content and self._card.content["form"]):
+        is_form_shown = self._card.content and self._card.content["form"]
+        if not any(fields) or not is_form_shown:
             return
         controller = self._view.controller
-        node = max(controller.session.nodes, key=lambda node: controller.session.world.machines[node].on)
+        node = choose_running_node(controller.session)
         action = UserAction({"at": node, "run": format_command(fields)}, format_answer(fields, self._lang))
         DOCK.activate(self._view)
         controller.run_actions(action)
+
+
+def choose_running_node(session: Session) -> str:
+    """Return the first node that is powered on or, if all are off, the first node."""
+    return max(session.nodes, key=lambda node: session.world.machines[node].on)
 
 
 def format_answer(fields: Sequence[str], lang: str) -> str:

@@ -132,12 +132,17 @@ def switch_cluster(session: Session | str) -> tuple[Session, Board]:
     >>> session.nodes
     ('node1', 'node2', 'node3')
     """
-    follower, lang = kernel.CURRENT.lesson, language() if isinstance(session, str) else session.lang
+    follower = kernel.CURRENT.lesson
+    lang = language() if isinstance(session, str) else session.lang
     if not isinstance(follower, LessonFollower):
         raise kernel.NoSessionError(translate("magic.no_session", lang))
     if isinstance(session, str):
-        return _display(follower.open_board(follower.lesson.create_cluster(session, lang), session))
-    return _display(follower.open_board(session, find_variable_name(session, session.name or session.replay.scenario)))
+        title = session
+        cluster = follower.lesson.create_cluster(title, lang)
+    else:
+        title = find_variable_name(session, session.name or session.replay.scenario)
+        cluster = session
+    return _display(follower.open_board(cluster, title))
 
 
 def _display(board: Board) -> tuple[Session, Board]:
@@ -170,7 +175,8 @@ def show_progress(*, lang: str | None = None) -> None:
     >>> show_progress(lang="en")
     {...Your progress is not recorded because autosave is turned off.'}
     """
-    lang, folder = lang or language(), get_autosave_folder()
+    lang = lang or language()
+    folder = get_autosave_folder()
     if folder is None:
         text = f"{format_index(LESSONS, lang)}\n\n{translate('course.progress.off', lang)}"
     else:

@@ -131,11 +131,13 @@ def _format_label(name: str, lesson: Lesson, lang: str) -> str:
 
 def _render_notes(lessons: Mapping[str, Lesson], lang: str) -> str:
     """Render the presenter notes of demos. `lessons` maps the name of each demo to its lesson."""
-    sections, tools = [], detect_command_language()
+    sections = []
+    tools = detect_command_language()
     for name, lesson in lessons.items():
         items = ""
         for scene in lesson.demos[name]["scenes"]:
-            note, answer = (escape(select_variant(scene.get(key, ""), lang, tools)) for key in ("note", "answer"))
+            note = escape(select_variant(scene.get("note", ""), lang, tools))
+            answer = escape(select_variant(scene.get("answer", ""), lang, tools))
             items += f"<li>{note}<br><strong>{answer}</strong></li>" if answer else f"<li>{note}</li>"
         title = escape(_format_label(name, lesson, lang))
         sections.append(f'<section lang="{escape(lang)}"><h2>{title}</h2><ol>{items}</ol></section>')
@@ -144,7 +146,8 @@ def _render_notes(lessons: Mapping[str, Lesson], lang: str) -> str:
 
 def _create_chooser(board: Board) -> widgets.HBox:
     """Create a list of the built-in demos, a button that starts the selected one, and a link to their notes."""
-    lang, lessons = board.lang, {name: lesson for lesson in LESSONS for name in lesson.demos}
+    lang = board.lang
+    lessons = {name: lesson for lesson in LESSONS for name in lesson.demos}
     options = [(_format_label(name, lesson, lang), name) for name, lesson in lessons.items()]
     choice = widgets.Dropdown(
         options=options,
@@ -174,13 +177,10 @@ def _load_demo(
     """Return the cluster before the first scene, and the rest of the script."""
     if not isinstance(source, str | PathLike):
         start = session.fork() if session is not None else Session("tutorial", lang=lang)
-        entries = tuple(source) if isinstance(source, Iterable) and not isinstance(source, dict) else (source,)
-        if invalid := [entry for entry in entries if not isinstance(entry, dict)]:
-            raise TypeError(f"source must be a list of dict objects, but contains {invalid[0]!r}")
-        script = _add_settle_steps(entries, start)
+        script = _add_settle_steps(_validate_steps(source), start)
     elif session is not None:
         raise ValueError("session applies only to a list of steps; a lesson or a file has its own initial cluster")
-    elif not os.path.splitext(source)[1]:
+    elif not os.path.splitext(source)[1]:  # A lesson name has no file extension.
         name = os.fspath(source)
         start, script = build_demo(_find_lesson(name, lang).demos[name], lang, detect_command_language())
     else:
@@ -189,9 +189,20 @@ def _load_demo(
         script = [row for _, row in rows]
         parse_scenes(script, start.nodes)
     if any("note" in row for row in script):
-        while "note" not in script[0]:
+        while "note" not in script[0]:  # The inputs before the first note set the cluster up.
             start.apply(script.pop(0))
     return start, script
+
+
+def _validate_steps(source: object) -> Sequence[Mapping[str, Any]]:
+    """Return a single step or an iterable of steps as a list. Raises TypeError unless each step is a dict."""
+    steps: list[Any] = [source]
+    if isinstance(source, Iterable) and not isinstance(source, dict):
+        steps = list(source)
+    for step in steps:
+        if not isinstance(step, dict):
+            raise TypeError(f"source must be a list of dict objects, but contains {step!r}")
+    return steps
 
 
 def _find_lesson(name: str, lang: str) -> Lesson:
@@ -203,10 +214,13 @@ def _find_lesson(name: str, lang: str) -> Lesson:
 
 
 def _add_settle_steps(steps: Sequence[Mapping[str, Any]], session: Session) -> list[Any]:
+    """Return the steps with a settle step after each command, write, or fault that is not followed by a wait."""
     parse_scenes(steps, session.nodes)  # Report an invalid step under the number that it has in the caller's list.
     script: list[Mapping[str, Any]] = []
     for step, following in zip(steps, [*steps[1:], {}], strict=False):
         script.append(step)
-        if step.keys() & {"run", "write", "fault"} and not following.keys() & {"wait", "settle"}:
+        is_action = step.keys() & {"run", "write", "fault"}
+        is_followed_by_wait = following.keys() & {"wait", "settle"}
+        if is_action and not is_followed_by_wait:
             script.append({"settle": True})
     return script

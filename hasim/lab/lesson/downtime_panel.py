@@ -80,7 +80,9 @@ class DowntimePanel:
         self.plot.on_msg(lambda _, request, __: self.plot.send(self.create_reply(request)))
         self.back = create_button(translate("exercise.return", lang), self.model.close_example, style="primary")
         self.causes = ClickableHtml(self._open_cause)
-        self.status, self.warnings, self.notes = widgets.HTML(), widgets.HTML(), widgets.HTML()
+        self.status = widgets.HTML()
+        self.warnings = widgets.HTML()
+        self.notes = widgets.HTML()
         self.widget = self._arrange()
         for control in (*self.sliders.values(), self.compare):
             control.observe(lambda _: self._apply_controls(), "value")
@@ -108,6 +110,7 @@ class DowntimePanel:
         return widgets.VBox([controls, result]).add_class("hasim-downtime")
 
     def _apply_controls(self) -> None:
+        """Pass the values of the controls to the model, and have the page request a new plot."""
         rates = {name: slider.value or None for name, slider in self.sliders.items()}
         has_partitions = rates["partition_mttf"] is not None
         self.sliders["partition_mttr"].disabled = not has_partitions
@@ -133,7 +136,8 @@ class DowntimePanel:
 
     def create_reply(self, request: ComparisonRequest) -> ComparisonReply:
         """Work for one time slice, and return the image if it is due, or the reason why there is none."""
-        model, reply = self.model, ComparisonReply(request=request, svg="", text="")
+        model = self.model
+        reply = ComparisonReply(request=request, svg="", text="")
         if CELL.is_running or request["version"] != self.plot.version:
             return reply
         if status := get_plot_status(self._lang):
@@ -159,6 +163,7 @@ class DowntimePanel:
         return reply
 
     def _show_status(self) -> None:
+        """Update the status line, and show the Back button while an example is open."""
         model = self.model
         text = ""
         if model.is_pending and model.result:
@@ -178,7 +183,8 @@ class DowntimePanel:
         from hasim.lab.widgets.downtime_text import list_warnings
         from hasim.plotting.expected_downtime import plot_compact
 
-        lang, text = self._lang, result._compose_text()
+        lang = self._lang
+        text = result._compose_text()
         # During the exploration, a warning can still turn out to be wrong.
         warnings = [] if self.model.is_pending else list_warnings(result._rows, text.warnings, lang)
         self.warnings.value = render_alert(join_sentences(warnings, lang)) if warnings else ""
@@ -193,9 +199,11 @@ class DowntimePanel:
         self.causes.html = render_causes(result._rows, self._opened_key, self._lang)
 
     def _open_cause(self, key: str) -> None:
+        """Play an example of the cause of downtime that the user has clicked."""
         from hasim.lab.widgets.downtime_text import describe_example, format_key
 
-        if (result := self.model.result) is None:
+        result = self.model.result
+        if result is None:
             return
         # The list may have changed while the click was on its way.
         for index, (row, cause) in enumerate(result._list_causes()):

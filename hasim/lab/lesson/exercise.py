@@ -67,7 +67,8 @@ def exercise(
         activity = find_answered_revision(activity)
     feedback = FeedbackLevel.ALL if hints else FeedbackLevel.GOALS
     sessions = board.controller.branches.sessions.values() if board else ()
-    if not any(session.replay.header.get("exercise") == name for session in sessions):
+    is_board_for_task = any(session.replay.header.get("exercise") == name for session in sessions)
+    if not is_board_for_task:
         board = None
     elif board and hints and isinstance(activity, Task):
         return ProjectPanel(activity, panel_lang, board)

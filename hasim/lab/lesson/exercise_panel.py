@@ -25,7 +25,7 @@ from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
 from hasim.lab.card_progress import CardProgress
 from hasim.lab.dock import DOCK
-from hasim.lab.lesson.task_card import TaskCard, list_attempts, render_inputs
+from hasim.lab.lesson.task_card import TaskCard, list_attempts, mark_goals, render_inputs
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
@@ -62,10 +62,13 @@ def identify_attempt(exercise: Activity) -> str:
 
 def _list_revisions(activity: ActivityT) -> list[ActivityT]:
     """Build the activity's variant in each of its revisions, oldest first."""
-    name, seed, tools = activity.name, activity.seed, detect_command_language()
-    tables = find_revisions(name).values()
-    built = (activity if table is activity.table else build_activity(name, table, seed, tools) for table in tables)
-    return [each for each in built if isinstance(each, type(activity))] or [activity]
+    tools = detect_command_language()
+    revisions: list[ActivityT] = []
+    for table in find_revisions(activity.name).values():
+        revision = activity if table is activity.table else build_activity(activity.name, table, activity.seed, tools)
+        if isinstance(revision, type(activity)):
+            revisions.append(revision)
+    return revisions or [activity]
 
 
 def find_saved_revision(activity: ActivityT, header: Mapping[str, Any]) -> ActivityT | None:
@@ -78,20 +81,39 @@ def find_saved_revision(activity: ActivityT, header: Mapping[str, Any]) -> Activ
 
 def find_answered_revision(quiz: Question) -> Question:
     """Return the revision of a quiz to which the first answer belongs, or else `quiz`."""
-    headers = filter(None, map(_read_frozen_header, _list_revisions(quiz)))
-    return next(filter(None, (find_saved_revision(quiz, header) for header in headers)), quiz)
+    for revision in _list_revisions(quiz):
+        header = _read_frozen_header(revision)
+        if header and (answered := find_saved_revision(quiz, header)):
+            return answered
+    return quiz
 
 
 def _read_frozen_header(activity: Activity) -> Mapping[str, Any]:
+    """Return the session header of the attempt in the notebook's record, or an empty mapping."""
     try:
         return parse_session_file(RECORD.get_attempt(identify_attempt(activity)))[0]
     except SessionError:
         return {}
 
 
+def _find_passed_attempt(task: Task) -> str:
+    """Return the session file of an attempt that has passed any revision of a task, or ""."""
+    for revision in _list_revisions(task):
+        if attempt := RECORD.get_attempt(identify_attempt(revision)):
+            return attempt
+    return ""
+
+
 def get_first_answer(quiz: Activity) -> str:
     """Return the answer to a quiz that counts, or "" if there is none yet."""
     return str(_read_frozen_header(quiz).get(FIRST_ANSWER_KEY, ""))
+
+
+def _describe_first_answer(quiz: Question, lang: str) -> str:
+    """Return a sentence that names the answer that counts, or says that the first one will."""
+    if answer := get_first_answer(quiz):
+        return translate("exercise.first_answer", lang, answer=quiz.format_choice(answer, lang))
+    return translate("exercise.first_counts", lang)
 
 
 def keep_first_answer(quiz: Activity, header: Mapping[str, Any], answer: str) -> None:
@@ -114,7 +136,10 @@ class ExercisePanel:
         board: Board | None = None,
         investigating: bool = False,
     ) -> None:
-        self.exercise, self.lang, self.feedback, self.is_graded = exercise, lang, feedback, is_graded
+        self.exercise = exercise
+        self.lang = lang
+        self.feedback = feedback
+        self.is_graded = is_graded
         self._progress = CardProgress()
         self._has_own_board = board is None
         self.board = board or self._create_board()
@@ -122,23 +147,28 @@ class ExercisePanel:
         self.board.controller.graded = True
         resumed = self._has_own_board and self._resume()
         self._choices = self._list_choices()
-        self._is_live = bool(exercise.table.get("live")) and is_graded and feedback is FeedbackLevel.ALL
-        self._trial_branch, self._home_branch = translate(self._TRIAL_BRANCH_KEY, lang), ""
+        self._is_live = bool(exercise.table.get("live")) and is_graded and self._has_full_feedback
+        """Whether the goals are checked after every change, without a Check button."""
+        self._trial_branch = translate(self._TRIAL_BRANCH_KEY, lang)
+        self._home_branch = ""
         self._trial_html = render_note(translate("exercise.watching", lang))
         if resumed or not self._has_own_board:
             self.leave_trial()
-        self._checked, self._shows_hint = self.session.fork(), False
+        self._checked = self.session.fork()
+        """The session as it was at the last check."""
+        self._shows_hint = False
         result, self._observations = self._read_saved_result()
         self._set_result(result)
         if self.result:
             self._progress.mark_done()
         self.card = TaskCard("exercise", self.board.view, lang)
         self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
-        if self._is_live and self.session.history and not (self.result or self._is_watching):
+        if self._needs_live_check and self.session.history:
             self._update_result()
-        self._show(
-            translate("exercise.revised" if self._is_superseded else "exercise.restored", lang) if resumed else ""
-        )
+        remark = ""
+        if resumed:
+            remark = translate("exercise.revised" if self._is_superseded else "exercise.restored", lang)
+        self._show(remark)
 
     @property
     def session(self) -> Session:
@@ -146,11 +176,22 @@ class ExercisePanel:
         return self.board.session
 
     @property
+    def _has_full_feedback(self) -> bool:
+        return self.feedback is FeedbackLevel.ALL
+
+    @property
+    def _help_used(self) -> Mapping[str, int]:
+        """The number of hints that were shown and whether the solution was, as saved in the session header."""
+        used: Mapping[str, int] = self.session.replay.header.get(ATTEMPT_KEY, {})
+        return used
+
+    @property
     def _is_incident(self) -> bool:
         return isinstance(self.exercise, Task) and self.exercise.incident is not None
 
     @property
     def _is_superseded(self) -> bool:
+        """Whether a later revision of the task has another initial state."""
         return isinstance(self.exercise, Task) and _list_revisions(self.exercise)[-1].setup != self.exercise.setup
 
     def _list_choices(self) -> tuple[str, ...]:
@@ -172,15 +213,12 @@ class ExercisePanel:
         self.exercise = self._find_variant(self.session.replay.header) or self.exercise
         if autosave is not None and autosave.message:  # The replay was incomplete, so the saved result is stale.
             self.session.replay.set_metadata(RESULT_KEY, None)
-        return bool(
-            self.session.history
-            or self.session.replay.redo_stack
-            or self.answer
-            or RESULT_KEY in self.session.replay.header
-        )
+        has_inputs = self.session.history or self.session.replay.redo_stack
+        has_result = RESULT_KEY in self.session.replay.header
+        return bool(has_inputs or self.answer or has_result)
 
     def _read_saved_result(self) -> tuple[ExerciseResult | None, list[str]]:
-        """Return the saved result and its observations, unless it is the failure of another cluster."""
+        """Return the saved result and its observations. A failure is discarded if the inputs have changed since."""
         saved = self.session.replay.header.get(RESULT_KEY, {})
         result = parse_result(saved)
         if result is None or result.done or isinstance(self.exercise, Question):
@@ -188,7 +226,9 @@ class ExercisePanel:
         observations = saved.get("observations")
         if saved.get("inputs") != hash_attempts(self.session) or not isinstance(observations, list):
             return None, []
-        return result, list(map(str, observations)) if self.feedback is FeedbackLevel.ALL else []
+        if not self._has_full_feedback:
+            return result, []
+        return result, [str(observation) for observation in observations]
 
     def _find_variant(self, header: Mapping[str, Any]) -> Activity | None:
         """Return the activity of a saved session, or None if the session does not belong to this panel."""
@@ -213,16 +253,22 @@ class ExercisePanel:
 
     @property
     def _is_watching(self) -> bool:
+        """Whether the Board shows a test or the solution instead of the learner's cluster."""
         return self.board.controller.branches.name == self._trial_branch or "exercise" not in self.session.replay.header
+
+    @property
+    def _needs_live_check(self) -> bool:
+        return self._is_live and not self.result and not self._is_watching
 
     @property
     def _is_outdated(self) -> bool:
         """Whether the learner has done more than wait since the last check."""
-        now, checked = ([id(step) for step in list_attempts(each.history)] for each in (self.session, self._checked))
+        now = [id(step) for step in list_attempts(self.session.history)]
+        checked = [id(step) for step in list_attempts(self._checked.history)]
         return now != checked
 
     def _follow_cluster(self) -> None:
-        if self._is_live and not (self.result or self._is_watching) and self.session.world is not self._checked.world:
+        if self._needs_live_check and self.session.world is not self._checked.world:
             self._update_result()
         self._render()
 
@@ -233,9 +279,9 @@ class ExercisePanel:
         self._clear_result()
 
     def _set_result(self, result: ExerciseResult | None) -> None:
-        """Store the result. After a pass, What if has no answer left to reveal, except to other tasks of a test."""
+        """Store the result. A pass with full feedback enables What if, which can no longer reveal the answer."""
         self.result = result
-        self.board.controller.graded = not (result and self.feedback is FeedbackLevel.ALL)
+        self.board.controller.graded = not (result and self._has_full_feedback)
 
     def _clear_result(self) -> None:
         """Clear the displayed and the saved result."""
@@ -261,15 +307,17 @@ class ExercisePanel:
     def _update_result(self) -> ExerciseResult:
         """Evaluate the attempt. Only a success is recorded, because unfinished work is not a mistake."""
         result = self._evaluate()
-        self._shows_hint &= self.result is not None and self.result.hint == result.hint
+        has_same_hint = self.result is not None and self.result.hint == result.hint
+        self._shows_hint = self._shows_hint and has_same_hint
         self._set_result(result)
         self._checked = self.session.fork()
-        self._observations = self._list_observations(result) if self.feedback is FeedbackLevel.ALL else []
+        self._observations = self._list_observations(result) if self._has_full_feedback else []
         if result:
             self._record_result(result)
         return result
 
     def _record_result(self, result: ExerciseResult) -> None:
+        """Save a result in the session header, the notebook's record, the lesson's progress, and the practice log."""
         if not self._has_own_board:  # The lesson has created the session.
             for key, value in self.exercise.setup.stamp.items():
                 self.session.replay.set_metadata(key, value)
@@ -284,8 +332,10 @@ class ExercisePanel:
             self._log_attempt(solved=result.done)
 
     def _list_observations(self, result: ExerciseResult) -> list[str]:
+        """Return the text to show below each goal. An incident has one only for its first unmet goal."""
         if self._is_incident:  # The later goals would reveal the cause.
-            return [*("" for _ in takewhile(lambda goal: goal[1], result.goals)), result.hint]
+            leading_met_goals = takewhile(bool, (is_met for _, is_met in result.goals))
+            return ["" for _ in leading_met_goals] + [result.hint]
         if isinstance(self.exercise, Task):
             return list_observations(self.exercise, self.session, result, self.lang)
         return []
@@ -293,7 +343,7 @@ class ExercisePanel:
     def show_hint(self) -> None:
         """Check the cluster, and show the hint for its current state."""
         if not self.check() and not self._shows_hint:
-            self._record_help("hints", self.session.replay.header.get(ATTEMPT_KEY, {}).get("hints", 0) + 1)
+            self._record_help("hints", self._help_used.get("hints", 0) + 1)
         self._shows_hint = True
         self._render()
 
@@ -312,7 +362,8 @@ class ExercisePanel:
         self.leave_trial()
         self._record_help(SOLUTION_KEY, True)
         self._log_attempt(solved=False)
-        start, inputs = self.session.fork(), self._resolve_solution()
+        start = self.session.fork()
+        inputs = self._resolve_solution()
         start.reset()
         del start.replay.header["exercise"]  # The copy is neither saved nor graded.
         self._open_trial(start.fork(), inputs, translate("exercise.showing", self.lang))
@@ -320,20 +371,21 @@ class ExercisePanel:
         self._render()
 
     def _record_help(self, key: str, value: int) -> None:
-        self.session.replay.set_metadata(ATTEMPT_KEY, {**self.session.replay.header.get(ATTEMPT_KEY, {}), key: value})
+        self.session.replay.set_metadata(ATTEMPT_KEY, {**self._help_used, key: value})
 
     def _evaluate(self) -> ExerciseResult:
+        """Grade the cluster or the selected answer, and add hints if they are offered."""
         result = self.exercise.evaluate(self.session, self.answer, self.lang)
         if self._is_incident and not all(met for _, met in result.goals[:-1]):
             return replace(result, trial=())  # Watching the failover test would reveal a cause that is still present.
-        if isinstance(self.exercise, Task) and self.feedback is FeedbackLevel.ALL:
+        if isinstance(self.exercise, Task) and self._has_full_feedback:
             return self.exercise.add_hints(result, self.session, self.lang)
         return result
 
     @property
     def was_helped(self) -> bool:
         """Whether the solution has been shown."""
-        return SOLUTION_KEY in self.session.replay.header.get(ATTEMPT_KEY, {})
+        return SOLUTION_KEY in self._help_used
 
     def _log_attempt(self, *, solved: bool) -> None:
         if folder := get_autosave_folder():
@@ -349,14 +401,15 @@ class ExercisePanel:
             self._open_trial(start, self.result.trial, translate("exercise.watching", self.lang))
 
     def _open_trial(self, start: Session, inputs: Inputs, note: str) -> None:
+        """Play inputs on a temporary branch that begins at `start`, and show `note` on the card."""
         controller, name = self.board.controller, self._trial_branch
         if name in controller.branches.names:  # The learner has left an earlier replay through the History tab.
             controller.switch_branch(name)
             self.leave_trial()
-        self._home_branch, self._trial_html = controller.branches.name, render_note(note)
-        controller.replay_on_branch(
-            name, start, [parse_input(dict(entry), start.world.machines) for entry in inputs], note
-        )
+        self._home_branch = controller.branches.name
+        self._trial_html = render_note(note)
+        parsed_inputs = [parse_input(dict(entry), start.world.machines) for entry in inputs]
+        controller.replay_on_branch(name, start, parsed_inputs, note)
 
     def leave_trial(self) -> None:
         """Discard the branch of `watch_trial` if it is shown, and return to the learner's cluster."""
@@ -379,7 +432,9 @@ class ExercisePanel:
         elif result.done:
             key, text = identify_attempt(self.exercise), self.session.dumps()
             # Later passes are kept too, because the instructor may have corrected a goal.
-            RECORD.keep_attempt(key if RECORD.get_attempt(key) in ("", text) else f"{key}/{hash_text(text)}", text)
+            if RECORD.get_attempt(key) not in ("", text):
+                key += f"/{hash_text(text)}"
+            RECORD.keep_attempt(key, text)
 
     def _copy_first_answer(self) -> None:
         """Store the first answer in the session, so that it also counts if only the session file is submitted."""
@@ -400,7 +455,7 @@ class ExercisePanel:
         self.play()  # Otherwise the Board would contradict the verdict.
 
     def restart(self) -> None:
-        """Rewind to the initial state and clear the answer. If that state is not the current one, open that."""
+        """Rewind to the initial state and clear the answer. If the task now starts differently, open a new session."""
         # What if can replace the cluster with one that has other nodes.
         if self._is_superseded or not self._find_variant(self.session.replay.header):
             self.open_new_session()
@@ -429,33 +484,43 @@ class ExercisePanel:
         self._render(remark)
 
     def _render(self, remark: str = "") -> None:
-        exercise, lang, result = self.exercise, self.lang, self.result
-        title, text = exercise.title.render(lang), exercise.text.render(lang)
+        """Update the card. `remark` is a note to show below the feedback."""
         if self._is_watching:
             self.card.show(
-                "done" if result else "open",
-                render_instruction(title),
+                "done" if self.result else "open",
+                render_instruction(self.exercise.title.render(self.lang)),
                 feedback=self._trial_html + render_note(remark),
                 actions=self._list_trial_actions(),
                 has_terminal=True,
             )
+        elif isinstance(self.exercise, Question):
+            self._render_quiz(self.exercise, remark)
+        else:
+            self._render_task(self.exercise, remark)
+
+    def _render_task(self, task: Task, remark: str) -> None:
+        """Show the transcript of a passed task, or else its instruction, goals, and terminal."""
+        title = task.title.render(self.lang)
+        attempt = _find_passed_attempt(task) if self.is_graded else ""
+        notes = self._render_grading_notes(task, has_passed=bool(attempt)) + render_note(remark)
+        progress = self._progress.render(self.lang)
+        verdict = self._render_verdict()
+        actions = self._list_actions()
+        if self.result:
+            instruction = render_instruction(title, "", progress)
+            transcript = self.card.render_transcript(self._checked.history)
+            self.card.show("done", instruction, feedback=notes, details=transcript, verdict=verdict, actions=actions)
             return
-        if isinstance(exercise, Question):
-            self._render_quiz(exercise, remark)
-            return
-        attempts = (RECORD.get_attempt(identify_attempt(each)) for each in _list_revisions(exercise))
-        attempt = next(filter(None, attempts), "") if self.is_graded else ""
-        notes = self._render_grading_notes(exercise, has_passed=bool(attempt)) + render_note(remark)
         self.card.show(
-            "done" if result else "open",
-            render_instruction(title, "" if result else text, self._progress.render(lang)),
-            feedback=notes if result else self._render_goals() + notes,
-            details=self.card.render_transcript(self._checked.history) if result else self._render_hints(),
-            verdict=self._render_verdict(),
-            actions=self._list_actions(),
-            has_terminal=not result,
-            form=None if result else self.card.form.build(exercise, needs_check=result is None or self._is_outdated),
-            saved="" if result else _render_attempt(attempt, lang),
+            "open",
+            render_instruction(title, task.text.render(self.lang), progress),
+            feedback=self._render_goals() + notes,
+            details=self._render_hints(),
+            verdict=verdict,
+            actions=actions,
+            has_terminal=True,
+            form=self.card.form.build(task, needs_check=self.result is None or self._is_outdated),
+            saved=_render_attempt(attempt, self.lang),
         )
 
     def _render_grading_notes(self, task: Task, *, has_passed: bool) -> str:
@@ -470,40 +535,48 @@ class ExercisePanel:
         return "".join(render_note(translate(key, self.lang)) for key in keys)
 
     def _render_goals(self) -> str:
-        # An exam task states its own requirements.
-        is_permanent = self.feedback is FeedbackLevel.ALL
-        keeps_marks = is_permanent and not self._is_incident  # An old mark would seem to judge a new answer.
+        """Render the checklist of goals, with the marks of the last check if they still apply."""
+        # In an incident, an old mark would seem to judge a new answer.
+        keeps_marks = self._has_full_feedback and not self._is_incident
         if self.result is not None and self.feedback and (keeps_marks or not self._is_outdated):
             # Without a Check button, the learner has not claimed to be done, so an unmet goal is neutral.
-            goals = [(text, (is_met or None) if self._is_live else is_met) for text, is_met in self.result.goals]
-            return render_checklist(goals, self._observations, self.lang) + render_warnings(
-                self.result.warnings, self.lang
-            )
-        if not (is_permanent and isinstance(self.exercise, Task)):
-            return ""
-        return render_checklist([(goal.text.render(self.lang), None) for goal in self.exercise.goals], (), self.lang)
+            goals = mark_goals(self.result, has_failed=not self._is_live)
+            checklist = render_checklist(goals, self._observations, self.lang)
+            return checklist + render_warnings(self.result.warnings, self.lang)
+        if self._has_full_feedback and isinstance(self.exercise, Task):
+            unchecked = [(goal.text.render(self.lang), None) for goal in self.exercise.goals]
+            return render_checklist(unchecked, (), self.lang)
+        return ""  # An exam task states its own requirements.
 
     def _render_hints(self) -> str:
+        """Render the hint if the learner has asked for it or there is no other feedback, unless a goal shows it."""
         result = self.result
-        if result is None or self.feedback is not FeedbackLevel.ALL or result.hint in ("", *self._observations):
+        if result is None or not self._has_full_feedback or result.hint in ("", *self._observations):
             return ""
         is_only_feedback = not (self._is_live or any(self._observations))
         return render_hint(result.hint, self.lang) if self._shows_hint or is_only_feedback else ""
 
     def _render_verdict(self) -> str:
-        if (result := self.result) is None:
+        """Render the line that says whether the task is done, or how many of its goals are met."""
+        result = self.result
+        if result is None:
             return ""
         if not result and self._is_outdated:
             return render_note(translate("exercise.outdated", self.lang, met=result.goals_met, total=len(result.goals)))
         key = "exercise.done" if result else "exercise.incomplete"
         text = translate(key, self.lang, met=result.goals_met, count=len(result.goals))
-        return render_note(text) if self._is_live and not result else render_verdict(text, bool(result))
+        if self._is_live and not result:
+            return render_note(text)
+        return render_verdict(text, bool(result))
 
     def _list_actions(self) -> list[CardAction]:
-        actions, result = [], self.result
-        if not (self._is_live or (result and self._has_own_board)):
+        """Return the buttons of a task's card."""
+        result = self.result
+        actions: list[CardAction] = []
+        is_finished = result and self._has_own_board
+        if not self._is_live and not is_finished:
             actions.append(self._create_action("check", self.check))
-        if self.feedback is FeedbackLevel.ALL and not result:
+        if self._has_full_feedback and not result:
             actions.append(self._create_hint_action())
             if self._has_own_board and self._list_solution():
                 tip = translate("exercise.show.tip", self.lang) if self.is_graded else ""
@@ -523,28 +596,21 @@ class ExercisePanel:
         return [self._create_action("return", self.leave_trial)]
 
     def _render_quiz(self, quiz: Question, remark: str) -> None:
-        lang, result, feedback, verdict = self.lang, self.result, "", ""
-        chosen = self.answer and translate("exercise.answer", lang, answer=quiz.format_choice(self.answer, lang))
+        """Show a question with a button for each choice and, once it is checked, the verdict."""
+        lang, result = self.lang, self.result
+        chosen = ""
+        if self.answer:
+            chosen = translate("exercise.answer", lang, answer=quiz.format_choice(self.answer, lang))
+        feedback = verdict = ""
         if result is not None and result.done is not None:
-            verdict = render_verdict(
-                translate("exercise.correct" if result else "exercise.incorrect", lang), result.done
-            )
-            if result and self.feedback is FeedbackLevel.ALL:
+            key = "exercise.correct" if result else "exercise.incorrect"
+            verdict = render_verdict(translate(key, lang), result.done)
+            if result and self._has_full_feedback:
                 feedback = render_note(quiz.explanation.render(lang))
             feedback += "".join(render_note(text) for text, _ in result.goals if text != chosen)  # A tie is explained.
         if self.is_graded:
-            first = get_first_answer(quiz)
-            key = "exercise.first_answer" if first else "exercise.first_counts"
-            feedback += render_note(translate(key, lang, answer=first and quiz.format_choice(first, lang)))
-        actions = [
-            CardAction(
-                f"choice:{choice}",
-                quiz.format_choice(choice, lang),
-                partial(self.select, choice),
-                choice == self.answer,
-            )
-            for choice in self._choices
-        ]
+            feedback += render_note(_describe_first_answer(quiz, lang))
+        actions = [self._create_choice_action(quiz, choice) for choice in self._choices]
         actions.append(self._create_action("check", self._check_and_play, enabled=self.answer and not verdict))
         self.card.show(
             "done" if verdict else "open",
@@ -556,6 +622,10 @@ class ExercisePanel:
             saved=render_note(chosen),
         )
 
+    def _create_choice_action(self, quiz: Question, choice: str) -> CardAction:
+        label = quiz.format_choice(choice, self.lang)
+        return CardAction(f"choice:{choice}", label, partial(self.select, choice), is_selected=choice == self.answer)
+
     def _display_panel(self) -> None:
         self.card.display()
 
@@ -564,7 +634,8 @@ class ExercisePanel:
         if self._has_own_board:
             self.board._ipython_display_()
         autosave = self.board.controller.autosave
-        RECORD.attach(f"{self.exercise.name}#", *self._progress.keys, *([autosave.record_key] if autosave else []))
+        session_keys = [autosave.record_key] if autosave else []
+        RECORD.attach(f"{self.exercise.name}#", *self._progress.keys, *session_keys)
 
 
 def hash_attempts(session: Session) -> str:
@@ -576,7 +647,8 @@ def hash_attempts(session: Session) -> str:
 def _render_attempt(attempt: str, lang: str) -> str:
     """Render the transcript of a frozen attempt as HTML."""
     with suppress(SessionError, KeyError, TypeError):  # The notebook may have been edited by hand.
-        return render_inputs((data for _, data in parse_session_file(attempt)[1]), lang)
+        _, rows = parse_session_file(attempt)
+        return render_inputs((data for _, data in rows), lang)
     return ""
 
 

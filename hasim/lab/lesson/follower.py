@@ -14,7 +14,7 @@ from html import escape
 from itertools import count
 from pathlib import Path
 from symtable import symtable
-from typing import Any, Final, Protocol
+from typing import Any, Final, NamedTuple, Protocol
 from weakref import WeakValueDictionary
 
 import ipywidgets as widgets
@@ -41,10 +41,11 @@ from hasim.lab.dock import DOCK
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import (
     CELL,
-    PREDICT_ENV_VAR,
     display_output,
     get_cell_id,
+    get_namespace,
     impersonate_cell,
+    is_unattended,
     is_unrequested,
     rebind_variables,
 )
@@ -76,6 +77,13 @@ class OpenStep(Protocol):
         """Stop watching the cluster, so that the step does not take credit for later cells."""
 
 
+class _StepMark(NamedTuple):
+    """The position in the history at which an unfinished step starts, and the number of hints that it shows."""
+
+    start: int
+    hint_count: int
+
+
 class LessonFollower:
     """The clusters of the open lesson, and the cell that the learner has reached.
 
@@ -84,9 +92,12 @@ class LessonFollower:
     """
 
     def __init__(self, lesson: Lesson, cells: Sequence[RecordedCell], lang: str, tools: str) -> None:
-        self.lesson, self._lang, self._tools = lesson, lang, tools
+        self.lesson = lesson
+        self._lang = lang
+        self._tools = tools
         self._uses_ids = bool(cells) and get_cell_id() == cells[0].id
-        inputs = getattr(getattr(get_ipython(), "history_manager", None), "input_hist_raw", [""])
+        history_manager = getattr(get_ipython(), "history_manager", None)
+        inputs = getattr(history_manager, "input_hist_raw", [""])
         # Another notebook can borrow a lesson's cluster, and its cells may look like the lesson's.
         is_lesson = self._uses_ids or (bool(cells) and inputs[-1].strip() == cells[0].source.strip())
         self._cells = cells if is_lesson else ()
@@ -117,16 +128,19 @@ class LessonFollower:
         board = self._boards[index] = self._create_board(session, title)
         progress = self._get_progress(index)
         if index and not DOCK.resuming:  # The lesson text assumes a new cluster, so reset the autosaved state.
-            if not (progress.is_own(board.session) and progress.can_continue(index, board.session)):
+            is_usable = progress.is_own(board.session) and progress.can_continue(index, board.session)
+            if not is_usable:
                 self._reset(index, index, Reset(progress.get_checkpoint(index + 1)))
         progress.mark_reached(board.session)
         self.schedule_checkpoints()
         return board
 
     def _create_board(self, session: Session, title: str) -> Board:
+        """Create a Board with the lesson's settings, and resume its saved session."""
         board = Board(session, title=title)
         controller = board.controller
-        controller.tools, controller.pause_seconds = self._tools, self.lesson.pause_seconds
+        controller.tools = self._tools
+        controller.pause_seconds = self.lesson.pause_seconds
         controller.has_quick_clicks = False
         controller.graded = self.is_project
         controller.is_project = self.is_project
@@ -140,15 +154,20 @@ class LessonFollower:
         """Select the cluster of the cell that is about to run and, unless it was edited, return to its checkpoint."""
         cell_id = get_cell_id()
         index = self._find_cell(cell_id, source)
-        self._running_index, self.entry = None, None
+        self._running_index = None
+        self.entry = None
         if index is None:
-            if self._uses_ids and cell_id and source.lstrip().startswith("%%") and kernel.CURRENT.view:
-                DOCK.activate(self._owners.setdefault(cell_id, kernel.CURRENT.view))
+            # A cell that the learner has added stays with the Board on which it first ran.
+            is_cell_magic = source.lstrip().startswith("%%")
+            if self._uses_ids and cell_id and is_cell_magic and kernel.CURRENT.view:
+                view = self._owners.setdefault(cell_id, kernel.CURRENT.view)
+                DOCK.activate(view)
         elif self._cells[index].source.strip() != source.strip():
             self._move_to_cell(index)
         else:
             self._running_index = index
-            self.leave_steps(len(self._cells) if self._cells[index].header else index)  # It replaces the Board.
+            replaces_board = self._cells[index].header
+            self.leave_steps(len(self._cells) if replaces_board else index)
             self._move_to_cell(index)
             if not self._prepare_cluster(index):
                 return
@@ -168,19 +187,20 @@ class LessonFollower:
             # The page opens a card when it comes into view, which must not take a cluster from the learner.
             if isinstance(entry, Reset) and entry.is_in_use and is_unrequested():
                 return False
-            self._enter(index, entry)
+            self._apply_entry(index, entry)
             self.entry = None if isinstance(entry, Reset) else entry
             self._is_applying = self._cells[index].kind not in CARD_KINDS and not isinstance(entry, Credit)
         session = kernel.CURRENT.session
         if index and session and self._find_mark(session, index) is None:
-            self._mark_step(index, session, None)
+            self._mark_step(index, session, None)  # Outside a project, this clears the marks of other steps.
         return True
 
     def leave_cell(self) -> None:
         """Note what the cell has done, and continue the step that it has paused, if possible."""
         if self._running_index and self._is_applying:
-            self._finish(self._running_index)
-        self.entry, self._is_applying = None, False
+            self._mark_cell_reached(self._running_index)
+        self.entry = None
+        self._is_applying = False
         if self._steps:
             self._steps[min(self._steps)].resume_if_unchanged()
 
@@ -192,6 +212,7 @@ class LessonFollower:
         return partial(self._mark_step, self._running_index)
 
     def _mark_step(self, index: int | None, session: Session, mark: list[int] | None) -> None:
+        """Save the mark of a cell's step in the session header, or remove it if `mark` is None; see `bind_mark`."""
         saved = _read_marks(session)
         marks = dict(saved) if self.is_project else {}  # An earlier cell of a project leaves the later steps open.
         if index is not None:
@@ -201,27 +222,34 @@ class LessonFollower:
         if marks != saved:
             session.replay.set_metadata(OPEN_STEP_KEY, marks or None)
 
-    def _find_mark(self, session: Session, index: int | None) -> tuple[int, int] | None:
+    def _find_mark(self, session: Session, index: int | None) -> _StepMark | None:
+        """Return the saved mark of a cell (by default, the running one), or None if it has no valid mark."""
         index = index or self._running_index
-        match _read_marks(session).get(self._cells[index].id) if index else None:
+        if not index:
+            return None
+        match _read_marks(session).get(self._cells[index].id):
             case [int(start), int(hint_count)] if 0 <= start <= len(session.history):
-                return start, hint_count
+                return _StepMark(start, hint_count)
         return None
 
     def find_step_start(self, session: Session, index: int | None = None) -> int | None:
         """Return where the step of a cell (by default, the running one) started, if it is begun and unfinished."""
         mark = self._find_mark(session, index)
-        return mark[0] if mark and mark[0] < len(session.history) else None
+        return mark.start if mark and mark.start < len(session.history) else None
 
     def count_hints(self, session: Session) -> int:
         """Return the number of hints that the running step showed when it was last open."""
         mark = self._find_mark(session, None)
-        return mark[1] if mark else 0
+        return mark.hint_count if mark else 0
 
     def can_wait(self, question_id: str) -> bool:
         """Return whether a question can stay open, because the running cell is an earlier or an added one."""
         ids = [cell.id for cell in self._cells]
-        return self._uses_ids and question_id in ids and get_cell_id() not in ids[ids.index(question_id) :] + ids[:1]
+        if not self._uses_ids or question_id not in ids:
+            return False
+        setup_id = ids[0]
+        remaining_ids = ids[ids.index(question_id) :]
+        return get_cell_id() not in (setup_id, *remaining_ids)
 
     def skip_step(self) -> None:
         """Close the open step and, except in a project, apply its solution, which the following text assumes."""
@@ -255,14 +283,16 @@ class LessonFollower:
         return partial(self._accept, opening, index), lambda: self._get_progress(opening).get_checkpoint(index)
 
     def _accept(self, opening: int, index: int, result: Session) -> None:
-        self._get_progress(opening).accept(index, result, self._boards[opening].session)
-        self._get_progress(opening).mark_reached(result)
+        progress = self._get_progress(opening)
+        progress.accept(index, result, self._boards[opening].session)
+        progress.mark_reached(result)
 
-    def _finish(self, index: int) -> None:
+    def _mark_cell_reached(self, index: int) -> None:
         opening = self._find_opening(index)
         self._get_progress(opening).mark_reached(self._boards[opening].session)
 
     def _find_opening(self, index: int) -> int:
+        """Return the index of the cell that opens the cluster of the cell at `index`."""
         return max(other for other in range(index) if self._cells[other].header)
 
     @property
@@ -271,10 +301,10 @@ class LessonFollower:
         return "" if self._running_index is None else self._cells[self._running_index].id
 
     def show_deferral(self) -> bool:
-        """If the running card needs a reset that the learner has not asked for, say so instead and return True."""
+        """Return whether the running card must wait for the learner to allow a reset. If so, display a notice."""
         if not isinstance(self.entry, Reset):
             return False
-        reason = self._explain(self.last_index, self.entry, kernel.get_session())
+        reason = self._explain_reset(self.last_index, self.entry, kernel.get_session())
         text = translate("lesson.deferred.solved" if reason else "lesson.deferred", self._lang, reason=reason)
         attributes = f'data-hasim-card="deferred" role="status" lang="{self._lang}" style="{NOTE_STYLE}"'
         html = f'<div class="hasim-deferral" {attributes}>{escape(text)}</div>'
@@ -287,25 +317,33 @@ class LessonFollower:
         if index is None or not self._cells[index].uses_lesson_cluster:
             return kernel.QuestionHooks(partial(_activate, kernel.CURRENT.view))
         return kernel.QuestionHooks(
-            partial(self._prepare_answer, index), partial(self._claim_credit, index), partial(self._finish, index)
+            partial(self._prepare_answer, index),
+            partial(self._claim_credit, index),
+            partial(self._mark_cell_reached, index),
         )
 
     def _prepare_answer(self, index: int, answer: str) -> bool:
+        """Bring the cluster to the start of a question, and return False if a reset has made the answer invalid."""
         self.leave_steps(index)
         self._select_cluster(index)
-        was_reset = self._enter(index, self._decide_entry(index, may_wait=False))
-        return not (was_reset and answer) or answer in self._get_progress(self._find_opening(index)).list_answers(index)
+        was_reset = self._apply_entry(index, self._decide_entry(index, may_wait=False))
+        if not was_reset or not answer:
+            return True
+        progress = self._get_progress(self._find_opening(index))
+        return answer in progress.list_answers(index)
 
     def _claim_credit(self, index: int) -> Credit | None:
+        """If the learner has already done what a cell does, count the cell as run and return the credit."""
         if self._steps and min(self._steps) < index:  # The learner has gone back to an earlier step.
             return None
         entry = self._decide_entry(index)
         if not isinstance(entry, Credit):
             return None
-        self._enter(index, entry)
+        self._apply_entry(index, entry)
         return entry
 
     def _find_cell(self, cell_id: str, source: str) -> int | None:
+        """Return the index of a cell in the lesson, or None. If several have its source, only the next one matches."""
         if self._uses_ids:
             return next((index for index, cell in enumerate(self._cells) if cell.id == cell_id), None)
         matches = [index for index, cell in enumerate(self._cells) if cell.source.strip() == source.strip()]
@@ -314,6 +352,7 @@ class LessonFollower:
         return matches[0] if len(matches) == 1 else None
 
     def _select_cluster(self, index: int) -> None:
+        """Make the Board of a cell the active one, and create it if the cell that opens it was skipped."""
         if not self._cells[index].uses_lesson_cluster:
             return
         opening = self._find_opening(index)
@@ -325,7 +364,7 @@ class LessonFollower:
         board = self._boards[opening]
         DOCK.add(board.view)
         kernel.activate(board.view)
-        _get_namespace().update(session=board.session, board=board)
+        get_namespace().update(session=board.session, board=board)
 
     def _create_session(self, opening: int) -> Session:
         session = Session._from_header({**self._cells[opening].header, "lang": self._lang})
@@ -334,6 +373,7 @@ class LessonFollower:
         return session
 
     def _get_progress(self, opening: int) -> ClusterProgress:
+        """Return the progress on the cluster that the cell at `opening` opens, creating it on first use."""
         if opening not in self._progress:
             board = self._boards.get(opening)
             is_usable = board is not None and has_same_start(board.session.replay.header, self._cells[opening].header)
@@ -342,43 +382,48 @@ class LessonFollower:
         return self._progress[opening]
 
     def _decide_entry(self, index: int, *, may_wait: bool = True) -> Entry:
+        """Decide whether a cell keeps the learner's cluster, counts as already done, or resets the cluster."""
         opening = self._find_opening(index)
         session = self._boards[opening].session
         if self.find_step_start(session, index) is not None:  # The step resumes where the learner left it.
             return Keep(session.fork())
-        is_attended = may_wait and os.environ.get(PREDICT_ENV_VAR) != "off"
+        is_attended = may_wait and not is_unattended()
         return self._get_progress(opening).decide_entry(index, session, is_attended=is_attended)
 
-    def _enter(self, index: int, entry: Entry) -> bool:
-        """Carry out a decision, and return whether the learner was told that the cluster has been reset."""
+    def _apply_entry(self, index: int, entry: Entry) -> bool:
+        """Carry out the result of `_decide_entry`, and return whether the learner was notified of a reset."""
         opening = self._find_opening(index)
         was_told = isinstance(entry, Reset) and self._reset(opening, index, entry)
         board = self._boards[opening]
         self._get_progress(opening).enter(index, board.session, entry)
-        _get_namespace().update(session=board.session, board=board)
+        get_namespace().update(session=board.session, board=board)
         return was_told
 
-    def _explain(self, index: int, reset: Reset, session: Session) -> str:
-        """Say why the lesson cannot continue on a correct answer, or return "" if the cluster is not one."""
+    def _explain_reset(self, index: int, reset: Reset, session: Session) -> str:
+        """Return why the learner's correct solution must be reset, or "" if the reset does not follow a solution."""
         if not reset.follows_solution:
             return ""
         return self._get_progress(self._find_opening(index)).describe_difference(index, session)
 
     def _reset(self, opening: int, index: int, reset: Reset) -> bool:
         """Restore a cell's checkpoint, keep the learner's work as a branch, and return whether there is a notice."""
-        board, progress = self._boards[opening], self._get_progress(opening)
-        controller, reason = board.controller, self._explain(index, reset, board.session)
+        board = self._boards[opening]
+        progress = self._get_progress(opening)
+        controller = board.controller
+        reason = self._explain_reset(index, reset, board.session)
         if not progress.is_own(board.session):
             board.open(reset.checkpoint)
             self._show_notice(board, "")
             return True
-        main, experiment = translate("panel.history.main_branch", self._lang), ""
+        main = translate("panel.history.main_branch", self._lang)
+        experiment = ""
         if controller.branches.name != main and main in controller.branches.names:
             experiment = controller.branches.name
             controller.switch_branch(main)
         # A reader who starts in the middle of the lesson has nothing that the reset would replace.
         has_only_waited = any(progress.has_only_waited(cell, board.session) for cell in (opening + 1, index))
-        if not (experiment and progress.can_continue(index, board.session)):
+        can_continue_on_main = experiment and progress.can_continue(index, board.session)
+        if not can_continue_on_main:
             if progress.has_own_work(board.session):
                 name = keep_experiment(controller)
                 experiment = experiment or name
@@ -407,21 +452,26 @@ class LessonFollower:
             button = create_button(translate("lesson.reopen", self._lang), reopen, icon="code-fork", tip=experiment)
             parts.append(button.add_class("hasim-reopen-experiment"))
         if self._notice is not None:  # Earlier experiments remain in the History panel.
-            self._notice[0].layout.display = "none"
-            self._notice[1].update("")
-        box, static_copy = widgets.HBox(parts, layout={"flex_flow": "row wrap", "align_items": "center"}), StaticCopy()
+            previous_box, previous_copy = self._notice
+            previous_box.layout.display = "none"
+            previous_copy.update("")
+        box = widgets.HBox(parts, layout={"flex_flow": "row wrap", "align_items": "center"})
+        static_copy = StaticCopy()
         static_copy.update(html)
         static_copy.display(box)
         self._notice = box, static_copy
 
     def define_names(self, index: int) -> None:
         """Run the skipped cells that define variables for a cell, if they change no cluster."""
-        namespace = _get_namespace()
+        namespace = get_namespace()
         defined, used = _list_names(self._cells[index].source)
         for earlier in reversed(range(index)):
             cell = self._cells[earlier]
             missing = used - defined - namespace.keys() - vars(builtins).keys()
-            if missing and cell.uses_lesson_cluster and not cell.inputs and missing & _list_names(cell.source)[0]:
+            if not missing or not cell.uses_lesson_cluster or cell.inputs:
+                continue
+            provided, _ = _list_names(cell.source)
+            if missing & provided:
                 self.define_names(earlier)
                 _run_quietly(cell)
 
@@ -434,7 +484,9 @@ class LessonFollower:
 
     def _on_idle(self) -> None:
         with RENDER_LOCK:  # Keeps a cell from starting in the kernel's other thread.
-            if kernel.CURRENT.lesson is self and (CELL.is_running or self.compute_checkpoint()):
+            if kernel.CURRENT.lesson is not self:
+                return
+            if CELL.is_running or self.compute_checkpoint():
                 self.schedule_checkpoints(IDLE_DELAY_SECONDS if CELL.is_running else IDLE_INTERVAL_SECONDS)
 
     def compute_checkpoint(self) -> bool:
@@ -472,6 +524,7 @@ def register_cell_hook() -> None:
 
 
 def _on_cell_start(info: Any) -> None:
+    """Before a cell runs, finish any unanswered prediction and let the lesson prepare the cell's cluster."""
     if not info.store_history:  # A magic or an extension runs this code, and not the learner.
         return
     if DOCK.resuming and classify_cell(info.raw_cell) == "setup":
@@ -496,10 +549,14 @@ def _resume_lesson(source: str) -> None:
     if not (cell_id := get_cell_id()):
         return
     key = cell_id, source.strip()
-    lessons = _index_builtin_cells(detect_command_language()).get(key, {}) | dict(_find_own_setup_cells(key))
+    builtin_cells = _index_builtin_cells(detect_command_language())
+    setup_cells = builtin_cells.get(key, {}) | dict(_find_own_setup_cells(key))
     notebook = Path(os.environ.get("JPY_SESSION_NAME", "")).stem
-    if notebook in lessons or len(lessons) == 1:
-        _run_quietly(lessons.get(notebook) or next(iter(lessons.values())))
+    if notebook in setup_cells:
+        _run_quietly(setup_cells[notebook])
+    elif len(setup_cells) == 1:
+        (only_cell,) = setup_cells.values()
+        _run_quietly(only_cell)
 
 
 def _find_own_setup_cells(key: tuple[str, str]) -> Iterator[tuple[str, RecordedCell]]:
@@ -519,18 +576,16 @@ def _index_builtin_cells(tools: str) -> dict[tuple[str, str], dict[str, Recorded
     index: dict[tuple[str, str], dict[str, RecordedCell]] = {}
     for path in FOLDER.glob(f"*.{tools}{SUFFIX}"):
         setup, *cells = parse_cells(read_text(str(path)))
+        lesson_name, _, _ = path.name.partition(".")
         for cell in cells:
-            index.setdefault((cell.id, cell.source.strip()), {})[path.name.partition(".")[0]] = setup
+            setup_cells = index.setdefault((cell.id, cell.source.strip()), {})
+            setup_cells[lesson_name] = setup
     return index
 
 
 def _run_quietly(cell: RecordedCell) -> None:
     with impersonate_cell(cell.id), capture_output():
-        exec(cell.source, _get_namespace())
-
-
-def _get_namespace() -> dict[str, Any]:
-    return getattr(get_ipython(), "user_ns", {})
+        exec(cell.source, get_namespace())
 
 
 def _list_names(source: str) -> tuple[set[str], set[str]]:

@@ -65,8 +65,10 @@ def import_cluster(source: str | Path | None = None, *, lang: str | None = None)
     ('node1', 'node2')
     """
     panel = ClusterImportPanel(lang or language())
-    if isinstance(source, Path) or (source is not None and "\n" not in source and "<" not in source):
+    if source is None:
+        return panel
+    if isinstance(source, Path) or ("\n" not in source and "<" not in source):
         panel.box.load(read_bytes(str(source)))
-    elif source is not None:
+    else:
         panel.box.load(source)
     return panel

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping
 from dataclasses import replace
 from difflib import get_close_matches
@@ -25,7 +24,7 @@ from hasim.i18n.display import format_seconds
 from hasim.lab.board import Board
 from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel, find_saved_revision
 from hasim.lab.lesson.task_card import format_inputs, render_inputs
-from hasim.lab.notebook import PREDICT_ENV_VAR, display_markdown
+from hasim.lab.notebook import display_markdown, is_unattended
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
@@ -70,10 +69,13 @@ def incident(name: str, *, seed: int | None = None, hints: bool = True, lang: st
     False
     """
     lang = lang or language()
-    if expand_id(name) not in (known := list_ids("incident")):
-        (similar,) = get_close_matches(name, [each.removeprefix(INCIDENT_PREFIX) for each in known], 1, 0)
+    full_id = expand_id(name)
+    known = list_ids("incident")
+    if full_id not in known:
+        short_names = [each.removeprefix(INCIDENT_PREFIX) for each in known]
+        (similar,) = get_close_matches(name, short_names, n=1, cutoff=0)
         raise KeyError(translate("incident.unknown", lang, name=name, similar=similar))
-    return IncidentPanel(expand_id(name), lang, seed=seed, hints=hints)
+    return IncidentPanel(full_id, lang, seed=seed, hints=hints)
 
 
 def _build_incident(name: str, seed: int) -> Task:
@@ -81,7 +83,7 @@ def _build_incident(name: str, seed: int) -> Task:
 
 
 def _choose_seed() -> int:
-    return 0 if os.environ.get(PREDICT_ENV_VAR) == "off" else randbelow(100_000)
+    return 0 if is_unattended() else randbelow(100_000)
 
 
 class IncidentPanel(ExercisePanel):
@@ -101,8 +103,14 @@ class IncidentPanel(ExercisePanel):
         resumes_any: bool = False,
         title: str = "",
     ) -> None:
-        self.lang, self._seed, self._has_hints, self._resumes_any = lang, seed, hints, resumes_any
-        self.hint_count, self._debrief, self._display_id, self._title = 0, "", "", title
+        self.lang = lang
+        self._seed = seed
+        self._has_hints = hints
+        self._resumes_any = resumes_any
+        self.hint_count = 0
+        self._debrief = ""
+        self._display_id = ""
+        self._title = title
         task = _build_incident(name, _choose_seed() if seed is None else seed)
         super().__init__(task, lang, feedback=FeedbackLevel.ALL if hints else FeedbackLevel.GOALS, is_graded=is_graded)
 
@@ -119,36 +127,39 @@ class IncidentPanel(ExercisePanel):
     def _resume(self) -> bool:
         has_work = super()._resume()
         if self._find_variant(self.session.replay.header):
-            self.hint_count = self.session.replay.header.get(ATTEMPT_KEY, {}).get("hints", 0)
+            self.hint_count = self._help_used.get("hints", 0)
             return has_work
         self._start_attempt()
         return False
 
     def _find_variant(self, header: Mapping[str, Any]) -> Task | None:
         """Return the variant of a saved session, unless the cell has changed since."""
-        name, seed = str(header.get("exercise")), header.get("seed")
+        name = str(header.get("exercise"))
+        seed = header.get("seed")
         names = list_ids("incident") if self._resumes_any else [self.exercise.name]
         if name not in names or not isinstance(seed, int) or self._seed not in (None, seed):
             return None
         return find_saved_revision(_build_incident(name, seed), header)
 
     def _start_attempt(self) -> None:
+        """Open a new session for the current variant, with no hints shown and the diagram hidden."""
         self._set_result(None)
-        self.hint_count, self.board.controller.investigating = 0, True
+        self.hint_count = 0
+        self.board.controller.investigating = True
         note = translate("incident.variant", self.lang, seed=str(self.exercise.seed))
         self.board.open(self.exercise.setup.create_session(self.lang, self.exercise.name), note=note)
-        self.session.replay.set_metadata(
-            ATTEMPT_KEY, {"hints": 0}
-        )  # This also saves the variant before the first command.
+        # This also saves the variant before the first command.
+        self.session.replay.set_metadata(ATTEMPT_KEY, {"hints": 0})
         if autosave := self.board.controller.autosave:
             autosave.message = ""  # The learner expects the previous attempt to be archived.
             self.board.controller.refresh()
 
     def open_new_session(self, name: str = "") -> None:
         """Start a new variant of this incident, or of the built-in incident `name`."""
-        self.exercise = _build_incident(
-            expand_id(name or self.exercise.name), self.exercise.seed + (self._seed is None)
-        )
+        seed = self.exercise.seed
+        if self._seed is None:  # The cell does not ask for a particular variant.
+            seed += 1
+        self.exercise = _build_incident(expand_id(name or self.exercise.name), seed)
         self._start_attempt()
         self._show()
 
@@ -182,25 +193,29 @@ class IncidentPanel(ExercisePanel):
 
     def replay_next_step(self) -> None:
         """Apply the next command or fault of the incident's history, and the waits around it."""
-        start, inputs = (
-            self._find_replay_position(),
-            [step.input.to_json() for step in self._incident.start.replay.setup_steps],
-        )
-        if len(self.session.history) > (count := start - self._incident.history_index):
+        start = self._find_replay_position()
+        inputs = [step.input.to_json() for step in self._incident.start.replay.setup_steps]
+        replayed_count = start - self._incident.history_index
+        if len(self.session.history) > replayed_count:
             # Discard the commands that the learner has typed since the last step.
-            self.board.controller.seek(count, is_logged=False)
-        actions = [index for index in range(start, len(inputs)) if not inputs[index].keys() & {"wait", "settle"}]
-        first, end, *_ = *actions, len(inputs), len(inputs)
-        key = "incident.replay.history" if first < self._incident.trigger_index else "incident.replay.trigger"
+            self.board.controller.seek(replayed_count, is_logged=False)
+        action_indexes = (index for index in range(start, len(inputs)) if not inputs[index].keys() & {"wait", "settle"})
+        action_index = next(action_indexes, len(inputs))
+        end = next(action_indexes, len(inputs))
+        key = "incident.replay.history" if action_index < self._incident.trigger_index else "incident.replay.trigger"
         self._trial_html = render_note(translate(key, self.lang)) + render_inputs(inputs[start:end], self.lang)
-        self.board.controller.run_step("", lambda: list(map(self.session.apply, inputs[start:end])), grouped=True)
+
+        def apply_inputs() -> None:
+            for data in inputs[start:end]:
+                self.session.apply(data)
+
+        self.board.controller.run_step("", apply_inputs, grouped=True)
 
     def _find_replay_position(self) -> int:
         """Return the index of the first setup input that has not been replayed."""
         position = self._incident.history_index
-        for step, original in zip(
-            self.session.history, self._incident.start.replay.setup_steps[position:], strict=False
-        ):
+        originals = self._incident.start.replay.setup_steps[position:]
+        for step, original in zip(self.session.history, originals, strict=False):
             if step.input.action != original.input.action:
                 break
             position += 1
@@ -247,28 +262,33 @@ class IncidentPanel(ExercisePanel):
             text += f"\n\n```\n{format_inputs(self._resolve_solution(), self.lang)}\n```"
         return text
 
-    def _format_debrief(self) -> str:
-        lang, lines = self.lang, []
+    def _format_evidence(self) -> str:
+        """Return the commands that reveal the cause, each with the first lines of its output."""
+        lines: list[str] = []
         for node, command, output in self._incident.collect_evidence(self.board.controller.tools):
-            lines += [
-                f"{node}# {command}",
-                *output[:MAX_EVIDENCE_LINES],
-                *(["..."] if output[MAX_EVIDENCE_LINES:] else []),
-            ]
+            lines += [f"{node}# {command}", *output[:MAX_EVIDENCE_LINES]]
+            if output[MAX_EVIDENCE_LINES:]:
+                lines.append("...")
+        return "\n".join(lines)
+
+    def _format_debrief(self) -> str:
+        """Return the cause, the evidence, the fix, the added downtime, and a link to the lesson, as Markdown."""
+        lang = self.lang
+        parts = [translate("incident.debrief", lang)]
+        if "cause" in self._incident.hint_stages:
+            parts.append(self._format_hint("cause"))
+        if evidence := self._format_evidence():
+            parts.append(translate("incident.debrief.evidence", lang, evidence=evidence))
+        if "fix" in self._incident.hint_stages:
+            parts.append(self._format_hint("fix"))
         seconds = format_seconds(self._incident.measure_added_downtime(self._checked))
+        parts.append(translate("incident.debrief.downtime", lang, seconds=seconds))
         # A link would break in an instructor's folder, which does not have the built-in notebooks.
-        is_built_in = self.exercise.name in select_incidents()
-        lesson = get_lesson(self.exercise.table["lesson"]) if is_built_in else None
-        link = f"[{format_title(lesson, lang)}]({lesson.name}.ipynb)" if lesson else ""
-        parts = [
-            translate("incident.debrief", lang),
-            self._format_hint("cause") if "cause" in self._incident.hint_stages else "",
-            translate("incident.debrief.evidence", lang, evidence="\n".join(lines)) if lines else "",
-            self._format_hint("fix") if "fix" in self._incident.hint_stages else "",
-            translate("incident.debrief.downtime", lang, seconds=seconds),
-            translate("incident.debrief.lesson", lang, lesson=link) if link else "",
-        ]
-        return "\n\n".join(filter(None, parts))
+        if self.exercise.name in select_incidents():
+            lesson = get_lesson(self.exercise.table["lesson"])
+            link = f"[{format_title(lesson, lang)}]({lesson.name}.ipynb)"
+            parts.append(translate("incident.debrief.lesson", lang, lesson=link))
+        return "\n\n".join(parts)
 
     def _show(self, remark: str = "") -> None:
         super()._show(remark)

@@ -72,16 +72,21 @@ class OnCallPanel(IncidentPanel):
             self.open_new_session(name)
 
     def _show(self, remark: str = "") -> None:
+        """Update the card and the list of incidents, which starts with the recommended one."""
         super()._show(remark)
-        lang, recommended, rows = self.lang, recommend_incident(), []
+        lang = self.lang
+        recommended = recommend_incident()
+        rows = []
         states = {attempt.exercise: attempt.status for attempt in read_attempts(get_autosave_folder())}
         tables = select_incidents()
         for name in sorted(tables, key=lambda name: name != recommended):
             table = tables[name]
             link = f'<button data-value="{name}">{escape(select_variant(table["title"], lang))}</button>'
-            link += f" <b>{translate('on_call.recommended', lang)}</b>" if name == recommended else ""
-            keys = (f"on_call.topic.{table['topic']}", f"on_call.status.{states.get(name, 'new')}")
-            rows.append((SafeHtml(link), str(table["level"]), *(translate(key, lang) for key in keys)))
+            if name == recommended:
+                link += f" <b>{translate('on_call.recommended', lang)}</b>"
+            topic = translate(f"on_call.topic.{table['topic']}", lang)
+            status = translate(f"on_call.status.{states.get(name, 'new')}", lang)
+            rows.append((SafeHtml(link), str(table["level"]), topic, status))
         headers = [translate(f"on_call.column.{key}", lang) for key in ("title", "level", "topic", "status")]
         self.table.html = render_table(headers, rows, lang=lang)
         solved = sum(states.get(name) == "solved" for name in tables)

@@ -20,7 +20,7 @@ from hasim.lab.lesson.downtime_panel import DowntimePanel
 from hasim.lab.lesson.settings_form import SettingsForm
 from hasim.lab.model.user_actions import StepOutcome
 from hasim.lab.panels.save_open import replay_session_file
-from hasim.lab.widgets.base import ALERT_STYLE, create_button
+from hasim.lab.widgets.base import ALERT_STYLE, add_classes, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.replay.files.share_link import decode_link, is_link
@@ -80,7 +80,8 @@ class ServerForm:
     """A form for the names, addresses, and operating system of bare servers."""
 
     def __init__(self, board: Board, environment: Mapping[str, Any], before_edit: Callable[[], None]) -> None:
-        self._board, self._before_edit = board, before_edit
+        self._board = board
+        self._before_edit = before_edit
         self._lang = lang = board.lang
         self._shown: dict[str, Any] | None = None
         self._others = {name: value for name, value in environment.items() if name not in ("os", *PLACEHOLDERS)}
@@ -95,8 +96,7 @@ class ServerForm:
         for name, placeholder in PLACEHOLDERS.items():
             label = translate(f"playground.field.{name}", lang)
             self.fields[name] = widgets.Text(description=label, placeholder=placeholder, **style)
-        for name, field in self.fields.items():
-            field.add_class(f"hasim-servers-{name}")
+        add_classes("hasim-servers", self.fields)
         button = create_button(
             translate("playground.create", lang), self.create_servers, style="primary", icon="server"
         )
@@ -116,9 +116,11 @@ class ServerForm:
             _start_over(self._board, session)
 
     def _read_fields(self) -> dict[str, Any]:
+        """Return the `Session` arguments for the fields that are filled in. Commas and spaces separate values."""
         environment: dict[str, Any] = {}
         for name, field in self.fields.items():
-            if words := field.value.replace(",", " ").replace("、", " ").split():
+            words = field.value.replace(",", " ").replace("、", " ").split()
+            if words:
                 is_list = name in LISTS or len(words) > 1
                 environment[name] = words if is_list else words[0]
         return environment
@@ -133,7 +135,8 @@ class ServerForm:
         for name, field in self.fields.items():
             value = environment.get(name, DEFAULT_OS if name == "os" else "")
             field.value = value if isinstance(value, str) else " ".join(map(str, value))
-        hint, call = translate("playground.call", self._lang), format_playground_call(environment)
+        hint = translate("playground.call", self._lang)
+        call = format_playground_call(environment)
         self.message.value = f'<div role="status">{escape(hint)}<br><code>{escape(call)}</code></div>'
 
 
@@ -151,7 +154,8 @@ class Playground:
     """The controls that build the cluster on `board` and measure its availability."""
 
     def __init__(self, start: str, environment: Mapping[str, Any], lang: str, shared: Session | None = None) -> None:
-        self._lang, self._environment = lang, {"os": DEFAULT_OS, **environment}
+        self._lang = lang
+        self._environment = {"os": DEFAULT_OS, **environment}
         # The inputs of a shared session would displace the saved work that the Board is about to resume.
         initial = self._create_session(start) if shared is None or DOCK.resuming else shared
         self.board = Board(initial, lang=lang, title=translate("playground.title", lang))
@@ -175,9 +179,8 @@ class Playground:
         self._nodes_row = create_row(self.node_count.description, self.node_count)
         self._cluster_page = widgets.VBox()
         self._no_cluster = widgets.HTML(escape(translate("panel.configure.no_cluster", lang)))
-        build_page, settings_page = (
-            widgets.VBox([form.widget, self._no_cluster]) for form in (self.builder, self.settings)
-        )
+        build_page = widgets.VBox([self.builder.widget, self._no_cluster])
+        settings_page = widgets.VBox([self.settings.widget, self._no_cluster])
         pages = self._cluster_page, build_page, settings_page, self.downtime.widget
         self.tabs = widgets.Tab(pages)
         for index, name in enumerate(TABS):
@@ -202,11 +205,13 @@ class Playground:
         return Session(SCENARIOS[start], lang=self._lang, **options[start])
 
     def _refresh(self) -> None:
+        """Update the controls of all tabs from the Board's session."""
         session = self.board.session
         self._is_refreshing = True
         self.start.value = _find_start(session)
         self.node_count.disabled = self.start.value == "qdevice"
-        self.node_count.value = len(session.nodes) if len(session.nodes) in NODE_COUNTS else None
+        node_count = len(session.nodes)
+        self.node_count.value = node_count if node_count in NODE_COUNTS else None
         self._is_refreshing = False
         is_bare = session.replay.scenario == "bare"
         self._nodes_row.layout.display = "none" if is_bare else None
@@ -224,6 +229,7 @@ class Playground:
             _start_over(self.board, session)
 
     def _change_node_count(self) -> None:
+        """Repeat the session with the selected number of nodes, and show how to resize a real cluster."""
         if self._is_refreshing:
             return
         controller, count = self.board.controller, self.node_count.value
@@ -270,6 +276,7 @@ def _list_node_commands(before: Sequence[str], after: Sequence[str], tools: str)
 
 
 def _open_shared(source: str, lang: str) -> Playground:
+    """Open a share link or a session file in a playground, and show any problems of its replay."""
     try:
         text = decode_link(source) if is_link(source) else read_text(source, cut=True)
         session, problems = replay_session_file(text, lang)

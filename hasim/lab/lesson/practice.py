@@ -46,7 +46,8 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
     >>> panel.check().done
     False
     """
-    panel_lang, now = lang or language(), today or date.today()
+    panel_lang = lang or language()
+    now = today or date.today()
     reviews = select_reviews(read_attempts(get_autosave_folder()))
     open_incident = partial(
         IncidentPanel, lang=panel_lang, is_graded=False, title=translate("practice.title", panel_lang)
@@ -68,11 +69,10 @@ def practice(*, lang: str | None = None, today: date | None = None) -> ExerciseP
         if not panel.session.history:
             heading += " " + translate("practice.reset", panel_lang)
     else:
-        heading = (
-            translate("practice.none", panel_lang, day=reviews[0].day)
-            if reviews
-            else translate("practice.intro", panel_lang)
-        )
+        if reviews:
+            heading = translate("practice.none", panel_lang, day=reviews[0].day)
+        else:
+            heading = translate("practice.intro", panel_lang)
         panel = open_incident(recommend_incident(), resumes_any=True)
         if panel.result:
             panel.open_new_session(recommend_incident())

@@ -59,13 +59,15 @@ class PrePostTestPanel:
     """A panel that asks the questions in turn and gives feedback only after the last answer."""
 
     def __init__(self, phase: str, lang: str) -> None:
-        self.phase, self.lang = phase, lang
+        self.phase = phase
+        self.lang = lang
         self.answers = _list_first_answers(phase)
         self._questions = _list_questions(phase)
         self.card = Card("test", lang)
         self._advance()
 
     def _ask(self) -> None:
+        """Show the first unanswered question."""
         number = len(self.answers)
         quiz = self._questions[number]
         position = translate("quiz.position", self.lang, number=number + 1, all=len(self._questions))
@@ -92,10 +94,15 @@ class PrePostTestPanel:
         self._show_result()
 
     def _show_result(self) -> None:
-        rows, notes, score = [], [], 0
+        """Show the score, and the correct answer and the explanation of each question."""
+        rows = []
+        notes = []
+        score = 0
         for quiz, answer in zip(self._questions, self.answers, strict=True):
             truth = quiz.solve()
-            score += answer == truth
+            is_correct = answer == truth
+            if is_correct:
+                score += 1
             feedback = translate(
                 "quiz.correct_answer",
                 self.lang,
@@ -103,9 +110,9 @@ class PrePostTestPanel:
                 truth=quiz.format_choice(truth, self.lang),
             )
             sentences = [feedback, quiz.explanation.render(self.lang)]
-            if answer != truth:
+            if not is_correct:
                 sentences.append(translate("quiz.lesson", self.lang, number=quiz.table["lesson"]))
-            rows.append((quiz.title.render(self.lang), answer == truth))
+            rows.append((quiz.title.render(self.lang), is_correct))
             notes.append(join_sentences(sentences, self.lang))
         heading = translate("quiz.score", self.lang, right=score, all=len(rows))
         if self.phase == AFTER and (earlier := _score_pre_test()) is not None:
@@ -128,7 +135,8 @@ def _list_first_answers(phase: str) -> list[str]:
 
 def _score_pre_test() -> int | None:
     """Count the correct pre-test answers, or return None if that test is incomplete."""
-    questions, answers = _list_questions(BEFORE), _list_first_answers(BEFORE)
+    questions = _list_questions(BEFORE)
+    answers = _list_first_answers(BEFORE)
     if len(answers) < len(questions):
         return None
     return sum(answer == quiz.solve() for quiz, answer in zip(questions, answers, strict=True))

@@ -46,7 +46,12 @@ def export_project(*, lang: str | None = None, tools: str | None = None) -> None
     record = _read_record()
     own = None if record is None else export_own_project(record, tools, lang)
     script = own or export_script(build_sample_project(tools).world, tools, lang)
-    key = "project.own" if own else "project.unreadable" if record is None else "project.sample"
+    if own:
+        key = "project.own"
+    elif record is None:
+        key = "project.unreadable"
+    else:
+        key = "project.sample"
     notice = translate(key, lang, file=PROJECT_FILE)
     label = translate("project.download", lang, file=FILE_NAME)
     html = (

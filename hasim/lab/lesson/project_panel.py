@@ -29,7 +29,8 @@ class ProjectPanel(ExercisePanel):
     """The card of a project, whose Check button plays the acceptance test on a copy of the learner's cluster."""
 
     def __init__(self, task: Task, lang: str, board: Board) -> None:
-        self._task, self._report_link = task, ""
+        self._task = task
+        self._report_link = ""
         self._conclusion_html = ""
         self._cases: list[AcceptanceCase] = []
         self._player: AcceptancePlayer | None = None
@@ -40,7 +41,8 @@ class ProjectPanel(ExercisePanel):
     def _restore_results(self) -> None:
         """Repeat the trials after a restart. If the cluster has changed since it passed, use the frozen attempt."""
         if self.session.replay.header[RESULT_KEY].get("inputs") != hash_attempts(self.session):
-            if not (attempt := RECORD.get_attempt(identify_attempt(self._task))):
+            attempt = RECORD.get_attempt(identify_attempt(self._task))
+            if not attempt:
                 return
             self._checked = Session.loads(attempt)
         self._update_cases(is_passed=True)
@@ -63,9 +65,11 @@ class ProjectPanel(ExercisePanel):
         """Check the cluster, and play the test unless it has failed for another reason than a fault."""
         self.leave_trial()
         self._show_busy("open", "acceptance.preparing")
-        if not (result := self._update_result()):
+        result = self._update_result()
+        if not result:
             self._record_result(result)
-        if self._cases and self._cases[-1].trial.is_survived == bool(result):
+        trials_explain_result = self._cases and self._cases[-1].trial.is_survived == bool(result)
+        if trials_explain_result:
             self.replay_test()
         else:
             self._render()
@@ -79,6 +83,7 @@ class ProjectPanel(ExercisePanel):
         self._player.advance()
 
     def _follow_player(self) -> None:
+        """Update the card after a change of the player. When a passed test ends, return to the learner's cluster."""
         if self._player and self._player.is_finished:
             self.board.controller.trial_note = ""
             if self.result:
@@ -89,7 +94,8 @@ class ProjectPanel(ExercisePanel):
 
     def leave_trial(self) -> None:
         """End the playback, and return to the learner's cluster."""
-        self._player, self.board.controller.trial_note = None, ""
+        self._player = None
+        self.board.controller.trial_note = ""
         super().leave_trial()
 
     def create_report(self) -> None:
@@ -137,12 +143,16 @@ class ProjectPanel(ExercisePanel):
             super()._render(remark)
 
     def _render_playback(self, player: AcceptancePlayer, remark: str) -> None:
+        """Show the results of the faults that have been played, and the player's buttons."""
         table = render_results(self._cases[: player.index + 1], self.lang, is_last_running=not player.is_revealed)
         if player.is_finished:
             remark = remark or next(filter(None, self._observations), "")
             actions = [*self._list_trial_actions(), self._create_action("replay_test", self.replay_test)]
         else:
-            key, toggle = ("resume", player.advance) if player.is_paused else ("pause", player.pause)
-            actions = [self._create_action("skip_test", player.skip), self._create_action(key, toggle)]
+            if player.is_paused:
+                toggle = self._create_action("resume", player.advance)
+            else:
+                toggle = self._create_action("pause", player.pause)
+            actions = [self._create_action("skip_test", player.skip), toggle]
         feedback = table + render_note(remark)
         self.card.show("open", self._render_title(), feedback=feedback, actions=actions)

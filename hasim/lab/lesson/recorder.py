@@ -73,8 +73,10 @@ def record_cells(
             board = open_lesson(lesson, edition)
         session, view = board.session, board.view
         shell.push({"session": session, "board": board})
-        _run_cell(shell, cells[0][1].partition(";")[0], session)
-        yield _record_opening(*cells[0], session, view.title), session
+        setup_id, setup_source = cells[0]
+        imports, _, _ = setup_source.partition(";")
+        _run_cell(shell, imports, session)
+        yield _record_opening(setup_id, setup_source, session, view.title), session
         for cell_id, source in cells[1:]:
             before = session.history
             kernel.activate(view)
@@ -98,6 +100,7 @@ def _record_opening(cell_id: str, source: str, session: Session, title: str) -> 
 
 
 def _run_cell(shell: Any, source: str, session: Session) -> None:
+    """Run a cell without showing its output. Raises TableError with a message for the author if it fails."""
     # The magic would only print the errors of the code below it.
     if question := re.match(r"\s*%%predict(.*)\n", source):
         source = source[question.end() :]

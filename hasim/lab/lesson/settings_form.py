@@ -22,13 +22,16 @@ class SettingsForm:
     """
 
     def __init__(self, controller: BoardController, edit: Callable[[Callable[[Session], None]], object]) -> None:
-        self._controller, self._edit, self._lang = controller, edit, controller.lang
+        self._controller = controller
+        self._edit = edit
+        self._lang = controller.lang
         self._is_refreshing = False
         # The options are labels, because None is a value of some settings, but means "no selection" to a dropdown.
         self._values_by_label: dict[str, dict[str, Any]] = {}
         self.controls = {name: self._create_control(name) for name in get_settings()}
         cluster_wide = [name for name, setting in get_settings().items() if setting.scope == "property"]
-        names = [*reversed(cluster_wide), *(name for name in self.controls if name not in cluster_wide)]
+        per_resource = [name for name in self.controls if name not in cluster_wide]
+        names = [*reversed(cluster_wide), *per_resource]
         self.widget = widgets.VBox([self.controls[name] for name in names])
 
     def _create_control(self, name: str) -> widgets.Dropdown:
@@ -51,7 +54,10 @@ class SettingsForm:
             self._is_refreshing = False
 
     def _show_setting(self, setting: SettingSpec) -> None:
-        session, name, lang = self._controller.session, setting.name, self._lang
+        """Update the choices and the value of a setting's dropdown."""
+        session = self._controller.session
+        name = setting.name
+        lang = self._lang
         values = {format_value(name, value, lang): value for value in list_possible_values(session, name)}
         self._values_by_label[name] = values
         in_force = {format_value(name, value, lang) for value in read_setting(session.world, name).values()}

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import os
 from collections import Counter
 from contextlib import suppress
 from functools import cached_property
@@ -26,11 +25,11 @@ from hasim.lab.card_progress import CardProgress
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.answer_form import is_answer
 from hasim.lab.lesson.follower import LessonFollower, keep_experiment
-from hasim.lab.lesson.task_card import TaskCard, format_inputs, list_attempts
+from hasim.lab.lesson.task_card import TaskCard, format_inputs, list_attempts, mark_goals
 from hasim.lab.magics.shell import on
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_write_action
-from hasim.lab.notebook import CELL, PREDICT_ENV_VAR, display_markdown
+from hasim.lab.notebook import CELL, display_markdown, is_unattended
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
@@ -92,10 +91,15 @@ def your_turn(name: str) -> None:
         step = load_step(name, controller.tools)
     except KeyError:
         raise KeyError(translate("step.unknown", lang, name=name, names=", ".join(list_ids("step")))) from None
-    if os.environ.get(PREDICT_ENV_VAR) != "off":
-        if not lesson.show_deferral():
-            StepPanel(step, view, lesson).display()
-        return
+    if is_unattended():
+        _run_solution(step, controller, lesson)
+    elif not lesson.show_deferral():
+        StepPanel(step, view, lesson).display()
+
+
+def _run_solution(step: Task, controller: BoardController, lesson: LessonFollower) -> None:
+    """Display a step's instruction and run its solution. Raises ExerciseError if that does not meet the goals."""
+    lang = controller.lang
     text = step.text.render(lang)
     display_markdown(translate("step.heading", lang, text=text))
     if lesson.is_project:  # Without a learner, there is no work to keep.
@@ -106,13 +110,15 @@ def your_turn(name: str) -> None:
             on(data["at"], data["run"])
         else:
             print(_apply_input(data, controller))
-    if not (result := step.evaluate_since(controller.session, since)).done:
+    result = step.evaluate_since(controller.session, since)
+    if not result.done:
         raise ExerciseError(f"{translate('step.unsolved', lang, text=text)}\n{result.hint}".strip())
 
 
 def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
     """Apply an input of a solution as if the learner had, and return its transcript."""
-    lang, data = controller.lang, resolve_input(data, controller.session.world)
+    lang = controller.lang
+    data = resolve_input(data, controller.session.world)
     if "run" in data:
         action = UserAction(data | {ECHO_KEY: True})
     elif "write" in data:
@@ -130,12 +136,16 @@ def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
 def _has_changed_since(session: Session, start: Session) -> bool:
     """Return whether a session continues `start` with more than waits and read-only commands."""
     count = len(start.history)
-    if len(session.history) < count or (count and session.history[count - 1] is not start.history[-1]):
+    if len(session.history) < count:
+        return False
+    if count and session.history[count - 1] is not start.history[-1]:  # The histories have diverged.
         return False
     steps = session.history[count:]
-    worlds = [start.world, *(step.world for step in steps)]
-    if any(list_attempts([step]) and not is_read_only(world, step) for world, step in zip(worlds, steps, strict=False)):
-        return True
+    before = start.world
+    for step in steps:
+        if list_attempts([step]) and not is_read_only(before, step):
+            return True
+        before = step.world
     # The effect of a command may appear only when the cluster has settled.
     return bool(list_attempts(steps)) and summarize_state(session.world) != summarize_state(start.world)
 
@@ -145,29 +155,31 @@ def _format_step(step: Step, lang: str) -> str:
 
 
 def _is_meant_to_change(step: Step) -> bool:
-    return isinstance(action := step.input.action, RunAction) and is_changing_command(action.line)
+    action = step.input.action
+    return isinstance(action, RunAction) and is_changing_command(action.line)
 
 
 def _describe_failure(attempts: list[Step], lang: str) -> str:
     """Say that the last attempt was a command that failed, or return ""."""
-    if attempts and isinstance(action := attempts[-1].input.action, RunAction) and (status := attempts[-1].result.exit):
-        return translate("step.failed", lang, node=action.node, status=status)
+    if not attempts:
+        return ""
+    last = attempts[-1]
+    if isinstance(last.input.action, RunAction) and last.result.exit:
+        return translate("step.failed", lang, node=last.input.action.node, status=last.result.exit)
     return ""
-
-
-def _mark_goals(result: ExerciseResult, *, has_failed: bool) -> list[tuple[str, bool | None]]:
-    """Return each goal with its mark in the checklist. A goal that is merely not reached yet is neutral (None)."""
-    unmet_mark = False if has_failed else None
-    return [(goal, is_met or unmet_mark) for goal, is_met in result.goals]
 
 
 class StepPanel:
     """The card of a step. It watches the cluster until the step is done or the lesson moves on."""
 
     def __init__(self, step: Task, view: BoardView, lesson: LessonFollower) -> None:
-        self._step, self._view, self._controller, self._lesson = step, view, view.controller, lesson
+        self._step = step
+        self._view = view
+        self._controller = view.controller
+        self._lesson = lesson
         self._accept, self._get_checkpoint = lesson.bind_step()
-        self._index, self._mark = lesson.last_index, lesson.bind_mark()
+        self._index = lesson.last_index
+        self._mark = lesson.bind_mark()
         self._paused_at: Session | None = None
         """The learner's attempt, while an earlier cell uses the cluster."""
         self._new_start: Session | None = None
@@ -177,19 +189,23 @@ class StepPanel:
         """The attempt after which the solution was last tried, and the change that has blocked it, if any."""
         self._is_watching = False
         entry = lesson.entry
-        self._start = (entry.before if isinstance(entry, Keep | Credit) else view.controller.session).fork()
-        self._result = entry.after if isinstance(entry, Credit) else None
+        start = entry.before if isinstance(entry, Keep | Credit) else view.controller.session
+        self._start = start.fork()
+        self._solved_earlier = entry.after if isinstance(entry, Credit) else None
         """The state in which the learner met the goals, if that was before the step opened."""
         self._progress = CardProgress()
         self._was_shown = False
-        if (position := lesson.find_step_start(view.controller.session)) is not None:
+        position = lesson.find_step_start(view.controller.session)
+        if position is not None:
             self._start = rewind(self._start, position)
         checkpoint = None if lesson.is_project else self._get_checkpoint()
         self._checkpoint = checkpoint.world if checkpoint else None
         """The lesson's own cluster at the start of the step."""
         node = next((data["at"] for data in self._solution if "at" in data), "")
         self._has_terminal = step.table.get("terminal", bool(node))
-        self._feedback, self._verdict, self._is_solving = "", "", False
+        self._feedback = ""
+        self._verdict = ""
+        self._is_solving = False
         self._hint_count = lesson.count_hints(view.controller.session)
         self._hints: tuple[str, ...] = ()
         self._diagnosis = ""
@@ -228,10 +244,13 @@ class StepPanel:
         return join_sentences([translate("warning.blocked", lang), *sentences], lang)
 
     def _open(self) -> None:
+        """Make this the lesson's current step, watch the cluster, and check the goals."""
         self._lesson.add_step(self._index, self)
         self._save_mark()
-        self.status, self._paused_at = "open", None
-        self._warnings, self._replacement_note = (), ""
+        self.status = "open"
+        self._paused_at = None
+        self._warnings = ()
+        self._replacement_note = ""
         self._watch(True)
         self._check()
 
@@ -239,11 +258,14 @@ class StepPanel:
         self._mark(self._controller.session, [len(self._start.history), self._hint_count])
 
     def _watch(self, is_on: bool) -> None:
+        """Start or stop checking the goals after each change of the cluster."""
         self._new_start = None
         self._cancel_trial()
-        if is_on != self._is_watching:
-            self._is_watching = is_on
-            (self._controller.observe if is_on else self._controller.unobserve)(self._on_refresh, "revision")
+        if is_on and not self._is_watching:
+            self._controller.observe(self._on_refresh, "revision")
+        elif self._is_watching and not is_on:
+            self._controller.unobserve(self._on_refresh, "revision")
+        self._is_watching = is_on
 
     def pause(self) -> None:
         """Stop watching the cluster, which an earlier cell is about to use."""
@@ -265,7 +287,8 @@ class StepPanel:
             start = summarize_state(self._start.world)
             if summarize_state(session.world) != start:
                 return
-            if summarize_state(self._paused_at.world) != start:
+            has_earlier_attempt = summarize_state(self._paused_at.world) != start
+            if has_earlier_attempt:
                 self._watch(True)
                 self._new_start = session.fork()
                 return
@@ -276,7 +299,8 @@ class StepPanel:
         """Return to the learner's attempt or, if the step was skipped, to its start."""
         self._lesson.add_step(self._index, self)
         self._watch(False)
-        start, self._was_shown = self._start, False
+        start = self._start
+        self._was_shown = False
         if self._paused_at is None:
             self.restart()
         elif not self._lesson.is_project:
@@ -291,7 +315,8 @@ class StepPanel:
         self._lesson.add_step(self._index, self)
         self._watch(False)
         self.show_solution()
-        self.status, self._verdict = "skipped", render_note(translate("step.skipped.solved", self._controller.lang))
+        self.status = "skipped"
+        self._verdict = render_note(translate("step.skipped.solved", self._controller.lang))
         self._render()
 
     def show_hint(self) -> None:
@@ -317,7 +342,9 @@ class StepPanel:
 
     def _return_to(self, start: Session) -> str:
         """Restore a state. Return the name of the branch that keeps the learner's work, or "" if there was none."""
-        controller, self._start, branch = self._controller, start, ""
+        controller = self._controller
+        self._start = start
+        branch = ""
         DOCK.activate(self._view)
         if not has_same_start(controller.session.replay.header, start.replay.header):  # The learner has opened a file.
             controller.open(start.fork())
@@ -334,7 +361,7 @@ class StepPanel:
         return ExerciseResult(False)
 
     def _choose_solution_start(self) -> tuple[Session, list[str]]:
-        """Return where the solution runs, and the sentences that say why, unless that loses none of the work."""
+        """Return the state from which to run the solution and, if that replaces any work, sentences that say why."""
         session, lang = self._controller.session, self._controller.lang
         if self._lesson.is_project and session.world is not self._start.world and self._try_solution(session):
             return session.fork(), []
@@ -363,7 +390,8 @@ class StepPanel:
             branch = self._return_to(start)
             if reason and branch:
                 reason.append(translate("step.replaced.kept", lang, name=branch))
-            self._replacement_note, self._obstacle = join_sentences(reason, lang), ""
+            self._replacement_note = join_sentences(reason, lang)
+            self._obstacle = ""
             for data in self._solution:
                 _apply_input(data | metadata, self._controller)
         finally:
@@ -373,6 +401,7 @@ class StepPanel:
         self._was_shown = self._was_shown and self.status == "done"
 
     def _on_refresh(self, _: object) -> None:
+        """Check the goals or, if the learner has begun a new attempt at a paused step, reopen it."""
         if self._is_solving:
             return
         try:
@@ -386,38 +415,44 @@ class StepPanel:
             self._render()
 
     def _count_earlier_inputs(self) -> int:
+        """Return the number of inputs from before the step that are still in the history."""
         return sum(old is new for old, new in zip(self._start.history, self._controller.session.history, strict=False))
 
     def _check(self) -> None:
         """Grade the learner's attempt, and update the card."""
-        session, lang, since = self._controller.session, self._controller.lang, self._count_earlier_inputs()
+        session = self._controller.session
+        lang = self._controller.lang
+        since = self._count_earlier_inputs()
         result = self._evaluate(since)
         if self.status == "done" and not result.done:  # Work on a warning does not take the pass away.
             return
         attempts = list_attempts(session.history[since:])
         result = self._step.add_hints(result, hide_history(session, since), lang)
-        self._hints, self._diagnosis = result.next_hints, ""
+        self._hints = result.next_hints
+        self._diagnosis = ""
         self._cancel_trial()
         if self._obstacle and attempts and not result.done:  # The learner may have taken the change back.
             self._obstacle = self._describe_obstacle(session)
         if self._has_undone_setup(since):
-            self._feedback, self._verdict = "", render_note(translate("step.undone", lang))
+            self._feedback = ""
+            self._verdict = render_note(translate("step.undone", lang))
         elif result.done:
             self._complete(result, since)
         elif self._has_adopted_cluster(since):
-            self._feedback, self._verdict = "", render_note(translate("step.adopted", lang))
+            self._feedback = ""
+            self._verdict = render_note(translate("step.adopted", lang))
         elif attempts and (is_answer(attempts[-1]) or not self._has_only_inspected(attempts[-1], since)):
             self._review_attempt(result, attempts, since)
         else:
-            self._feedback = render_checklist(_mark_goals(result, has_failed=False), (), lang)
+            self._feedback = render_checklist(mark_goals(result, has_failed=False), (), lang)
             self._verdict = render_note(_describe_failure(attempts, lang))
         self._render()
 
     def _evaluate(self, since: int) -> ExerciseResult:
         """Evaluate the goals in the state that met them before the step opened, or else in the current one."""
-        if self._result is not None and not self._step.evaluate_since(self._result, since).done:
-            self._result = None
-        return self._step.evaluate_since(self._result or self._controller.session, since, self._checkpoint)
+        if self._solved_earlier is not None and not self._step.evaluate_since(self._solved_earlier, since).done:
+            self._solved_earlier = None
+        return self._step.evaluate_since(self._solved_earlier or self._controller.session, since, self._checkpoint)
 
     def _complete(self, result: ExerciseResult, since: int) -> None:
         """Mark the step as done, and report that to the lesson."""
@@ -429,17 +464,20 @@ class StepPanel:
             self._verdict = render_verdict(translate("step.done", lang), True)
             if self._is_watching:  # Otherwise, it is being skipped.
                 self._progress.mark_done()
-        self._accept(self._result or session)
+        solved = self._solved_earlier or session
+        self._accept(solved)
         self._mark(session, None)
         self._warnings = result.warnings
         if result.warnings:  # Keep watching, so that a warning disappears with its cause.
-            record_warning(session, self._step, since, len((self._result or session).history))
+            record_warning(session, self._step, since, len(solved.history))
         else:
             self._lesson.leave_steps(self._index)
 
     def _review_attempt(self, result: ExerciseResult, attempts: list[Step], since: int) -> None:
         """Set the feedback and the verdict for an attempt that has not met all goals."""
-        session, lang, last = self._controller.session, self._controller.lang, attempts[-1]
+        session = self._controller.session
+        lang = self._controller.lang
+        last = attempts[-1]
         observations = list_observations(self._step, hide_history(session, since), result, lang)
         if result.is_diagnosed:
             self._diagnosis = result.hint
@@ -455,7 +493,7 @@ class StepPanel:
             verdict = _describe_failure(attempts, lang) or progress
         if tried_attempt is not last and not self._lesson.is_project:
             self._schedule_trial(last)
-        self._feedback = render_checklist(_mark_goals(result, has_failed=has_failed), observations, lang)
+        self._feedback = render_checklist(mark_goals(result, has_failed=has_failed), observations, lang)
         self._verdict = render_note(verdict)
 
     def _has_adopted_cluster(self, since: int) -> bool:
@@ -497,16 +535,19 @@ class StepPanel:
             if self._timer is None or CELL.is_running or not _has_changed_since(session, self._start):
                 return
             is_stuck = not self._can_solve(session) and self._can_solve_from_start
-            self._last_trial = attempt, self._find_blocker(session) if is_stuck else ""
+            blocker = self._find_blocker(session) if is_stuck else ""
+            self._last_trial = attempt, blocker
             if is_stuck:
                 self._on_refresh(None)
 
     def _find_blocker(self, session: Session) -> str:
         """Return the first line of the last input before which the solution still worked, or ""."""
+        tried_attempt, known_blocker = self._last_trial or (None, "")
         for position in reversed(range(len(self._start.history), len(session.history))):
-            step, before = session.history[position], rewind(session, position)
-            if self._last_trial and self._last_trial[0] is step and self._last_trial[1]:
-                return self._last_trial[1]
+            step = session.history[position]
+            before = rewind(session, position)
+            if step is tried_attempt and known_blocker:
+                return known_blocker
             if list_attempts([step]) and self._can_solve(before):
                 return _format_step(step, self._controller.lang).partition("\n")[0]
         return ""
@@ -523,44 +564,36 @@ class StepPanel:
         self._watch(False)
         self._paused_at = None
         if self.status == "open":
-            self.status, self._verdict = "skipped", render_note(translate("step.skipped", self._controller.lang))
+            self.status = "skipped"
+            self._verdict = render_note(translate("step.skipped", self._controller.lang))
             self._render()
         elif self._warnings:
             self._render()
 
     def _render(self) -> None:
-        session, lang = self._controller.session, self._controller.lang
+        lang = self._controller.lang
         progress = self._progress.render(lang)
         instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang), progress)
         if self.status != "open":
-            transcript = self.card.render_transcript((self._result or session).history[self._count_earlier_inputs() :])
-            actions = []
-            if self._warnings:
-                actions.append(CardAction("restart", translate("exercise.restart", lang), self._resume))
-            elif self.status == "skipped" or self._was_shown:
-                actions.append(CardAction("restart", translate("step.reopen", lang), self._resume))
-            has_terminal = bool(self._warnings) and self._is_watching
-            self.card.show(
-                self.status,
-                instruction,
-                feedback=render_note(self._replacement_note) + render_warnings(self._warnings, lang),
-                details="" if has_terminal else transcript,
-                verdict=self._verdict,
-                actions=actions,
-                has_terminal=has_terminal,
-            )
-            return
-        if self._paused_at is not None:
+            self._render_closed(instruction)
+        elif self._paused_at is not None:
             actions = [CardAction("resume", translate("step.resume", lang), self._resume)]
             self.card.show("open", instruction, verdict=render_note(translate("step.paused", lang)), actions=actions)
-            return
-        notice, offers = render_note(self._replacement_note), []
+        else:
+            self._render_open(instruction)
+
+    def _render_open(self, instruction: str) -> None:
+        """Show the card of an open step, with its goals, hints, and buttons."""
+        session, lang = self._controller.session, self._controller.lang
+        notice = render_note(self._replacement_note)
+        offers: list[CardAction] = []
         if self._obstacle:
             notice += render_warnings([self._obstacle], lang)
         if self._obstacle and self._checkpoint is not None:
             offers = [CardAction("checkpoint", translate("warning.use_checkpoint", lang), self._use_checkpoint)]
         has_changed = session.world is not self._start.world
-        shown, hidden = self._hints[: self._hint_count], self._hints[self._hint_count :]
+        shown = self._hints[: self._hint_count]
+        hidden = self._hints[self._hint_count :]
         self.card.show(
             "open",
             instruction,
@@ -575,4 +608,25 @@ class StepPanel:
             ],
             has_terminal=self._has_terminal,
             form=self.card.form.build(self._step, self._count_earlier_inputs()),
+        )
+
+    def _render_closed(self, instruction: str) -> None:
+        """Show the card of a done or skipped step. It keeps its terminal while a warning can be resolved."""
+        lang = self._controller.lang
+        session = self._solved_earlier or self._controller.session
+        transcript = self.card.render_transcript(session.history[self._count_earlier_inputs() :])
+        actions: list[CardAction] = []
+        if self._warnings:
+            actions.append(CardAction("restart", translate("exercise.restart", lang), self._resume))
+        elif self.status == "skipped" or self._was_shown:
+            actions.append(CardAction("restart", translate("step.reopen", lang), self._resume))
+        has_terminal = bool(self._warnings) and self._is_watching
+        self.card.show(
+            self.status,
+            instruction,
+            feedback=render_note(self._replacement_note) + render_warnings(self._warnings, lang),
+            details="" if has_terminal else transcript,
+            verdict=self._verdict,
+            actions=actions,
+            has_terminal=has_terminal,
         )

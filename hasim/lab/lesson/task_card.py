@@ -2,18 +2,18 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 from html import escape
-from itertools import takewhile
 from textwrap import indent
 from typing import Any
 from uuid import uuid4
 
 from hasim.core.cib.secrets import mask_text
+from hasim.course import ExerciseResult
 from hasim.course.goals.log_answers import parse_command
 from hasim.i18n import translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
-from hasim.lab.lesson.answer_form import AnswerForm, format_answer, is_answer
+from hasim.lab.lesson.answer_form import AnswerForm, choose_running_node, format_answer, is_answer
 from hasim.lab.panels.terminal import TerminalPane
 from hasim.lab.panels.terminal_messages import TerminalMessage
 from hasim.lab.widgets.card import Card, CardStatus, render_note
@@ -30,7 +30,8 @@ class TaskCard(TerminalPane, Card):
     view = "card"
 
     def __init__(self, kind: str, board_view: BoardView, lang: str, node: str = "") -> None:
-        self._board_view, controller = board_view, board_view.controller
+        self._board_view = board_view
+        controller = board_view.controller
         self._details = ""
         self._earlier_texts: dict[str, list[str]] = {}
         """The lines that each node had before this card."""
@@ -56,11 +57,10 @@ class TaskCard(TerminalPane, Card):
         with self.hold_sync():
             self.nodes = list(session.nodes)  # Each variant of an incident has other names.
             if self._node not in self.nodes:
-                self._node = max(self.nodes, key=lambda node: session.world.machines[node].on)
+                self._node = choose_running_node(session)
             super().refresh()
             lines = self.terminal.text.split("\n")[:-1]
-            pairs = zip(self._earlier_texts.get(self._node, lines), lines, strict=False)
-            self.earlier_lines = len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))
+            self.earlier_lines = _count_common_lines(self._earlier_texts.get(self._node, lines), lines)
             self._earlier_texts[self._node] = lines[: self.earlier_lines]
 
     def click(self, key: str) -> None:
@@ -85,11 +85,12 @@ class TaskCard(TerminalPane, Card):
         self._show_uncommitted()
 
     def _show_uncommitted(self) -> None:
-        """Start the hints with a change that waits at the prompt of crm. The session does not know about it yet."""
+        """Add a note above the hints if a change was typed at the crm prompt but has not been committed."""
         if not (self.content and self.content["has_terminal"]):
             return
         note = ""
-        if lines := [line for terminal in self._terminals.values() for line in terminal.pending_lines]:
+        lines = [line for terminal in self._terminals.values() for line in terminal.pending_lines]
+        if lines:
             from hasim.course.activities.diagnosis import list_edits  # Not needed for the first cluster view.
 
             if edits := list_edits(lines):
@@ -98,7 +99,8 @@ class TaskCard(TerminalPane, Card):
 
     def render_transcript(self, steps: Sequence[Step]) -> str:
         """Render commands and faults with their output, which is folded except for the last command."""
-        attempts, rows = list_attempts(steps), []
+        attempts = list_attempts(steps)
+        rows = []
         live = self._terminals[self._node].live_output if self._node in self._terminals else ""
         for step in attempts:
             data = step.input.to_json() | {"typed": None}  # The output shows each reply after its prompt.
@@ -118,9 +120,25 @@ class TaskCard(TerminalPane, Card):
         return f'<div class="hasim-card-transcript">{"".join(rows)}</div>' if rows else ""
 
 
+def _count_common_lines(old: Sequence[str], new: Sequence[str]) -> int:
+    """Return the number of leading lines that two texts share."""
+    count = 0
+    for old_line, new_line in zip(old, new, strict=False):
+        if old_line != new_line:
+            break
+        count += 1
+    return count
+
+
 def list_attempts(steps: Iterable[Step]) -> list[Step]:
     """Return the steps that do more than let time pass."""
     return [step for step in steps if not isinstance(step.input.action, WaitAction | SettleAction)]
+
+
+def mark_goals(result: ExerciseResult, *, has_failed: bool) -> list[tuple[str, bool | None]]:
+    """Return each goal with its mark in the checklist. A goal that is merely not reached yet is neutral (None)."""
+    unmet_mark = False if has_failed else None
+    return [(goal, is_met or unmet_mark) for goal, is_met in result.goals]
 
 
 def format_inputs(inputs: Iterable[Mapping[str, Any]], lang: str) -> str:
@@ -136,9 +154,8 @@ def format_inputs(inputs: Iterable[Mapping[str, Any]], lang: str) -> str:
             case {"at": node, "write": path, "text": text}:
                 lines.append(f"{node}:{path}\n{indent(str(text).rstrip(), '    ')}")
             case {"fault": kind}:
-                targets = data.get("between") or [
-                    data[key] for key in ("node", "host", "disk", "resource") if key in data
-                ]
+                named = [data[key] for key in ("node", "host", "disk", "resource") if key in data]
+                targets = data.get("between") or named
                 lines.append(translate(f"step.fault.{kind}", lang, targets=", ".join(targets)))
     return "\n".join(lines)
 
