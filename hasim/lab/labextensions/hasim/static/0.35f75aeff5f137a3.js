@@ -71,7 +71,7 @@
 .hasim-toolbar > .jupyter-button { width: auto; padding: 0 8px; border-radius: 5px; }
 .hasim-toolbar > .jupyter-button:not(.mod-danger) { background: var(--hasim-surface); box-shadow: inset 0 0 0 1px var(--hasim-divider); }
 .hasim-toolbar > .jupyter-button[aria-pressed="true"] { background: var(--hasim-accent-surface); box-shadow: inset 0 0 0 1px var(--hasim-accent); }
-.hasim-toolbar > .jupyter-button.hasim-action-move { min-width: calc(8.2 * var(--jp-widgets-font-size)); max-width: calc(12 * var(--jp-widgets-font-size)); }
+.hasim-toolbar > .jupyter-button.hasim-action-move { min-width: calc(8.7 * var(--jp-widgets-font-size)); max-width: calc(12 * var(--jp-widgets-font-size)); }
 .hasim-toolbar > .jupyter-button.hasim-action-move.mod-warning { color: var(--hasim-background); background: var(--hasim-warning); }
 .hasim-toolbar > .jupyter-button[data-hasim-held-label] {
   display: flex; align-items: center; font-size: 0; pointer-events: none;
