@@ -10,7 +10,7 @@ from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
-from hasim.views.labels import format_fail_count
+from hasim.views.labels import format_fail_count, join_with_commas
 from hasim.views.states import NODE_STATES, RESOURCE_STATES
 from hasim.views.timeline_blocks import Lane, ServiceBlock, build_blocks, crop_actions
 from hasim.views.timeline_series import (
@@ -32,7 +32,8 @@ _MAX_DESCRIBED: Final = 8
 
 def describe_placement(view: ClusterView, lang: str) -> str:
     """Describe the nodes, the resources, the network and the client in the language `lang`."""
-    separator, end = translate("sentence.join", lang), translate("sentence.end", lang)
+    separator = translate("sentence.join", lang)
+    end = translate("sentence.end", lang)
     if all(node.state in ("off", "booting", "stopped") for node in view.nodes):
         # No node runs the cluster software, so only what actually runs can be described.
         names = format_list([node.name for node in view.nodes], lang)
@@ -142,10 +143,11 @@ def describe_failcounts(timeline: Timeline, lang: str, blocks: Sequence[ServiceB
         placement = build_placement(timeline, block.primitive).crop(start, timeline.end)
         clauses += _describe_lanes(block, placement, lang)
         clauses += _describe_outages(block.client, timeline.start, lang)
-    if omitted := blocks[_MAX_DESCRIBED:]:
+    omitted = blocks[_MAX_DESCRIBED:]
+    if omitted:
         clauses.append(translate("plot.more_services", lang, number=len(omitted)))
-    lanes = {lane.node: lane for block in blocks for lane in block.lanes}
-    not_always_online = [lane for lane in lanes.values() if lane.state.values != ["online"]]
+    lane_by_node = {lane.node: lane for block in blocks for lane in block.lanes}  # Any lane has its node's states.
+    not_always_online = [lane for lane in lane_by_node.values() if lane.state.values != ["online"]]
     clauses += _truncate([_describe_states(lane, lang) for lane in not_always_online], lang)
     return _join_clauses(translate("plot.failcounts.title", lang), clauses, lang)
 
@@ -173,6 +175,7 @@ def _describe_action(action: HistoryAction, lang: str) -> str:
 
 
 def _describe_counts(lane: Lane, lang: str) -> str:
+    """Return a clause with the sequence of a lane's fail counts, in which expiries are marked."""
     steps = []
     for time, count in lane.fail_count.changes:
         text = format_fail_count(count)
@@ -196,7 +199,7 @@ def _describe_outages(client: ClientSeries, start: float, lang: str) -> Iterator
     *finished, current = client.status.list_periods()
     durations = [format_outage(period, start, lang) for period in finished if period.value == "down"]
     if durations:
-        text = translate("list.separator", lang).join(_keep_latest(durations))
+        text = join_with_commas(_keep_latest(durations), lang)
         yield translate("plot.alt.outages", lang, durations=text)
     if current.value:  # The status is "" while the service is not offered.
         service = format_service(client.service, lang)

@@ -18,6 +18,8 @@ ABSENT_STATES: Final = frozenset({"off", "booting", "stopped", "offline"})
 """The states of a node that is known to be outside the cluster."""
 ROLE_OPERATIONS: Final = frozenset({"start", "stop", "promote", "demote", "migrate_to", "migrate_from"})
 """The operations that change the role or location of a resource."""
+PROMOTED_ROLES: Final = ("Promoted", "Master")
+"""The current and the legacy name of the promoted role."""
 
 ADDRESS, FENCE, CLONE, CONNECTION = "address", "fence", "each", "connection"
 """The values of `ResourceView.kind`, which also select the icons of the live view."""
@@ -63,6 +65,11 @@ class NodeView:
     def display_state(self) -> str:
         """The state, or "fencing" while the node is being fenced."""
         return "fencing" if self.fencing else self.state
+
+    @property
+    def is_up(self) -> bool:
+        """Whether the machine is on and has finished booting."""
+        return self.state not in ("off", "booting")
 
 
 @dataclass(frozen=True, slots=True)

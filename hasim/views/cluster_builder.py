@@ -138,7 +138,8 @@ def _collect_cib(cib: Cib) -> ClusterView:
     nodes = []
     for name, state in report.nodes.items():
         is_dc = report.dc == name
-        nodes.append(NodeView(name, state, dc=is_dc, quorate=report.quorate if is_dc else None, kind=kinds[name]))
+        quorate = report.quorate if is_dc else None
+        nodes.append(NodeView(name, state, dc=is_dc, quorate=quorate, kind=kinds[name]))
     actual = {name: sorted(roles) for name, roles in report.resources.items()}
     # The only report belongs to no node, so it describes all of them.
     resources = _collect_resources(cib, current, reports={"": report}, actual=actual, operations={})
@@ -199,7 +200,8 @@ def _collect_machines(
     partitions = _number_partitions(world)
     targets = _find_fencing_targets(world)
     for name in world.nodes:
-        machine, corosync = world.machines[name], world.stacks[name].corosync
+        machine = world.machines[name]
+        corosync = world.stacks[name].corosync
         node = _collect_node(name, str(machine.power), reports, kinds.get(name, ""))
         # The CIB of a starting node lacks quorum until its DC records what Corosync has already established.
         if node.quorate is False and corosync and corosync.quorate:
@@ -252,13 +254,16 @@ def _collect_remote_nodes(
 
 
 def _number_partitions(world: World) -> dict[str, int]:
-    """Map nodes to their Corosync partition, if there are several."""
-    daemons = {name: world.stacks[name].corosync for name in list_cluster_nodes(world)}
-    rings = {name: corosync.members for name, corosync in daemons.items() if corosync is not None}
-    groups = list(dict.fromkeys(rings[name] for name in world.nodes if rings.get(name)))
-    if len(groups) < 2:
+    """Return the number of each node's Corosync partition, counting from 1, or nothing if the cluster is not split."""
+    members_by_node = {}
+    for name in list_cluster_nodes(world):
+        corosync = world.stacks[name].corosync
+        if corosync is not None and corosync.members:
+            members_by_node[name] = corosync.members
+    partitions = list(dict.fromkeys(members_by_node[name] for name in world.nodes if name in members_by_node))
+    if len(partitions) < 2:
         return {}
-    return {name: groups.index(members) + 1 for name, members in rings.items() if members}
+    return {name: partitions.index(members) + 1 for name, members in members_by_node.items()}
 
 
 def _find_fencing_targets(world: World) -> set[str]:
@@ -280,7 +285,10 @@ def _find_pending(world: World) -> dict[str, dict[str, str]]:
 
 
 def _collect_client(world: World, cib: Cib | None, running: Mapping[str, Sequence[str]]) -> ClientView | None:
-    """Simulate a client request now, because the last periodic result may contradict the rest of the view."""
+    """Return the result of a request that is sent now, or None if there is no website.
+
+    The result of the last periodic request could contradict the rest of the view.
+    """
     response = probe_website(Simulation(world))
     if response is None or cib is None:
         return None
@@ -351,7 +359,8 @@ def _find_fence_addresses(cib: Cib) -> dict[str, tuple[str, ...]]:
         if primitive.kind != FENCE:
             continue
         for pair in primitive.element.walk():
-            if pair.get("name") in ("ip", "ipaddr") and (address := pair.get("value")):
+            address = pair.get("value")
+            if address and pair.get("name") in ("ip", "ipaddr"):
                 devices[address] = (*devices.get(address, ()), primitive.id)
     return devices
 
@@ -378,12 +387,17 @@ def _collect_resources(
     primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
     for name in dict.fromkeys((*primitives, *conditions.resources)):
         flags = conditions.resources.get(name, ResourceConditions())
-        if primitive := primitives.get(name):
+        primitive = primitives.get(name)
+        if primitive:
             parents = tuple(parent.id for parent in primitive.parents)
-            kind, is_cloned, group = primitive.kind, primitive.cloned, primitive.group
+            kind = primitive.kind
+            is_cloned = primitive.cloned
+            group = primitive.group
         else:  # An orphan or an implicit member of a bundle has no element in the CIB.
             parents = (flags.bundle,) if flags.bundle else ()
-            kind, is_cloned, group = "", False, ""
+            kind = ""
+            is_cloned = False
+            group = ""
         banned: dict[str, str] = {}
         for target in (*parents, name):  # A ban on a parent applies to its members, too.
             banned.update(bans.get(target, {}))

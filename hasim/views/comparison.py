@@ -25,6 +25,7 @@ from hasim.views.differences import (
     list_differences,
     summarize_resources,
 )
+from hasim.views.labels import join_with_commas
 from hasim.views.timeline_series import choose_resource, format_action, list_with_clients
 
 _MAX_COMMAND_CHARACTERS: Final = 60
@@ -64,7 +65,7 @@ def format_change(change: SettingChange, lang: str) -> str:
 
 
 def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuilder[ReplayT] | None:
-    """Return an unstarted builder with `ENFORCE_QUORUM` if the finished one has more nodes but ignored quorum."""
+    """Return a builder that adds `ENFORCE_QUORUM`, or None unless a larger alternative ignored a loss of quorum."""
     alternative = builder.alternative
     if len(alternative.nodes) <= len(builder.original.nodes):
         return None
@@ -99,7 +100,7 @@ def _name_action(builder: AlternativeBuilder[Any], action: HistoryAction, lang: 
 
 
 class ComparisonWriter:
-    """Words the results of a finished `AlternativeBuilder`.
+    """Describes the results of a finished `AlternativeBuilder` in sentences.
 
     Attributes
     ----------
@@ -110,8 +111,11 @@ class ComparisonWriter:
     """
 
     def __init__(self, builder: AlternativeBuilder[Any], lang: str, *, is_on_board: bool = False) -> None:
-        self._builder, self._lang, self._is_on_board = builder, lang, is_on_board
-        self._first, self._second = builder.original.replay.timeline(), builder.alternative.replay.timeline()
+        self._builder = builder
+        self._lang = lang
+        self._is_on_board = is_on_board
+        self._first = builder.original.replay.timeline()
+        self._second = builder.alternative.replay.timeline()
         self._with_clients = list_with_clients(self._first)
         preferred = self._choose_preferred()
         self._summaries = summarize_resources(builder.original, builder.alternative, preferred)
@@ -133,9 +137,11 @@ class ComparisonWriter:
                 return choose_resource(self._first, change.resource)
             if change.name in reasons.FAILURE_SETTINGS and failed:
                 return failed[-1]
-        followed = choose_resource(self._first)
+        last_changed = choose_resource(self._first)
         interrupted = [outage.resource for outage in self._first.select_outages(self._with_clients)]
-        return interrupted[-1] if interrupted and followed not in interrupted else followed
+        if interrupted and last_changed not in interrupted:
+            return interrupted[-1]
+        return last_changed
 
     def _say(self, key: str, **fields: object) -> str:
         return translate(f"what_if.{key}", self._lang, **fields)
@@ -161,7 +167,7 @@ class ComparisonWriter:
             parts.append(self._say("outcome.no_downtime"))
         if summary.fenced:
             parts.append(self._say("outcome.fenced", nodes=format_list(summary.fenced, lang)))
-        return translate("list.separator", lang).join(parts)
+        return join_with_commas(parts, lang)
 
     def _describe_state(self, summary: ResourceOutcome, timeline: Timeline) -> str:
         """Return where and how a resource ends up running."""
@@ -184,11 +190,12 @@ class ComparisonWriter:
         return versions[-1]
 
     def _list_versions(self) -> list[list[str]]:
-        """Return the sentences, some of them empty, of each way to explain the first difference. The best is first."""
+        """Return the ways to explain the first difference, from long to short. Some of their sentences are empty."""
         builder = self._builder
         if not builder.commands and builder.original.nodes == builder.alternative.nodes:
             return [[self._say("unchanged")]]
-        same, risk = self._describe_sameness(), self._warn()
+        same = self._describe_sameness()
+        risk = self._describe_risk()
         members = self._first.list_members(self.resource)
         branches = find_divergence(builder, [self.primitive]) or find_divergence(builder, members)
         if not branches:
@@ -198,54 +205,72 @@ class ComparisonWriter:
         return self._list_divergence_versions(*branches, same, risk)
 
     def _list_divergence_versions(self, original: Branch, alternative: Branch, same: str, risk: str) -> list[list[str]]:
-        """Return the versions that tell two different decisions, between the sentences `same` and `risk`."""
-        builder, lang = self._builder, self._lang
-        lead = reasons.locate_divergence(original, alternative, lang)
-        old, old_reason = reasons.explain_branch(original, alternative, self.primitive, lang)
-        new, new_reason = reasons.explain_branch(alternative, original, self.primitive, lang)
-        explained = self._say("why.alternative", text=new)
-        other = "" if old == new else self._say("why.original", text=old)  # A fence race may differ only in its reason.
-        # What kept the original down matters more than how the alternative chose a node.
-        stayed_down = not self.before.nodes and self.after.is_healthy and not original.decision
-        full, brief = new_reason
-        if self.after.state == "stopped" and self.before.is_healthy and (alternative.decision or not original.decision):
-            full, brief = reasons.explain_state(builder.alternative, self.primitive, lang)
-            if not alternative.decision or alternative.decision.key[0] != "stopped":
-                explained = self._say("why.ends_stopped", text=new, resource=self.primitive)
-        elif not full or (stayed_down and old_reason.full):
-            other, explained = explained, other
-            full, brief = old_reason
+        """Return the ways to describe two different decisions, each between the sentences `same` and `risk`."""
+        lead = reasons.locate_divergence(original, alternative, self._lang)
+        first, second, reason = self._contrast_decisions(original, alternative)
+        short_reason = reason.brief or reason.full
         return [
-            [same, lead, other, explained, full, risk],
-            [same, lead, other, explained, brief or full, risk],
-            [same, other, explained, brief or full, risk],
-            [same, other, explained, risk],
+            [same, lead, first, second, reason.full, risk],
+            [same, lead, first, second, short_reason, risk],
+            [same, first, second, short_reason, risk],
+            [same, first, second, risk],
         ]
+
+    def _contrast_decisions(self, original: Branch, alternative: Branch) -> tuple[str, str, reasons.Reason]:
+        """Return a sentence on what each session did, and the reason for the one that is told second."""
+        old, old_reason = reasons.explain_branch(original, alternative, self.primitive, self._lang)
+        new, new_reason = reasons.explain_branch(alternative, original, self.primitive, self._lang)
+        new_sentence = self._say("why.alternative", text=new)
+        # A fence race may differ only in its reason.
+        old_sentence = "" if old == new else self._say("why.original", text=old)
+
+        # If only the alternative ends with the resource stopped, explain what keeps it stopped.
+        only_alternative_stopped = self.after.state == "stopped" and self.before.is_healthy
+        only_original_acted = original.decision and not alternative.decision
+        if only_alternative_stopped and not only_original_acted:
+            decided_to_stop = alternative.decision and alternative.decision.key[0] == "stopped"
+            if not decided_to_stop:
+                new_sentence = self._say("why.ends_stopped", text=new, resource=self.primitive)
+            obstacle = reasons.explain_state(self._builder.alternative, self.primitive, self._lang)
+            return old_sentence, new_sentence, obstacle
+
+        # What kept the original down matters more than how the alternative chose a node.
+        original_stayed_down = not self.before.nodes and self.after.is_healthy and not original.decision
+        if not new_reason.full or (original_stayed_down and old_reason.full):
+            return new_sentence, old_sentence, old_reason
+        return old_sentence, new_sentence, new_reason
 
     def _describe_sameness(self) -> str:
         """Say that the results are the same, or return ""."""
         if list_differences(self.before, self.after):
             return ""
         has_other_difference = any(list_differences(*pair) for pair in self._summaries.values())
-        old_nodes, new_nodes = (sorted(event.node for event in each.fencings) for each in (self._first, self._second))
-        return self._say("same.services" if has_other_difference or old_nodes != new_nodes else "same")
+        old_fenced = sorted(event.node for event in self._first.fencings)
+        new_fenced = sorted(event.node for event in self._second.fencings)
+        return self._say("same.services" if has_other_difference or old_fenced != new_fenced else "same")
 
     def _explain_same_decisions(self) -> str:
         """Say why the changes have altered no decision, or else what keeps the resource down, or return ""."""
-        builder, lang = self._builder, self._lang
+        builder = self._builder
+        lang = self._lang
         changes_preference = any(change.name == "preferred_node" for change in builder.changes)
         if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
             return self._say("no_actions")
         for change in builder.changes:
-            if fact := reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board):
+            fact = reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board)
+            if fact:
                 return fact
         if self.after.is_healthy:
             return ""
         return reasons.explain_state(builder.alternative, self.primitive, lang).full
 
     def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
-        """Return what replaces `explain` if the finished `create_quorum_trial` turned out safer, or else nothing."""
-        lang, trial_timeline = self._lang, trial.alternative.replay.timeline()
+        """Return sentences on how enforcing quorum would have been safer, or none if it would not.
+
+        `trial` is the finished builder from `create_quorum_trial`. The sentences replace those of `explain`.
+        """
+        lang = self._lang
+        trial_timeline = trial.alternative.replay.timeline()
         # `self.after` is the result of ignoring the loss of quorum, and `enforced` is that of the trial.
         _, enforced = summarize_resources(trial.original, trial.alternative, self.resource)[self.resource]
         ends_split = self.after.state == "duplicated"
@@ -262,36 +287,45 @@ class ComparisonWriter:
         ]
 
     def _explain_downtime(self) -> str:
-        """Give the figures of the phase that accounts for most of a difference in downtime, or return ""."""
-        added = self.after.downtime - self.before.downtime
-        parts = compare_phases(self._first, self._second, self.resource)
+        """Return the durations of the phase that accounts for most of a difference in downtime, or ""."""
+        added_downtime = self.after.downtime - self.before.downtime
+        phases = compare_phases(self._first, self._second, self.resource)
         # Waiting is no reason, because it depends on what ends it, which may be the user's next action.
-        parts.pop("waiting", None)
+        phases.pop("waiting", None)
         if not any(change.name in ("monitor_interval", "node_count", COMMAND) for change in self._builder.changes):
-            parts.pop("detection", None)  # No other change affects it. The outage has only begun at another moment.
-        if abs(added) <= TOLERANCE_SECONDS or not parts:
+            phases.pop("detection", None)  # No other change affects it. The outage has only begun at another moment.
+        if abs(added_downtime) <= TOLERANCE_SECONDS or not phases:
             return ""
-        shares = {part: (new - old) / added for part, (old, new) in parts.items()}
-        part = max(shares, key=lambda name: shares[name])
-        if shares[part] < _MIN_PHASE_SHARE:
-            return ""
-        old, new = (translate("duration.seconds", self._lang, number=format_seconds(each)) for each in parts[part])
-        reason = ""
-        if part == "detection":
-            reason = reasons.describe_intervals(self._first, self._second, self._lang)
-            # The token timeout grows with the number of nodes, which explains a change in the same direction.
-            if not reason and (len(self._second.nodes) - len(self._first.nodes)) * added > 0:
-                reason = self._say("why.token")
-        return join_sentences([self._say(f"part.{part}", before=old, after=new), reason], self._lang)
 
-    def _warn(self) -> str:
-        """Keep a session from looking better because it ran a resource twice, or did without a safeguard."""
-        original, alternative = self._builder.original, self._builder.alternative
+        shares = {phase: (new - old) / added_downtime for phase, (old, new) in phases.items()}
+        main_phase = max(shares, key=lambda phase: shares[phase])
+        if shares[main_phase] < _MIN_PHASE_SHARE:
+            return ""
+        numbers = map(format_seconds, phases[main_phase])
+        before, after = (translate("duration.seconds", self._lang, number=number) for number in numbers)
+        reason = self._explain_detection(added_downtime) if main_phase == "detection" else ""
+        return join_sentences([self._say(f"part.{main_phase}", before=before, after=after), reason], self._lang)
+
+    def _explain_detection(self, added_downtime: float) -> str:
+        """Return why the alternative detected failures sooner or later, or "" if the reason is unknown."""
+        intervals = reasons.describe_intervals(self._first, self._second, self._lang)
+        if intervals:
+            return intervals
+        # The token timeout grows with the number of nodes, which explains a change in the same direction.
+        added_nodes = len(self._second.nodes) - len(self._first.nodes)
+        is_same_direction = added_nodes * added_downtime > 0
+        return self._say("why.token") if is_same_direction else ""
+
+    def _describe_risk(self) -> str:
+        """Return a warning if only one session ran a resource twice, or acted without quorum or fencing, or ""."""
+        original = self._builder.original
+        alternative = self._builder.alternative
         if bool(self.before.duplicated) != bool(self.after.duplicated):
             return self._say("risk.duplicates")
         if reasons.has_acted_without_quorum(original) != reasons.has_acted_without_quorum(alternative):
             return self._say("risk.quorum")
-        looks_safe = self.before.is_healthy and reasons.is_unprotected(original, alternative)
-        if looks_safe or (self.after.is_healthy and reasons.is_unprotected(alternative, original)):
+        if self.before.is_healthy and reasons.is_unprotected(original, alternative):
+            return self._say("risk.fencing")
+        if self.after.is_healthy and reasons.is_unprotected(alternative, original):
             return self._say("risk.fencing")
         return ""

@@ -23,7 +23,7 @@ def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> li
 
 def group_nodes(view: ClusterView) -> list[list[str]]:
     """Group the running machines by connectivity, then split the groups by Corosync membership."""
-    nodes = {node.name: node for node in view.nodes if not node.host and node.state not in ("off", "booting")}
+    nodes = {node.name: node for node in view.nodes if node.is_up and not node.host}
     groups: list[list[str]] = []
     for connected in find_partitions(list(nodes), view.mechanisms.severed):
         # A machine that is in no Corosync partition joins the first one that it can reach.

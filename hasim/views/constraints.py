@@ -279,6 +279,7 @@ def _read_order_sets(element: Element, cluster: WorkingSet) -> _Edges:
 
 
 def _read_order_options(element: Element, first_action: str, then_action: str) -> dict[str, Any]:
+    """Return the attributes of the edges of an order constraint."""
     kind = read_order_kind(element)
     return {
         "order_kind": kind.value,

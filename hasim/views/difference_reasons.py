@@ -80,22 +80,26 @@ def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
     decisions = [branch.decision for branch in (original, alternative) if branch.decision]
     if not decisions:
         return ""
-    _, time, episode, event = min(decisions, key=lambda decision: decision.time)
-    if isinstance(event, Outcome):
-        triggers = episode.find_triggers(event)
+    first = min(decisions, key=lambda decision: decision.time)
+    if isinstance(first.event, Outcome):
+        triggers = first.episode.find_triggers(first.event)
     else:
-        triggers = [trigger for trigger in episode.triggers if trigger.time <= time]
+        triggers = [trigger for trigger in first.episode.triggers if trigger.time <= first.time]
     trigger = describe_triggers(triggers[-1:], lang)
     return translate("what_if.first.trigger", lang, trigger=trigger) if trigger else ""
 
 
 def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> tuple[str, Reason]:
-    """Say what a session did where it first differs from the other, and why. `resource` is the subject by default."""
+    """Return what a session did where it first differs from the other, and the reason.
+
+    `resource` is the subject of the text if the decisions do not provide one.
+    """
     session = branch.session
     counterpart = other.decision.event if other.decision else None
     if branch.decision is None or _is_unrelated(branch.decision.event, counterpart):
         return _explain_omission(branch, counterpart, resource, lang)
-    event, episode = branch.decision.event, branch.decision.episode
+    event = branch.decision.event
+    episode = branch.decision.episode
     match event:
         case Outcome():
             explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
@@ -104,9 +108,11 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
         case Fencing():
             text = translate("what_if.decision.fenced", lang, node=event.node)
             return text, _explain_fencing(session, episode, event, lang)
-    starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
-    attempts = sum((each.resource, each.node) == (event.resource, event.node) for each in starts)
-    name = event.resource.partition(":")[0]
+
+    # The event is a failed start.
+    failed_starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
+    attempts = sum((each.resource, each.node) == (event.resource, event.node) for each in failed_starts)
+    name, _, _ = event.resource.partition(":")  # Remove the number of a clone instance.
     return translate("what_if.decision.failed", lang, resource=name, node=event.node, count=attempts), Reason()
 
 
@@ -121,30 +127,37 @@ def _is_unrelated(event: object, counterpart: object) -> bool:
 def _explain_omission(
     branch: Branch, omitted: Outcome | Fencing | OperationRecord | None, resource: str, lang: str
 ) -> tuple[str, Reason]:
-    """Say what became of a resource or node in a session that did not do what the other one did, and why."""
+    """Return what happened instead of the `omitted` event, which only the other session had, and the reason."""
     past = branch.session.fork()
     past.replay.seek(branch.end)
     timeline = past.replay.timeline()
     if isinstance(omitted, Outcome | OperationRecord):
-        resource = omitted.resource.partition(":")[0]
+        resource, _, _ = omitted.resource.partition(":")  # Remove the number of a clone instance.
     match omitted:
         case Fencing(node=node) if all(each.node != node for each in timeline.fencings):
             return translate("what_if.decision.not_fenced", lang, node=node), Reason()
         case Outcome(kind="stopped", node=node):
             text = translate("what_if.decision.not_stopped", lang, resource=resource, node=node)
-            return text, Reason(_describe_policy(past, lang) if node in list_inquorate(timeline) else "")
+            policy = _describe_policy(past, lang) if node in list_inquorate(timeline) else ""
+            return text, Reason(policy)
         case Outcome(kind="promoted", node=node):
             return translate("what_if.decision.not_promoted", lang, resource=resource, node=node), Reason()
+
+    # In any other case, say where the resource is.
     nodes = past.running().get(resource, [])
-    key = "stays" if omitted else "starts_out"
     if not nodes:
         key = "down"
+    elif omitted:
+        key = "stays"
+    else:
+        key = "starts_out"
     text = translate(f"what_if.decision.{key}", lang, resource=resource, node=format_list(nodes, lang))
     return text, explain_state(past, resource, lang)
 
 
 def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: str) -> Reason:
     """Return why a node is fenced, regardless of the later rounds of a fence loop."""
+    # Cut the episode off at the first fencing request after this fencing.
     records = takewhile(lambda each: each.time <= fencing.time or each.kind != FenceRequestRecord.kind, episode.records)
     explainer = ReactionExplainer([replace(episode, records=tuple(records))], session.world, lang)
     reaction = explainer.explain_fencing(fencing.node)
@@ -171,9 +184,10 @@ def has_acted_without_quorum(session: Replay) -> bool:
 def describe_setting(
     builder: AlternativeBuilder[Any], change: SettingChange, resource: str, lang: str, is_on_board: bool
 ) -> str:
-    """Return a recorded fact that decides whether a setting comes into play, or "" if there is none."""
+    """Return a sentence on why a changed setting has made no difference, or "" if no reason is known."""
     session = builder.alternative
-    original, alternative = builder.original.replay.timeline(), session.replay.timeline()
+    original = builder.original.replay.timeline()
+    alternative = session.replay.timeline()
     # A change that names no resource concerns all primitives.
     concerned = alternative.configuration.members.get(change.resource, alternative.primitives)
     counts = [row for row in alternative.fail_counts if row.resource in concerned]
@@ -182,7 +196,8 @@ def describe_setting(
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "preferred_node" if builder.actions and session.running().get(resource) == [change.value]:
             # It has ended up there without the preference too, so only the start can need explaining.
-            start = Branch(session, None, builder.actions[0].positions[1])
+            _, first_action_position = builder.actions[0].positions  # In the original and in the alternative.
+            start = Branch(session, decision=None, end=first_action_position)
             text, reason = _explain_omission(start, None, resource, lang)
             return join_sentences([text, reason.full], lang)
         case "stickiness" | "preferred_node" if resource not in alternative.cloned:
@@ -203,12 +218,16 @@ def _describe_placement_setting(
     session: Replay, timeline: Timeline, change: SettingChange, resource: str, lang: str
 ) -> str:
     """Say why a stickiness or a preference has not changed where a resource runs."""
-    rule = translate("what_if.why.stickiness", lang) if change.name == "stickiness" and change.value else ""
-    outcomes = (each for episode in timeline.episodes for each in episode.outcomes)
-    if rule and not any(each.resource == resource and each.kind == "moved" for each in outcomes):
-        return rule  # There is no move that stickiness failed to prevent.
-    # The past decision counts, because stickiness now adds to a preference that it has lost to.
-    return join_sentences([rule, explain_state(session, resource, lang, is_past=bool(rule)).full], lang)
+    sets_stickiness = change.name == "stickiness" and change.value
+    if not sets_stickiness:
+        return explain_state(session, resource, lang).full
+    rule = translate("what_if.why.stickiness", lang)
+    outcomes = (outcome for episode in timeline.episodes for outcome in episode.outcomes)
+    has_moved = any(outcome.resource == resource and outcome.kind == "moved" for outcome in outcomes)
+    if not has_moved:
+        return rule
+    # Explain the move itself, because the current scores count the stickiness for the new node.
+    return join_sentences([rule, explain_state(session, resource, lang, is_past=True).full], lang)
 
 
 def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang: str) -> str:
@@ -245,7 +264,8 @@ def _describe_failure_timeout(
 
 def describe_intervals(first: Timeline, second: Timeline, lang: str) -> str:
     """Give the intervals of the monitors that found failures in the two sessions, or return "" unless they differ."""
-    old, new = find_longest_interval(first), find_longest_interval(second)
+    old = find_longest_interval(first)
+    new = find_longest_interval(second)
     if not old or not new or old == new:
         return ""
     return translate("what_if.why.interval", lang, before=format_duration(old, lang), after=format_duration(new, lang))
@@ -267,7 +287,8 @@ def list_inquorate(timeline: Timeline) -> list[str]:
 
 def _describe_policy(session: Replay, lang: str) -> str:
     """Say which nodes lost quorum, and what no-quorum-policy made of that."""
-    timeline, policy = session.replay.timeline(), read_setting(session.world, "no_quorum_policy").get("")
+    timeline = session.replay.timeline()
+    policy = read_setting(session.world, "no_quorum_policy").get("")
     key = policy if policy in ("ignore", "freeze", "stop") else "other"
     nodes = format_list(list_inquorate(timeline), lang)
     return translate(f"what_if.why.quorum.{key}", lang, nodes=nodes, policy=policy)
@@ -275,7 +296,8 @@ def _describe_policy(session: Replay, lang: str) -> str:
 
 def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
     """Say which nodes of the alternative lost quorum and what the policy did, or why none lost it."""
-    world, timeline = builder.alternative.world, builder.alternative.replay.timeline()
+    world = builder.alternative.world
+    timeline = builder.alternative.replay.timeline()
     if list_inquorate(timeline):
         return _describe_policy(builder.alternative, lang)
 

@@ -54,13 +54,15 @@ SummaryPair = tuple[ResourceOutcome, ResourceOutcome]
 
 
 def summarize_resources(first: Replay, second: Replay, preferred: str) -> dict[str, SummaryPair]:
-    """Return both summaries of `preferred`, each primitive, and each service, but not of a newly added fence device."""
-    original, alternative = first.replay.timeline(), second.replay.timeline()
+    """Return the outcomes in both sessions of `preferred`, the original's primitives, and each service and member."""
+    original = first.replay.timeline()
+    alternative = second.replay.timeline()
     names = [preferred, *original.configuration.primitives]
     for configuration in (original.configuration, alternative.configuration):
         for service in configuration.services:
             names += [*configuration.members[service], service]
-    before, after = build_placement_series(original), build_placement_series(alternative)
+    before = build_placement_series(original)
+    after = build_placement_series(alternative)
     return {name: (_summarize(first, name, before), _summarize(second, name, after)) for name in dict.fromkeys(names)}
 
 
@@ -178,11 +180,7 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
             largest[name] = differences[0]
     if not largest:
         return preferred if is_typical(preferred) else service_of[preferred]
-    targets = {name for action in timeline.actions for name in action.targets if name not in timeline.cloned}
-    services = {service_of.get(name, name) for name in targets}
-    acted_on = {name: each for name, each in largest.items() if service_of.get(name) in services}
-    if acted_on and max(acted_on.values()).severity == max(largest.values()).severity:
-        largest = acted_on
+    largest = _prefer_acted_on(largest, timeline, service_of)
     top = max(largest.values())
 
     def rank(name: str) -> tuple[bool, ...]:
@@ -195,6 +193,18 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         return is_largest, is_typical(name), is_primitive, is_promoted_twice, not is_moved_instance, name == preferred
 
     return max(reversed(largest), key=rank)  # Of equally ranked resources, the last one wins.
+
+
+def _prefer_acted_on(
+    differences: dict[str, Difference], timeline: Timeline, service_of: Mapping[str, str]
+) -> dict[str, Difference]:
+    """Return only the differences of the services that the user acted on, unless another one is more severe."""
+    targets = {name for action in timeline.actions for name in action.targets if name not in timeline.cloned}
+    services = {service_of.get(name, name) for name in targets}
+    acted_on = {name: difference for name, difference in differences.items() if service_of.get(name) in services}
+    if acted_on and max(acted_on.values()).severity == max(differences.values()).severity:
+        return acted_on
+    return differences
 
 
 def choose_member(summaries: Mapping[str, SummaryPair], timeline: Timeline, resource: str, preferred: str) -> str:

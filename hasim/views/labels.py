@@ -1,6 +1,6 @@
 """Localized labels shared by the live view and the summaries."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from hasim.core.cib import INFINITY
 from hasim.i18n import format_list, has_message, translate
@@ -42,7 +42,7 @@ def list_node_labels(node: NodeView, lang: str) -> list[str]:
 
 def label_node(node: NodeView, lang: str) -> str:
     """Return the status of a node as one line."""
-    return translate("list.separator", lang).join(list_node_labels(node, lang))
+    return join_with_commas(list_node_labels(node, lang), lang)
 
 
 def label_client(client: ClientView, lang: str) -> str:
@@ -58,7 +58,7 @@ def label_role(instance: InstanceView) -> str:
 def label_instance(instance: InstanceView, lang: str) -> str:
     """Return the most important fact about an instance and whether it is unmanaged, or "" if it is simply running."""
     labels = _label_state(instance, lang), label_unmanaged(instance.resource, lang)
-    return translate("list.separator", lang).join(filter(None, labels))
+    return join_with_commas(filter(None, labels), lang)
 
 
 def label_unmanaged(resource: ResourceView, lang: str) -> str:
@@ -68,7 +68,8 @@ def label_unmanaged(resource: ResourceView, lang: str) -> str:
 
 def _label_state(instance: InstanceView, lang: str) -> str:
     """Return the most important fact about an instance, or "" if it is simply running."""
-    resource, node = instance.resource, instance.node
+    resource = instance.resource
+    node = instance.node
     if instance.state in _STATE_MESSAGES:
         return translate(_STATE_MESSAGES[instance.state], lang)
     if instance.state == "pending":
@@ -90,18 +91,18 @@ def _label_state(instance: InstanceView, lang: str) -> str:
 
 def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str, str]]:
     """Return (ID, label) pairs for the resources that are inactive on `node` and have failed there."""
-    labels: dict[str, tuple[str, str]] = {}
+    labels: dict[str, str] = {}
     for resource in view.resources:
         if node in resource.roles:
             continue
         count = resource.fail_counts.get(node, 0)
         if count >= INFINITY:
-            labels[resource.id] = resource.id, translate("caption.threshold.infinity", lang)
+            labels[resource.id] = translate("caption.threshold.infinity", lang)
         elif resource.has_reached_threshold(node):
-            labels[resource.id] = resource.id, translate("caption.threshold", lang)
+            labels[resource.id] = translate("caption.threshold", lang)
         elif count:
-            labels[resource.id] = resource.id, _label_failures(resource, count, lang)
-    return list(labels.values())
+            labels[resource.id] = _label_failures(resource, count, lang)
+    return list(labels.items())
 
 
 def list_bans(view: ClusterView, node: str) -> list[tuple[str, str]]:
@@ -127,12 +128,17 @@ def _label_failures(resource: ResourceView, count: int, lang: str) -> str:
     return translate("caption.fail_count", lang, count=f"{count}/{resource.threshold}" if resource.threshold else count)
 
 
+def join_with_commas(items: Iterable[str], lang: str) -> str:
+    """Join items with the comma of a language, without a conjunction."""
+    comma = translate("list.separator", lang)
+    return comma.join(items)
+
+
 def abbreviate_list(items: list[str], limit: int, lang: str) -> str:
     """Join the first `limit` items and state how many are omitted."""
     if len(items) <= limit:
         return format_list(items, lang)
-    comma = translate("list.separator", lang)
-    return translate("plot.truncated_list", lang, items=comma.join(items[:limit]), count=len(items) - limit)
+    return translate("plot.truncated_list", lang, items=join_with_commas(items[:limit], lang), count=len(items) - limit)
 
 
 def format_fail_count(count: int) -> str:
@@ -142,6 +148,5 @@ def format_fail_count(count: int) -> str:
 
 def format_sides(sides: Sequence[Sequence[str]], lang: str) -> str:
     """Format the sides of a partition, as in "a, b | c"."""
-    comma = translate("list.separator", lang)
-    texts = [comma.join(side) if len(side) <= 4 else abbreviate_list(list(side), 3, lang) for side in sides]
+    texts = [join_with_commas(side, lang) if len(side) <= 4 else abbreviate_list(list(side), 3, lang) for side in sides]
     return " | ".join(texts)

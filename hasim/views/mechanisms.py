@@ -193,10 +193,15 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
     sim = Simulation(world)
     link_count = max((count_links(sim, node) for node in world.nodes), default=0)
     networks = world.network.links[:link_count] if link_count else world.network.links
-    # The cluster options are those of the first node that has a report.
-    fencing_enabled = next((get_flag(read_cluster_options(sim, node), "stonith-enabled") for node in reports), True)
-    maintenance = next((get_flag(read_cluster_options(sim, node), "maintenance-mode") for node in reports), False)
-    quorum_policy = next((get_cluster_option(sim, node, "no-quorum-policy") for node in reports), "")
+    fencing_enabled = True
+    maintenance = False
+    quorum_policy = ""
+    if reports:  # The cluster options are those of the first node that has a report.
+        first_node = next(iter(reports))
+        options = read_cluster_options(sim, first_node)
+        fencing_enabled = get_flag(options, "stonith-enabled")
+        maintenance = get_flag(options, "maintenance-mode")
+        quorum_policy = get_cluster_option(sim, first_node, "no-quorum-policy")
     cib = get_current_cib(world)
     return Mechanisms(
         votes=dict(_collect_votes(sim)),
@@ -300,13 +305,13 @@ def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown
 
 
 def _collect_beliefs(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> dict[str, dict[str, str]]:
-    """Return the state of each node according to the observer of each partition that it is not in."""
+    """Return what each partition believes about the nodes outside it, by observed node and then by observer."""
     relevant = _list_relevant_observers(sim, reports)
     # Map the members of each partition to its observer: its DC, or else its first node. Later entries overwrite.
     observers = {tuple(list_peers(sim, name)): name for name in reversed(relevant)}
     observers |= {tuple(list_peers(sim, name)): name for name in relevant if reports[name].dc == name}
 
-    beliefs: dict[str, dict[str, str]] = {}  # By observed node, and then by observer.
+    beliefs: dict[str, dict[str, str]] = {}
     for members, observer in observers.items():
         states = reports[observer].nodes
         for node in sim.nodes:
@@ -317,9 +322,13 @@ def _collect_beliefs(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> d
 
 
 def _list_relevant_observers(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> list[str]:
-    """Return the nodes whose view of the others matters."""
+    """Return the nodes that have quorum, and all nodes of a cluster in which no partition has it."""
     # A partition without quorum cannot act, so its view matters only if no partition of its cluster has quorum.
-    cluster_names = {name: ring.conf.cluster_name for name in reports if (ring := sim.stacks[name].corosync)}
+    cluster_names = {}
+    for name in reports:
+        corosync = sim.stacks[name].corosync
+        if corosync:
+            cluster_names[name] = corosync.conf.cluster_name
     quorate_clusters = {cluster_names.get(name) for name, report in reports.items() if report.quorate}
     if not quorate_clusters:
         return list(reports)
@@ -332,7 +341,8 @@ def _collect_fencing(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> I
     seen_targets: set[str] = set()
     shown_targets: set[str] = set()
     for node, report in reports.items():
-        fencer, corosync = sim.stacks[node].fencer, sim.stacks[node].corosync
+        fencer = sim.stacks[node].fencer
+        corosync = sim.stacks[node].corosync
         if not fencer or not corosync:
             continue
         for operation in fencer.history():  # Pending operations come first, and then the newest.
@@ -414,9 +424,10 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
 
     attempt = steps[0][0]  # The first attempt of the first step.
     allows_delay = operation.delay >= 0  # -1 disables all delays.
-    if is_new and allows_delay and (device := find_device(sim, attempt.peer, attempt.device)):
-        # The delay has not begun, so all of it is left.
-        left_ms = operation.delay + device.delay(target, operation.id)
+    if is_new and allows_delay:  # The delay has not begun, so all of it is left.
+        device = find_device(sim, attempt.peer, attempt.device)
+        if device:
+            left_ms = operation.delay + device.delay(target, operation.id)
     delay = None
     if operation.attempt <= 1 and left_ms >= _MIN_FENCE_DELAY_MS:
         elapsed_ms = sim.time - operation.started_at
@@ -452,7 +463,8 @@ def _collect_watchdogs(sim: Simulation) -> Iterator[tuple[str, WatchdogView]]:
     """Yield each node whose watchdog is armed or about to reset it."""
     for node in sim.nodes:
         sbd = sim.stacks[node].sbd
-        if reset := predict_reset(sim, node):
+        reset = predict_reset(sim, node)
+        if reset:
             due, reason = reset
             left = due - sim.time
             timeout = sbd.timeout if sbd else left
@@ -467,7 +479,8 @@ def _list_shared_disks(storage: DiskStorage, volume: str) -> tuple[str, ...]:
     places: Iterable[str] = [volume]
     if volume.startswith("lv:"):  # A logical volume is on all disks of its volume group.
         group_key, _, _ = volume.removeprefix("lv:").rpartition("/")
-        if group := storage.groups.get(group_key):
+        group = storage.groups.get(group_key)
+        if group:
             places = group.places
     disks = {get_parent_disk(place) for place in places}
     return tuple(disk for disk in SHARED_DISKS if disk in disks)

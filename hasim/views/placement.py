@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 from hasim.core.cib import INFINITY, CibError, Unsupported
 from hasim.core.cib.score import add as add_scores
 from hasim.simulator.stack.status.cluster_status import read_cib_status
-from hasim.views.cluster import FENCE, ClusterView, ResourceView
+from hasim.views.cluster import FENCE, PROMOTED_ROLES, ClusterView, ResourceView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
 from hasim.views.constraints import iter_constraints
 from hasim.views.session_protocol import SchedulerInput
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
 
 RESOURCE_KINDS: Final = ("colocation", "apart", "order")
 """The kinds of edges whose target is a resource. All others point to a node."""
-_PROMOTED_ROLES: Final = ("Promoted", "Master")
 _Constraints = list[tuple[str, str | None, dict[str, Any]]]
 _RECENT: Final[deque[tuple[object, _Constraints]]] = deque(maxlen=8)
 
@@ -74,7 +73,7 @@ def build_placement_graph(source: ViewSource, *, constraints: bool = False) -> n
 
 
 def _add_kind(graph: nx.DiGraph[str], source: str, target: str, kind: str, score: int | None = None) -> None:
-    """Add a kind to the edge of a pair. The scores of several constraints of one kind add up."""
+    """Add a relation, such as "running" or "ban", to the ``kinds`` of an edge. Scores of the same kind add up."""
     if target not in graph or source == target:
         return
     graph.add_edge(source, target)
@@ -97,7 +96,7 @@ def _add_status_kinds(graph: nx.DiGraph[str], resource: ResourceView) -> None:
             _add_kind(graph, resource.id, node, edge["state"])
         elif node not in resource.running:  # Only the cluster says that it runs.
             _add_kind(graph, resource.id, node, "reported")
-        elif edge["role"] in _PROMOTED_ROLES:
+        elif edge["role"] in PROMOTED_ROLES:
             _add_kind(graph, resource.id, node, "promoted")
         if edge["state"] == "pending":
             edge["operation"] = resource.pending[node]
@@ -145,7 +144,8 @@ def _add_scored_constraint(
         _add_location(graph, members[source], target, data)
     elif data["kind"] == "colocation" and target in members and not data["implicit"]:
         # The first primitive stands for a group or a clone.
-        dependent, primary = members[source][0], members[target][0]
+        dependent = members[source][0]
+        primary = members[target][0]
         kind = "colocation" if score > 0 else "apart"
         _add_kind(graph, dependent, primary, kind, score)
 
@@ -153,7 +153,7 @@ def _add_scored_constraint(
 def _add_location(graph: nx.DiGraph[str], resources: list[str], node: str, data: dict[str, Any]) -> None:
     """Add a preference to the first of the primitives, or a ban to all of them."""
     score = data["score"]
-    if data["role"] in _PROMOTED_ROLES:
+    if data["role"] in PROMOTED_ROLES:
         _add_kind(graph, resources[0], node, "promotion", score)
     elif score > -INFINITY:
         _add_kind(graph, resources[0], node, "prefers" if score > 0 else "avoids", score)
@@ -169,7 +169,8 @@ def _add_orders(graph: nx.DiGraph[str], members: dict[str, list[str]], constrain
     for source, target, data in constraints:
         if data["kind"] != "order" or source not in members or target not in members:
             continue
-        first, then = members[source][-1], members[target][0]
+        first = members[source][-1]
+        then = members[target][0]
         # If the two are already linked in the other direction, share that edge. "first" records the real order.
         reverse_kinds = graph.get_edge_data(then, first, {}).get("kinds", ())
         has_reverse_edge = any(kind in RESOURCE_KINDS for kind in reverse_kinds)
@@ -180,7 +181,10 @@ def _add_orders(graph: nx.DiGraph[str], members: dict[str, list[str]], constrain
 
 
 def _find_usable_nodes(view: ClusterView) -> set[str]:
-    """Return the nodes that can run resources. A rule such as "not_defined pingd" matches others, but is no cause."""
+    """Return the nodes that are online and do not lack quorum.
+
+    A rule such as "not_defined pingd" also matches the other nodes, but it is not what keeps resources off them.
+    """
     current = view.scheduler_input
     cib_states = read_cib_status(current.cib, current.now, current.timezone).nodes if current else {}
     usable = set()

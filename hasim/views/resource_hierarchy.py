@@ -7,7 +7,7 @@ from typing import Final
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.remote import is_connection
 from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
-from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
+from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE, PROMOTED_ROLES
 
 CONTAINERS: Final = ("group", "clone", "master", "bundle")
 
@@ -69,16 +69,14 @@ def _walk(container: Element, parents: tuple[Element, ...]) -> Iterator[Configur
             yield from _walk(child, (*parents, child))
 
 
-_PROMOTED = ("Promoted", "Master")
-"""A constraint for this role only prevents the promotion, so the resource can still run on the node."""
-
-
 def read_bans(cib: Cib) -> dict[str, dict[str, str]]:
     """Return the ids of the -INFINITY location constraints that name a node, by resource and node."""
     bans: dict[str, dict[str, str]] = {}
     for location in cib.constraints.all("rsc_location"):
-        node, resource = location.get("node"), location.get("rsc")
+        node = location.get("node")
+        resource = location.get("rsc")
         is_ban = (location.get("score") or "").upper() == "-INFINITY"
-        if node and resource and is_ban and location.get("role") not in _PROMOTED:
+        only_prevents_promotion = location.get("role") in PROMOTED_ROLES
+        if node and resource and is_ban and not only_prevents_promotion:
             bans.setdefault(resource, {})[node] = location.id
     return bans

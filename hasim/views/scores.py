@@ -56,7 +56,8 @@ def build_score_matrix(source: SchedulerSource, seen_from: str | None = None) ->
     for top in cluster.resources:
         leaves = [leaf for leaf in top.leaves() if not leaf.removed or leaf.id in scores]
         rows += [_build_row(leaf, leaves, scores) for leaf in leaves]
-        if promotion_row := _build_promotion_row(top, leaves, promotion_scores):
+        promotion_row = _build_promotion_row(top, leaves, promotion_scores)
+        if promotion_row:
             rows.append(promotion_row)
     return ScoreMatrix(tuple(node.name for node in cluster.nodes), tuple(rows), current.node)
 

@@ -68,7 +68,8 @@ def find_scheduler_input(source: SchedulerSource, seen_from: str | None = None) 
     if isinstance(source, Cib):
         return SchedulerInput(source, read_timestamp(source))
     world = get_world(source)
-    if (viewpoint := find_viewpoint(world, seen_from)) is None:
+    viewpoint = find_viewpoint(world, seen_from)
+    if viewpoint is None:
         return None
     dc = viewpoint.node  # This node stands in until the partition has elected a DC.
     for name in viewpoint.members:

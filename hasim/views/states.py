@@ -73,7 +73,7 @@ SERVICE_STATES: Final[Mapping[str, StateStyle]] = {
 
 
 def classify_node(view: ClusterView, node: NodeView) -> str:
-    """Return the key in `NODE_STATES` that says most about a node. It is "fenced" until it rejoins the cluster."""
+    """Return the key in `NODE_STATES` to show for a node. A fenced node is "fenced" until it rejoins the cluster."""
     if node.fencing:
         return "fencing"
     if node.state in ABSENT_STATES:
@@ -85,6 +85,7 @@ def classify_node(view: ClusterView, node: NodeView) -> str:
 
 
 def _format_rules() -> Iterator[str]:
+    """Yield a CSS rule with the color, line style and hatch of each state."""
     stripe = "color-mix(in srgb, var(--hasim-error) 14%, transparent)"
     hatch = f"repeating-linear-gradient(135deg, transparent 0 6px, {stripe} 6px 8px)"
     for subject, styles in (("node", NODE_STATES), ("resource", RESOURCE_STATES), ("service", SERVICE_STATES)):

@@ -59,6 +59,11 @@ class Lane(NamedTuple):
         is_host = self.is_exclusive and self.role.current
         return not (self.has_failed or self.role.times or is_host)
 
+    @property
+    def was_ever_at_threshold(self) -> bool:
+        """Whether the fail count has banned the primitive from the node at any time."""
+        return any(map(self.is_at_threshold, (-inf, *self.list_changes())))
+
     def is_at_threshold(self, time: float = inf) -> bool:
         """Return whether the fail count bans the primitive from the node at a time, by default the last."""
         return self.fail_count.get(time) >= (self.threshold.get(time) or INFINITY)
@@ -148,14 +153,14 @@ class ServiceBlock(NamedTuple):
         return sorted(times)
 
     def select_actions(self, actions: Sequence[HistoryAction]) -> list[HistoryAction]:
-        """Return the actions that name the service, or after which it changed other than through an expiry."""
+        """Return the actions that name the service, or that its next change follows, unless that is an expiry."""
         changes = [*self.list_changes(), inf]
         expiries = {time for lane in self.lanes for time in lane.expiries}
-        ends = [*(action.time for action in actions[1:]), inf]
+        next_action_times = [action.time for action in actions[1:]] + [inf]
         selected = []
-        for action, end in zip(actions, ends, strict=False):
+        for action, next_action_time in zip(actions, next_action_times, strict=False):
             next_change = changes[bisect_left(changes, action.time)]
-            has_effect = next_change < end and next_change not in expiries
+            has_effect = next_change < next_action_time and next_change not in expiries
             if has_effect or any(map(self.includes, action.targets)):
                 selected.append(action)
         return selected
@@ -207,7 +212,7 @@ def list_affected_services(timeline: Timeline, selected: str = "", since: float 
         names.add(selected_service)
     if names.isdisjoint(timeline.services):
         names.add(find_service(timeline, choose_resource(timeline)))
-    return sorted(names - {""}) or [""]
+    return sorted(names - {""}) or [""]  # "" stands for the block of a cluster without resources.
 
 
 def build_blocks(
@@ -224,19 +229,23 @@ def build_blocks(
     ranking = _rank_primitives(timeline, {name for name, _ in failures}, selected, since)
     states = {node: build_states(timeline, node) for node in timeline.nodes}
     placed = {(row.resource, row.node) for row in timeline.placement if timeline.resolve_end(row.end) >= since}
+    ran_or_failed = placed | failures
     is_single = len(members) == 1
 
     blocks = []
     for service in dict.fromkeys([*timeline.services, *timeline.resources, *members]):
         if service not in members:
             continue
-        primitive, *others = [name for name in ranking if name in members[service]] or [""]
+        ranked_members = [name for name in ranking if name in members[service]]
+        primitive, *others = ranked_members or [""]  # A cluster without resources still has a lane for each node.
         lanes = []
         for node, state in states.items():
+            # The other members have a lane only where they failed.
             names = [name for name in others if (name, node) in failures]
-            if is_single or (primitive, node) in placed or (primitive, node) in failures:
+            if is_single or (primitive, node) in ran_or_failed:
                 names.append(primitive)
             lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
+
         client = ClientSeries(service, _BLANK, _BLANK)
         if is_single or service in timeline.services:
             client = build_client_series(timeline, service)
@@ -257,7 +266,8 @@ def _group_by_service(timeline: Timeline, resources: Collection[str]) -> dict[st
 
 def accumulate_downtime(timeline: Timeline, client: ClientSeries, initial: float = 0) -> StepSeries[float]:
     """Return the running total of a strip's outages in seconds. See `ServiceBlock.downtime`."""
-    total, changes = initial, []
+    total = initial
+    changes = []
     for outage in client.list_outages():
         end = min(outage.end, timeline.end)
         total += end - max(outage.start, timeline.start)
@@ -272,13 +282,14 @@ def _find_failures(timeline: Timeline, since: float) -> set[tuple[str, str]]:
 
 
 def _rank_primitives(timeline: Timeline, failed: Collection[str], selected: str, since: float) -> list[str]:
-    """Return all primitives, starting with those whose placement says most about their service."""
+    """Return all primitives: the selected one first, then by their number of stops, with ties going to failed ones."""
     stops = Counter(row.resource for row in timeline.placement if row.end is not None and row.end >= since)
     names = dict.fromkeys([*list_by_importance(timeline), *timeline.primitives])
     return sorted(names, key=lambda name: (name != selected, -stops[name], name not in failed))
 
 
 def _build_lane(timeline: Timeline, resource: str, node: str, state: StepSeries[str]) -> Lane:
+    """Return the history of a primitive on a node. `state` is the history of the node itself."""
     thresholds = [(row.threshold, row.start, row.end) for row in timeline.thresholds if row.resource == resource]
     counts = [row for row in timeline.fail_counts if row.resource == resource and row.node == node]
     initial_count = next((row.fail_count for row in counts if row.cause == "initial"), 0)

@@ -157,7 +157,8 @@ class Moment(NamedTuple):
 
         The view of an event may already include its effects. The position is then that of the last change shown.
         """
-        own_time, view_time = self.time / 1000, self.view.time / 1000
+        own_time = self.time / 1000
+        view_time = self.view.time / 1000
         if any(action.time == view_time for action in actions):
             # The changes at the time of an action belong to the next step, so the view does not include them.
             shown_count = bisect_left(changes, view_time)
@@ -174,17 +175,22 @@ def choose_resource(timeline: Timeline, within: str = "") -> str:
     Primitives with clients are preferred. `within` limits the choice to the members of a resource.
     """
     action_times = [action.time for action in timeline.actions]
-    changes = [(row.resource, row.time, True) for row in timeline.fail_counts]
-    changes += [(row.resource, row.end or row.start, False) for row in timeline.placement]
+    failures = [(row.resource, row.time, True) for row in timeline.fail_counts]
+    starts_and_stops = [(row.resource, row.end or row.start, False) for row in timeline.placement]
     # Changes after the same action are equally recent. Among them, a fail count marks the cause.
     recency: dict[str, tuple[int, bool]] = defaultdict(lambda: (0, False))
-    for name, time, is_fail_count in changes:
-        if is_fail_count or time > timeline.start:
-            recency[name] = max(recency[name], (bisect_right(action_times, time), is_fail_count))
+    for name, time, is_fail_count in failures + starts_and_stops:
+        if is_fail_count or time > timeline.start:  # The initial placement is not a change.
+            action_number = bisect_right(action_times, time)
+            recency[name] = max(recency[name], (action_number, is_fail_count))
+
     members = timeline.list_members(within) if within else ()
     with_clients = list_with_clients(timeline)
-    names = list_by_importance(timeline)
-    return max(names, key=lambda name: (name in members, name in with_clients, recency[name]), default="")
+
+    def rank(name: str) -> tuple[bool, bool, tuple[int, bool]]:
+        return name in members, name in with_clients, recency[name]
+
+    return max(list_by_importance(timeline), key=rank, default="")
 
 
 def list_with_clients(timeline: Timeline) -> set[str]:
@@ -277,11 +283,14 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
     placement = build_placement(timeline, resource)
     is_promotable = resource in timeline.configuration.promotable
     is_single = is_exclusive(timeline, resource)
-    promoted_max = timeline.configuration.resources[find_service(timeline, resource)].promoted if is_promotable else 0
-    rows = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]
-    has_workers = StepSeries.from_intervals(rows, timeline.start, False)
+    promoted_max = 0
+    if is_promotable:
+        promoted_max = timeline.configuration.resources[find_service(timeline, resource)].promoted
+    workers = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]
+    has_workers = StepSeries.from_intervals(workers, timeline.start, default=False)
 
     def find_role(time: float) -> str:
+        """Return the role on the node at a time."""
         segment = placement.get(time)
         if node not in segment.nodes:
             return "workers" if has_workers.get(time) else ""

@@ -120,10 +120,10 @@ def _find_starts(records: Sequence[EventRecord], seen_from: str) -> dict[int, Tr
 
 
 def _find_past(
-    world: World, records: Sequence[EventRecord], starts: Mapping[int, TransitionRecord], number: int | None
+    world: World, records: Sequence[EventRecord], starts: dict[int, TransitionRecord], number: int | None
 ) -> nx.DiGraph[int] | None:
     """Return the latest transition with this number or, if `number` is None, the latest one with actions."""
-    for index, start in reversed(list(starts.items())):
+    for index, start in reversed(starts.items()):
         if number in (None, start.number):
             graph = _read_past(world, start, records[index + 1 :])
             if number is not None or len(graph) > 0:
@@ -219,7 +219,8 @@ def _infer_states(graph: nx.DiGraph[int], transition: Transition, records: Seque
 
     results = _read_results(records)
     for action in transition.actions.values():
-        key = (action.primitive.id if action.primitive else "", action.operation, action.node, action.interval_ms)
+        resource = action.primitive.id if action.primitive else ""
+        key = (resource, action.operation, action.node, action.interval_ms)
         if key in results:
             graph.nodes[action.id]["state"] = results[key]
     failed_actions = [action for action, data in graph.nodes.items() if data["state"] == "failed"]
@@ -276,7 +277,9 @@ def simplify_transition(graph: nx.DiGraph[int]) -> nx.DiGraph[int]:
     """
     result = graph.copy()
     for action, data in result.nodes.items():
-        data.update(actions=[action], resources=[data["resource"]] if data["resource"] else [], monitors=[])
+        data["actions"] = [action]
+        data["resources"] = [data["resource"]] if data["resource"] else []
+        data["monitors"] = []
         data["junction"] = data["pseudo"] and data["operation"] != "stonith"  # Guest fencing is a pseudo-action.
     _remove_junctions(result)
     _merge_monitors(result)
@@ -293,13 +296,20 @@ def _remove_junctions(graph: nx.DiGraph[int]) -> None:
     while len(graph) != previous_size:
         previous_size = len(graph)
         if is_reducible:
-            redundant_edges = set(graph.edges) - set(nx.transitive_reduction(graph).edges)
-            graph.remove_edges_from(redundant_edges)
+            remove_redundant_edges(graph)
         for action, data in list(graph.nodes.items()):
-            inputs, outputs = len(graph.pred[action]), len(graph.succ[action])
+            inputs = len(graph.pred[action])
+            outputs = len(graph.succ[action])
             # Bypassing an action replaces its edges with one for each pair of an input and an output.
             if data["junction"] and inputs * outputs <= inputs + outputs:
                 bypass_action(graph, action)
+
+
+def remove_redundant_edges(graph: nx.DiGraph[int]) -> None:
+    """Remove the edges of an acyclic graph that a longer path implies."""
+    import networkx as nx
+
+    graph.remove_edges_from(set(graph.edges) - set(nx.transitive_reduction(graph).edges))
 
 
 def bypass_action(graph: nx.DiGraph[int], action: int) -> None:

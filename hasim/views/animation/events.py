@@ -82,23 +82,24 @@ class AnimationEvent:
 
 
 def list_messages(claims: Iterable[Claim]) -> Iterator[DrawnMessage]:
-    """Yield the messages that explain the claims."""
+    """Yield the failed monitors and the lost tokens that the diagram draws for the claims."""
     for claim in claims:
         for node in claim.nodes:
-            if claim.key.startswith("detected"):
-                yield from (DrawnMessage("monitor", node, name) for name in claim.resources)
+            if claim.family == "detected":
+                for resource in claim.resources:
+                    yield DrawnMessage("monitor", node, resource)
             elif claim.key == "token_lost":
                 yield DrawnMessage("token", node)
 
 
 def mention_fence_delay(claim: Claim, view: ClusterView | None) -> Claim:
-    """Add the delay, which decides a fence race, to the claim of a fencing request that has to wait."""
+    """Return the claim of a delayed fencing request with its remaining seconds, and any other claim unchanged."""
     if view is None or claim.key != "fencing":
         return claim
     for fencing in view.mechanisms.fencing:
-        is_same_target = claim.nodes == (fencing.target,)
-        if is_same_target and fencing.countdown and fencing.countdown.kind == "delay":
-            values = {**claim.values, "seconds": ceil(fencing.countdown.left / 1000)}
+        countdown = fencing.countdown
+        if claim.nodes == (fencing.target,) and countdown and countdown.kind == "delay":
+            values = {**claim.values, "seconds": ceil(countdown.left / 1000)}
             return replace(claim, key="fencing.delayed", values=values)
     return claim
 
@@ -110,7 +111,7 @@ def mention_duplicate(claim: Claim, view: ClusterView) -> Claim:
 
 
 def caption_client_records(narrative: Narrative) -> Iterator[Claim]:
-    """Caption each change in the response that the client gets."""
+    """Yield a claim for each change in the response that the client gets."""
     # The last request may be older than the view.
     seen = narrative.first.client.result if narrative.first.client else ""
     for number, step in enumerate(narrative.steps):
@@ -121,25 +122,34 @@ def caption_client_records(narrative: Narrative) -> Iterator[Claim]:
 
 
 def merge_events(claims: Sequence[Claim]) -> Iterator[Claim]:
-    """Yield one claim per event in chronological order. Consecutive similar claims become the last one."""
+    """Yield the claims that have a text in chronological order, merging similar ones that follow closely."""
     ordered = sorted((claim for claim in claims if claim.key), key=lambda claim: claim.time)
     # A run consists of claims with the same key. All kinds of starts count as the same.
     for _, run in groupby(ordered, key=lambda claim: "started" if claim.key in START_KEYS else claim.key):
         events: list[Claim] = []
         for claim in run:
-            # The claim absorbs the first recent event that is similar, or else becomes an event of its own.
-            for index, earlier in enumerate(events):
-                if claim.time - earlier.time < SAME_EVENT_MS and (merged := earlier.merge(claim)):
-                    del events[index]
-                    events.append(merged)
-                    break
-            else:
-                events.append(claim)
+            _append_or_merge(events, claim)
         yield from events
 
 
+def _append_or_merge(events: list[Claim], claim: Claim) -> None:
+    """Append a claim to `events`. It absorbs the first recent event that is similar, if there is one."""
+    for index, earlier in enumerate(events):
+        if claim.time - earlier.time >= SAME_EVENT_MS:
+            continue
+        merged = earlier.merge(claim)
+        if merged:
+            del events[index]
+            claim = merged
+            break
+    events.append(claim)
+
+
 def find_token_loss(world: World, view: ClusterView, end: int) -> tuple[Claim, World] | None:
-    """Return the claim and state of a token timeout that expires before `end`. The timeout leaves no record."""
+    """Return the claim and the state of a token timeout that expires before `end`, or None if there is none.
+
+    The simulation does not record this timeout, so it is read from the running timers.
+    """
     left_ms = {node: timer.left for node, timer in view.mechanisms.membership.items() if timer.kind == "token"}
     if not left_ms:
         return None

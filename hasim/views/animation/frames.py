@@ -228,7 +228,8 @@ class _Replay:
     """The states of the cluster at the keyframes and, within the limits, at all other claims of a narrative."""
 
     def __init__(self, narrative: Narrative, keyframes: Sequence[Keyframe], claims: Sequence[Claim]) -> None:
-        self._steps = steps = narrative.steps
+        steps = narrative.steps
+        self._steps = steps
         self._at_end = _list_keyframes_at_end(keyframes, steps)
         """The keyframes that show the end of their step, and so need no replay."""
         self._views = {id(steps[-1].world): (steps[-1].world, narrative.last)}
@@ -241,7 +242,8 @@ class _Replay:
         start = narrative.before
         for number, step in enumerate(steps):
             self._worlds[number, None] = step.world
-            if counts := [count for step_number, count in wanted if step_number == number]:
+            counts = [count for step_number, count in wanted if step_number == number]
+            if counts:
                 for count, world in replay_snapshots(start, step.input, counts).items():
                     self._worlds[number, count] = world
             start = step.world
@@ -276,7 +278,8 @@ class _Replay:
                 world = advance_world(world, min(MINOR_MERGE_MS, until_next_claim))
             view = self._build_view(world)
             yield claim, view
-            if token_loss := find_token_loss(world, view, next_time):
+            token_loss = find_token_loss(world, view, next_time)
+            if token_loss:
                 loss_claim, later_world = token_loss
                 yield loss_claim, build_cluster_view(later_world)
 
@@ -295,7 +298,8 @@ def _add_events(
     events_by_frame = defaultdict(list)
     for claim, view in events:
         index = bisect_left(frame_times, claim.time)
-        stated = mention_duplicate(mention_fence_delay(claim, view), view or frames[index].view)
+        stated = mention_fence_delay(claim, view)
+        stated = mention_duplicate(stated, view or frames[index].view)
         event = AnimationEvent(
             time=claim.time,
             clock=format_clock(world, claim.time),
@@ -310,12 +314,12 @@ def _add_events(
 
 
 def _caption_quorum_losses(pairs: Sequence[tuple[Keyframe, ClusterView]], narrative: Narrative) -> Iterator[Claim]:
-    """Caption the keyframes at which nodes have lost quorum."""
+    """Yield a claim for each keyframe at which nodes have lost quorum."""
     old = narrative.first
     for keyframe, new in pairs:
-        if nodes := _list_quorum_losses(old, new, keyframe, narrative):
-            claim = Claim("quorum.lost", RESULT, nodes=nodes)
-            yield replace(claim, time=keyframe.time, step=keyframe.step, event_count=keyframe.event_count)
+        nodes = _list_quorum_losses(old, new, keyframe, narrative)
+        if nodes:
+            yield Claim("quorum.lost", RESULT, nodes=nodes).at_time_of(keyframe.claims[-1])
         old = new
 
 
@@ -348,12 +352,7 @@ def _build_frames(
     old = narrative.first
     previous_time = None
     for keyframe, new in keyframes:
-        locations = locate_resources(new)
-        claims: list[Claim] = []
-        for claim in keyframe.claims:
-            if claim.key:
-                parts = (mention_duplicate(part, new) for part in _reconcile(claim, locations))
-                claims += [drop_outdated_count(part, new) for part in parts]
+        claims = list(_reword_for_view(keyframe.claims, new))
         changes = [replace(item, time=keyframe.time) for item in _caption_view_changes(old, new, keyframe, narrative)]
         gap = 0 if previous_time is None else keyframe.time - previous_time
         text, stated = _format_frame_text([*claims, *changes], gap, narrative.context, lang)
@@ -361,6 +360,15 @@ def _build_frames(
         yield AnimationFrame(new, text, messages=messages, claims=tuple(stated))
         old = new
         previous_time = keyframe.time
+
+
+def _reword_for_view(claims: Iterable[Claim], view: ClusterView) -> Iterator[Claim]:
+    """Yield the claims that have a text, reworded so that they do not contradict the view next to them."""
+    locations = locate_resources(view)
+    for claim in claims:
+        if claim.key:
+            for part in _reconcile(claim, locations):
+                yield drop_outdated_count(mention_duplicate(part, view), view)
 
 
 def _reconcile(claim: Claim, locations: Mapping[str, frozenset[str]]) -> Iterator[Claim]:
@@ -403,13 +411,14 @@ def _format_frame_text(
 def _caption_view_changes(
     old: ClusterView, new: ClusterView, keyframe: Keyframe, narrative: Narrative
 ) -> Iterator[Claim]:
-    """Caption the differences between two views: undetected failures, quorum, and the client's result."""
+    """Yield claims for what has changed between two views: undetected failures, quorum, and the client's result."""
     newly_dead = _find_dead_instances(new) - _find_dead_instances(old)
     members = {node.name for node in new.nodes if node.display_state in MEMBER_STATES}
     if any(node in members for node, _ in newly_dead):
         has_workers = new.client is not None and new.client.is_served_by_workers
         yield Claim("undetected.workers" if has_workers else "undetected", HINT)
-    if nodes := _list_quorum_losses(old, new, keyframe, narrative):
+    nodes = _list_quorum_losses(old, new, keyframe, narrative)
+    if nodes:
         yield Claim("quorum.lost", RESULT, nodes=nodes)
     if new.client is not None and _is_served(old) != _is_served(new):
         yield Claim(f"availability.{new.client.result}", HINT)

@@ -78,7 +78,10 @@ def _append_or_merge(claims: Sequence[Claim], claim: Claim) -> list[Claim]:
     window = MINOR_MERGE_MS if claim.priority <= MINOR else MERGE_WINDOW_MS
     for earlier in reversed(claims):
         is_near = claim.time - earlier.time < window or earlier is claims[-1]
-        if is_near and (merged := earlier.merge(claim)):
+        if not is_near:
+            continue
+        merged = earlier.merge(claim)
+        if merged:
             others = [other for other in claims if other is not earlier]
             return [*others, merged]
     return [*claims, claim]
@@ -108,7 +111,7 @@ def _summarize_starts(starts: Sequence[Claim]) -> list[Claim]:
         else:
             merged[group] = start
     if len(merged) <= MAX_SEPARATE_STARTS:
-        return [replace(each, time=last.time, step=last.step, event_count=last.event_count) for each in merged.values()]
+        return [claim.at_time_of(last) for claim in merged.values()]
 
     # There are too many groups, so only say what has started and on which nodes.
     names = dict.fromkeys(name for start in starts for name in start.resources)

@@ -28,7 +28,7 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
     "stops": (r"Initiating stop operation {resource}_stop_0 (locally )?on {node}\b",),
     "token_lost": (r" {node} .*A processor failed",),
 }
-"""The log messages for each claim key or its first part, most informative first."""
+"""The log messages for each claim key or family, most informative first."""
 _CLOCK: Final = re.compile(r"\d\d:\d\d:\d\d")
 _SEARCH_OFFSETS_MS: Final = (0, 1000, -1000)
 """A daemon may log an event in the second before or after the event is recorded."""
@@ -47,7 +47,8 @@ class LogIndex:
         self._world = after
         self._lines: dict[str, list[str]] = {}  # By the time in the line, as HH:MM:SS.
         for line in _read_new_lines(before, after):
-            if clock := _CLOCK.search(line):
+            clock = _CLOCK.search(line)
+            if clock:
                 self._lines.setdefault(clock[0], []).append(line)
 
     def find_line(self, claim: Claim) -> str:
@@ -57,8 +58,7 @@ class LogIndex:
             "node": _match_any(claim.nodes),
             "name": _match_any([str(claim.values.get("name"))]),
         }
-        general_key, _, _ = claim.key.partition(".")
-        templates = _PATTERNS.get(claim.key) or _PATTERNS.get(general_key, ())
+        templates = _PATTERNS.get(claim.key) or _PATTERNS.get(claim.family, ())
         for template in templates:
             pattern = re.compile(template.format(**fields))
             for offset in _SEARCH_OFFSETS_MS:
@@ -76,8 +76,8 @@ def _match_any(names: Iterable[str]) -> str:
 
 def _read_new_lines(before: World, after: World) -> Iterator[str]:
     """Yield the lines that each machine has added to its journal and its Corosync logs."""
-    rings = (stack.corosync for world in (before, after) for stack in world.stacks.values())
-    paths = sorted({ring.conf.logfile for ring in rings if ring and ring.conf.logfile})
+    daemons = [stack.corosync for stack in (*before.stacks.values(), *after.stacks.values())]
+    paths = sorted({corosync.conf.logfile for corosync in daemons if corosync and corosync.conf.logfile})
     for name, machine in after.machines.items():
         # Removing the old text from the start of a log leaves the new lines.
         old = before.machines.get(name, machine)

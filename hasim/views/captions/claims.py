@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
@@ -18,7 +18,9 @@ SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off",
 """The caption keys for events that cause a node to leave the cluster cleanly."""
 STATE_KEYS: Final = (
     "result.running",
+    "result.running.spread",
     "result.inactive",
+    "result.inactive.still",
     "result.undetected",
     "result.blocked",
     "result.awaiting_fencing",
@@ -27,7 +29,7 @@ STATE_KEYS: Final = (
     "result.multiple_active",
     "result.quorum",
 )
-"""The key prefixes of the results that may be older than the stated causes, and so must not read as a change."""
+"""The keys of the results that may be older than the stated causes, and so must not read as a change."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,6 +70,20 @@ class Claim:
             event_count=effect.event_count,
             side=effect.side,
         )
+
+    @property
+    def family(self) -> str:
+        """The first part of the key, which related claims share. That of "fenced.confirmed" is "fenced"."""
+        family, _, _ = self.key.partition(".")
+        return family
+
+    def matches(self, keys: Collection[str]) -> bool:
+        """Return whether the claim's key or its family is one of `keys`."""
+        return self.key in keys or self.family in keys
+
+    def at_time_of(self, other: Claim) -> Claim:
+        """Return a copy with the time, the step and the event count of another claim."""
+        return replace(self, time=other.time, step=other.step, event_count=other.event_count)
 
     def format_fields(self, context: CaptionContext, lang: str) -> dict[str, Any]:
         """Return the fields of the message. `count` selects its plural form."""

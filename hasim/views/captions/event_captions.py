@@ -42,9 +42,9 @@ class MembershipTracker:
         self.members.pop(node, None)
 
     def apply_resumption(self, events: Sequence[records.MembershipRecord]) -> bool:
-        """Apply a change in which a resumed Corosync sees the others leave, and return whether it was one.
+        """Apply the events if they come from a Corosync that resumes after being frozen, and return whether they do.
 
-        It is no news, because the others have been there all along.
+        Such a Corosync reports that the other nodes have left. They never did, so this change gets no caption.
         """
         if not all(record.node in self._frozen and record.left for record in events):
             return False
@@ -114,7 +114,7 @@ class EventCaptioner:
         """The (resource, node) pairs with an operation in progress."""
 
     def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Claim]:
-        """Caption the events of one step."""
+        """Yield the claims for the events of step number `step`."""
         membership_end = 0  # The index after the last change of membership that has been handled.
         for index, record in enumerate(events):
             if isinstance(record, records.MembershipRecord):
@@ -126,7 +126,8 @@ class EventCaptioner:
                     continue
                 claim = self._caption_membership(change)
                 event_count = membership_end
-            elif handler := _HANDLERS.get(type(record)):
+            elif type(record) in _HANDLERS:
+                handler = _HANDLERS[type(record)]
                 claim = handler(self, record)
                 event_count = index + 1
             else:
@@ -145,7 +146,7 @@ class EventCaptioner:
         return last
 
     def _caption_membership(self, events: Sequence[records.MembershipRecord]) -> Claim | None:
-        """Track and caption one change of membership."""
+        """Apply one change of membership and return its claim, or None if it needs no caption."""
         key, nodes, partitions = self.membership.classify_change(events, self.leaving)
         if not key:
             return None
@@ -173,8 +174,10 @@ class EventCaptioner:
         """Caption a killed process, unless an agent may have killed it during an operation."""
         is_server = record.pid is not None
         kill = (record.time, record.node, record.process)  # A server has several processes.
-        is_busy = any(node == record.node and not self.context.is_background(name) for name, node in self.operations)
-        if kill == self.last_kill or (is_server and is_busy):
+        has_operation = any(
+            node == record.node and not self.context.is_background(name) for name, node in self.operations
+        )
+        if kill == self.last_kill or (is_server and has_operation):
             return None
         self.last_kill = kill
         if record.died:
@@ -207,7 +210,8 @@ class EventCaptioner:
 
     def on_fail_count(self, record: records.FailCountRecord) -> Claim | None:
         """Caption a monitor failure. A jump to INFINITY is captioned by the failed operation instead."""
-        count, name = record.value, record.resource
+        count = record.value
+        name = record.resource
         if record.cause != "failure" or not 0 < count < INFINITY:
             return None
         limit = self.thresholds.get(name)
@@ -221,7 +225,8 @@ class EventCaptioner:
 
     def on_attribute(self, record: records.AttributeRecord) -> Claim | None:
         """Caption a changed node attribute if a rule refers to it."""
-        name, value = record.name, record.value
+        name = record.name
+        value = record.value
         if name == "shutdown" and value is not None:
             self.leaving.add(record.node)
         if value is None or name not in self.context.attributes:
@@ -269,7 +274,8 @@ class EventCaptioner:
 
     def on_operation_begin(self, record: records.OperationStartRecord) -> Claim | None:
         """Caption the beginning of a stop. Starts are captioned when they succeed."""
-        name, task = record.resource, record.operation
+        name = record.resource
+        task = record.operation
         self.operations.add((name, record.node))
         if task != "stop" or self.context.is_background(name):
             return None
@@ -277,7 +283,8 @@ class EventCaptioner:
 
     def on_operation_end(self, record: records.OperationRecord) -> Claim | None:
         """Caption a failed operation or a successful start, migration or promotion."""
-        name, task = record.resource, record.operation
+        name = record.resource
+        task = record.operation
         self.operations.discard((name, record.node))
         if record.failed:
             return _caption_failed_operation(record)
@@ -290,7 +297,7 @@ class EventCaptioner:
         return Claim(key, priority, resources=(name,), nodes=(record.node,))
 
     def _name_start(self, start: records.OperationRecord) -> str:
-        """Return the message key for the outcome of a start. One that was planned before the first step has none."""
+        """Return the message key that says whether a start was a restart, a move, a failover, or a plain start."""
         for episode in self.episodes:
             for outcome in episode.outcomes:
                 if (outcome.resource, outcome.node, outcome.time) != (start.resource, start.node, start.time):
@@ -321,7 +328,8 @@ class EventCaptioner:
 
 def _caption_failed_operation(record: records.OperationRecord) -> Claim | None:
     """Caption a failure if it is one of the `REPORTED_OPERATIONS`."""
-    name, task = record.resource, record.operation
+    name = record.resource
+    task = record.operation
     if task in ("start", "stop"):
         return Claim(f"failed.{task}", RESULT, resources=(name,), nodes=(record.node,))
     if task in REPORTED_OPERATIONS:
@@ -331,7 +339,7 @@ def _caption_failed_operation(record: records.OperationRecord) -> Claim | None:
 
 def drop_outdated_count(claim: Claim, view: ClusterView) -> Claim:
     """Remove the fail count from the claim of a failure if the view next to it shows another count."""
-    if "failures" not in claim.values or claim.key.endswith(".threshold"):
+    if "failures" not in claim.values or claim.key in ("detected.threshold", "failure.threshold"):
         return claim
     resources = [resource for resource in view.resources if resource.id in claim.resources]
     shown_counts = {resource.fail_counts.get(node) for resource in resources for node in claim.nodes}
@@ -341,9 +349,10 @@ def drop_outdated_count(claim: Claim, view: ClusterView) -> Claim:
 
 
 def caption_misplaced_server(view: ClusterView) -> Claim | None:
-    """Explain that the website is down because its address and its web server are on different nodes, if they are."""
-    if view.client is None or not (name := view.client.misplaced):
+    """Return a claim that the website's address and web server are on different nodes, or None if they are not."""
+    if view.client is None or not view.client.misplaced:
         return None
+    name = view.client.misplaced
     nodes = next(resource.running for resource in view.resources if resource.id == name)
     return Claim(
         "result.apart", CAUSE, resources=(name,), nodes=nodes, values={"holder": view.client.servers}, time=view.time

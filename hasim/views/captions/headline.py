@@ -37,17 +37,17 @@ MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
 SETTING_KEYS: Final = (
     "set",
     "unset",
-    "resource.",
-    "operation.",
+    "resource",
+    "operation",
     "node.set",
     "node.unset",
-    "constraint.",
+    "constraint",
     "changed",
     "cleanup",
 )
-"""The key prefixes of the causes that are left out first."""
-REACTION_KEYS: Final = ("failed.", "fencing.failed", "fenced", "reset", "fatal")
-"""The prefixes of the events that explain how a cause led to the result."""
+"""The keys and families of the causes that are left out first."""
+REACTION_KEYS: Final = ("failed", "fencing.failed", "fenced", "reset", "fatal")
+"""The keys and families of the events that explain how a cause led to the result."""
 REACTION: Final = RESULT + 1
 ESSENTIAL: Final = CAUSE + 1
 """The priority of the causes that are kept even at the expense of an input."""
@@ -155,8 +155,9 @@ def _choose_layout(full: Headline, episode: Narrative, lang: str, *, has_obstacl
     """Fit the claims of `full` in each wording and layout, and return the first headline with the least flaws."""
     starts = [claim for claim in episode.claims if claim.key in START_KEYS]
     candidates: dict[_Flaws, Headline] = {}
-    reasons = dict.fromkeys((full.reason, ""))
-    for results, layout, reason in product((full.results, unify_moves(full.results)), _LAYOUTS, reasons):
+    wordings = (full.results, unify_moves(full.results))
+    reasons = dict.fromkeys((full.reason, ""))  # With the reason, if there is one, and without it.
+    for results, layout, reason in product(wordings, _LAYOUTS, reasons):
         merged = merge_results(results, across_nodes=layout.across_nodes)
         context = replace(episode.context, max_names=layout.max_names)
         headline = _fit_headline(replace(full, results=merged, reason=reason), starts, context, lang)
@@ -177,31 +178,36 @@ def _select_essential(claims: Sequence[Claim]) -> list[Claim]:
     return [claim for claim in claims if claim.priority >= RESULT]
 
 
+def _format_headline(
+    full: Headline, selected: Sequence[Claim], remark: str, starts: Sequence[Claim], context: CaptionContext, lang: str
+) -> Headline:
+    """Return the headline that has only the `selected` claims of `full`, in their original order."""
+    selected = _add_rejoins(selected, full.results)
+    causes = [cause for cause in full.causes if cause in selected]
+    results = [result for result in full.results if result in selected]
+    results = _restate_earlier_starts(results, causes, starts)
+
+    # The first sentence says whether earlier episodes are left out, and the last one ends with the remark.
+    cause_sentence = ""
+    if causes:
+        worded = [_shorten(cause) for cause in causes] if full.reason else causes
+        cause_remark = "" if results else remark
+        cause_sentence = format_sentence(worded, context, lang, cause_remark, is_abridged=full.is_abridged)
+    result_sentence = format_sentence(results, context, lang, remark, is_abridged=full.is_abridged and not causes)
+    text = join_sentences([cause_sentence, result_sentence, full.reason], lang)
+    impact = full.impact if remark else None
+    return replace(full, text=text, causes=causes, results=results, impact=impact)
+
+
 def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionContext, lang: str) -> Headline:
-    """Select the main cause, the main result, and as many other clauses as fit.
+    """Return a headline with the main cause, the main result, and as many other claims of `full` as fit.
 
-    A resource with one of its `starts` before the first selected cause is only said to be running.
+    `starts` are the claims of all resource starts in the episode; see `_restate_earlier_starts`.
     """
-
-    def compose(selected: Sequence[Claim], remark: str = "") -> Headline:
-        """Word the selected claims in their original order."""
-        selected = _add_rejoins(selected, full.results)
-        causes = [cause for cause in full.causes if cause in selected]
-        results = [result for result in full.results if result in selected]
-        results = _restate_earlier_starts(results, causes, starts)
-        worded = causes
-        if full.reason:
-            worded = [_shorten(cause) for cause in worded]
-        # The remark ends the last of these sentences.
-        first = format_sentence(worded, context, lang, "" if results else remark, is_abridged=full.is_abridged)
-        second = format_sentence(results, context, lang, remark, is_abridged=full.is_abridged and not causes)
-        impact = full.impact if remark else None
-        text = join_sentences([first if causes else "", second, full.reason], lang)
-        return replace(full, text=text, causes=causes, results=results, impact=impact)
 
     def fits(selected: Sequence[Claim], remark: str = "") -> bool:
         """Return whether the headline of the selected claims has few enough clauses and is short enough."""
-        headline = compose(selected, remark)
+        headline = _format_headline(full, selected, remark, starts, context, lang)
         clause_counts = len(headline.causes), len(headline.results)
         is_simple = sum(clause_counts) <= MAX_CLAUSES and max(clause_counts) <= MAX_CLAUSES_PER_SENTENCE
         return is_simple and measure_width(headline.text) <= MAX_WIDTH
@@ -220,7 +226,7 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     remark = impact if fits(essential, impact) else ""
     selected = select_fitting(essential, ranked, partial(fits, remark=remark))
 
-    return compose(selected, remark)
+    return _format_headline(full, selected, remark, starts, context, lang)
 
 
 def _shorten(cause: Claim) -> Claim:
@@ -239,7 +245,7 @@ def _rank_claims(full: Headline) -> list[Claim]:
 
 def _restate_earlier_starts(results: list[Claim], causes: Sequence[Claim], starts: Sequence[Claim]) -> list[Claim]:
     """Reword the results of the resources that started before the first cause, which cannot have led to them."""
-    if not causes or causes[0].key.startswith("fail"):  # Merged failures are dated at the last one.
+    if not causes or causes[0].family in ("failure", "failed"):  # Merged failures are dated at the last one.
         return results
     started_earlier = {name for start in starts if start.time < causes[0].time for name in start.resources}
     restated = []
@@ -252,11 +258,11 @@ def _restate_earlier_starts(results: list[Claim], causes: Sequence[Claim], start
 
 
 def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Claim]:
-    """Add the return of a node that the selected claims both take down and start a resource on."""
+    """Return the selected claims, plus the join of any node that they report both as down and as hosting a resource."""
     down: set[str] = set()
     hosts: set[str] = set()
     for claim in selected:
-        if claim.key.startswith(DOWN_KEYS):
+        if claim.matches(DOWN_KEYS):
             down.update(claim.nodes)
         if claim in results and claim.resources:
             hosts.update(claim.nodes)
@@ -268,7 +274,7 @@ def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Cl
 def _list_causes(narrative: Narrative) -> list[Claim]:
     """Return the inputs and the decisive events in chronological order, with their priorities in the headline.
 
-    An event absorbs the earlier causes that one message can tell together with it, such as a stop and a start.
+    If one message covers both an event and an earlier cause, as "restarted" covers a stop and a start, they are merged.
     """
     causes: list[Claim] = []
     running = {resource.id: resource.running for resource in narrative.last.resources}
@@ -306,7 +312,7 @@ def _merge_neighbors(causes: Sequence[Claim]) -> list[Claim]:
 
 def _count_constraints(earlier: Claim, later: Claim) -> Claim | None:
     """Merge the claims of several created or deleted constraints, which would not all fit by name."""
-    if not later.key.startswith("constraint.") or earlier.side != later.side:
+    if later.family != "constraint" or earlier.side != later.side:
         return None
     several_key = f"{later.key}.several"
     if earlier.key not in (later.key, several_key):
@@ -316,7 +322,7 @@ def _count_constraints(earlier: Claim, later: Claim) -> Claim | None:
 
 
 def _rank_events(narrative: Narrative) -> Iterator[Claim]:
-    """Yield the claims that may explain the result. A symptom counts as a cause only if nothing precedes it."""
+    """Yield the claims that may explain the result, with the keys and priorities that they have in the headline."""
     attribute_trigger_times: set[int] = set()  # When a changed node attribute triggered an episode.
     for episode in narrative.episodes:
         attribute_trigger_times.update(trigger.time for trigger in episode.triggers if trigger.kind == "attribute")
@@ -339,7 +345,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Claim]:
         if priority is None:
             continue
 
-        if key.startswith(DOWN_KEYS) and not key.startswith("fenced"):
+        if claim.matches(DOWN_KEYS) and claim.family != "fenced":
             down.update(claim.nodes)
         if priority == CAUSE and key not in ("maintenance.off", "managed"):
             has_cause = True
@@ -353,7 +359,7 @@ def _rank_event(claim: Claim, context: CaptionContext, down: set[str], has_cause
     """
     key = claim.key
     if claim.priority == CAUSE:  # An input or a fault.
-        return STEP if key.startswith(SETTING_KEYS) else CAUSE
+        return STEP if claim.matches(SETTING_KEYS) else CAUSE
     if claim.resources and down.issuperset(claim.resources):
         return None  # Skip the connection to a remote node that is off.
     if key == "fenced.confirmed" and down.issuperset(claim.nodes):
@@ -362,7 +368,7 @@ def _rank_event(claim: Claim, context: CaptionContext, down: set[str], has_cause
         return _rank_consequence(claim, context)
     # No cause is known so far, so the first sign of trouble stands in for it.
     is_symptom = key in ("contact_lost", "node_left", "attribute", *MONITOR_KEYS)
-    if is_symptom or key.startswith((*REACTION_KEYS, "split")):
+    if is_symptom or claim.matches((*REACTION_KEYS, "split")):
         return CAUSE
     return None
 
@@ -372,11 +378,11 @@ def _rank_consequence(claim: Claim, context: CaptionContext) -> int | None:
     is_background = any(map(context.is_background, claim.resources))
     if claim.key == "fenced":
         return ESSENTIAL
-    if claim.key.startswith(REACTION_KEYS):
+    if claim.matches(REACTION_KEYS):
         return MINOR if is_background else REACTION
     if claim.key in MONITOR_KEYS:
         return MINOR if is_background else HINT
-    if claim.key.startswith("split"):
+    if claim.family == "split":
         return MINOR
     return None
 
@@ -388,7 +394,7 @@ def _find_combined_key(earlier: Claim, later: Claim) -> str:
     is_same_object = is_same_node and earlier.resources == later.resources
     if is_same_object and keys == ("software.stopped", "software.started"):
         return "software.restarted"
-    if is_same_object and earlier.key.startswith("failure") and later.key == "failed.start":
+    if is_same_object and earlier.family == "failure" and later.key == "failed.start":
         return "failure.restart"
     if is_same_node and keys == ("failed.stop", "fenced"):
         return "fenced.stop_failed"
@@ -404,16 +410,16 @@ def _is_superseded(earlier: Claim, later: Claim) -> bool:
     is_same_resource = earlier.resources == later.resources
     is_same_object = is_same_node and is_same_resource
     # A detected failure replaces the kill on that node, and an earlier failure of the same instance.
-    if later.key.startswith("failure"):
+    if later.family == "failure":
         if earlier.key in ("killed", "killed.resource", "crashed"):
             return is_same_node
-        return is_same_object and earlier.key.startswith("failure")
+        return is_same_object and earlier.family == "failure"
     # A successful fencing replaces a failed attempt.
     if earlier.key == "fencing.failed" and later.key in ("fenced", "fenced.confirmed"):
         return is_same_object
     # A split replaces the cut links and the splits before it.
-    if later.key.startswith("split"):
-        return earlier.key.startswith(("fault.cut", "split"))
+    if later.family == "split":
+        return earlier.family == "split" or earlier.key.startswith("fault.cut")
     # A new move or ban replaces the removal of the previous one.
     if earlier.key == "cleared" and later.key in ("move_requested", "ban"):
         return is_same_resource

@@ -19,6 +19,7 @@ from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 
 SYMPTOMS: Final = ("monitor_failed", "contact_lost", "reset", "expired", "command")
+"""The kinds of triggers that may be a late consequence of an earlier input."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,7 +36,7 @@ class Narrative:
 
 
 def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
-    """Caption all inputs and events of one or more steps."""
+    """Return the claims for all inputs and events of one or more steps, with the views before and after them."""
     context = build_caption_context(before, steps[-1].world)
     first = build_cluster_view(before)
     last = build_cluster_view(steps[-1].world)
@@ -73,7 +74,7 @@ def _caption_effects(effects: Iterable[Effect], step: int, rebooting: Collection
         if effect.kind == "machine.restarted" and effect.nodes[0] in rebooting:
             continue  # The user did not request this restart.
         if effect.is_transient and effect.kind not in ("move_requested", "restart_requested"):
-            continue  # Only a request stays true after the change that carried it is gone.
+            continue  # The same input undid this change. Only a requested move or restart is still reported.
         yield Claim.from_effect(effect, step)
 
 
@@ -96,7 +97,7 @@ def _list_shutdowns(steps: Sequence[Step]) -> Iterator[Claim]:
 
 
 def find_last_episode(narrative: Narrative) -> Narrative:
-    """Return the part of a narrative from the last cause that followed a visible reaction, or else all of it."""
+    """Return the part of a narrative that the headline describes: from its last new cause, or else all of it."""
     episode = _find_last_new_cause(narrative)
     if episode is None:
         return narrative
@@ -112,7 +113,7 @@ def find_last_episode(narrative: Narrative) -> Narrative:
 
 
 def _find_last_new_cause(narrative: Narrative) -> Episode | None:
-    """Return the last episode that has a cause of its own and follows a visible reaction, if there is one."""
+    """Return the last episode whose own cause came after a fencing or a change of a service, or None."""
     last = None
     has_reacted = False  # Whether the cluster has visibly reacted since the start, or since `last` began.
     for episode in narrative.episodes:
@@ -126,7 +127,7 @@ def _find_last_new_cause(narrative: Narrative) -> Episode | None:
 
 
 def _is_symptom(episode: Episode) -> bool:
-    """Return whether an episode is told together with the input that may have led to it, as a failure or reset is."""
+    """Return whether an episode may only continue an earlier input, as a failed monitor continues a kill."""
     if not episode.triggers:
         return True
     trigger = episode.triggers[0]
@@ -157,13 +158,14 @@ def _move_to_shutdown(claim: Claim, shutdowns: Sequence[Claim]) -> Claim:
     if not matches:
         return claim
     latest = max(matches, key=lambda shutdown: shutdown.step)
-    return replace(claim, time=latest.time, step=latest.step, event_count=latest.event_count)
+    return claim.at_time_of(latest)
 
 
 def locate_resources(view: ClusterView) -> dict[str, frozenset[str]]:
     """Return the nodes on which each resource runs or is changing its role."""
     locations: dict[str, set[str]] = {}
     for instance in view.instances:
-        if instance.state not in ("dead", "failed", "blocked") or instance.node.name in instance.resource.running:
+        has_failed = instance.state in ("dead", "failed", "blocked")
+        if not has_failed or instance.node.name in instance.resource.running:
             locations.setdefault(instance.resource.id, set()).add(instance.node.name)
     return {name: frozenset(nodes) for name, nodes in locations.items()}

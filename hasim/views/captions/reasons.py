@@ -40,19 +40,23 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     explainer = ReactionExplainer(narrative.episodes, world, lang)
     keys = {claim.key for claim in claims}
     subjects = _list_subjects(claims, keys)
-    if not subjects or "role.stopped" in keys:
+    if not subjects or "role.stopped" in keys:  # A requested stop needs no explanation.
         return ""
     claim = _choose_subject(subjects, get_current_cib(world))
     present = _explain_present(narrative, claim.resources[0], claim.side, lang)
     if present is None:
         return ""
+    if keys.intersection(QUORUM_KEYS) and present.cause_keys & categories.LACKS_QUORUM:
+        return ""  # The headline already reports the lack of quorum, and `find_reason` adds the votes.
+
     clauses = []
-    if not keys.isdisjoint(QUORUM_KEYS) and present.cause_keys & categories.LACKS_QUORUM:
-        return ""  # The claim is the obstacle, and `find_reason` adds the votes.
-    if present.is_problem and present.cause_keys - _EVIDENT_CAUSES:
-        clauses = explainer.list_obstacles(present, [each for past in narrative.episodes for each in past.triggers])
-        if "failure.threshold" in keys:  # The headline already says why it has left its node.
-            clauses = [clause for clause in clauses if clause.setting != "migration-threshold"] or clauses
+    notable_causes = present.cause_keys - _EVIDENT_CAUSES
+    if present.is_problem and notable_causes:
+        triggers = [trigger for episode in narrative.episodes for trigger in episode.triggers]
+        clauses = explainer.list_obstacles(present, triggers)
+        if "failure.threshold" in keys:  # The headline already names the threshold, so prefer another obstacle.
+            other_clauses = [clause for clause in clauses if clause.setting != "migration-threshold"]
+            clauses = other_clauses or clauses
     if claim.key == "move_requested" and present.situation in ("running", "stopped"):
         clauses = explainer.list_reasons_to_stay(present, claim.nodes[0]) or clauses
     return explainer.format_sentence(clauses[:1], brief=True)
@@ -77,7 +81,7 @@ def describe_obstacle(world: World, name: str, lang: str) -> str:
 
 
 def _explain_present(narrative: Narrative, name: str, side: str, lang: str) -> Explanation | None:
-    """Explain the final state of a resource. The stickiness of a member is attributed to its whole group."""
+    """Return the explanation of a resource's final state as seen from the node `side`, or None if there is none."""
     records = [record for step in narrative.steps for record in step.records]
     try:
         present = explain_subject(narrative.steps[-1].world, records, name, lang, side or None)
@@ -85,10 +89,11 @@ def _explain_present(narrative: Narrative, name: str, side: str, lang: str) -> E
         return None
     causes = []
     for cause in present.causes:
-        if cause.key == "sticky" and (group := narrative.context.groups.get(cause.fields["resource"])):
-            causes.append(replace(cause, fields={**cause.fields, "resource": group}))
-        else:
-            causes.append(cause)
+        if cause.key == "sticky":  # Attribute the stickiness of a member to its whole group.
+            group = narrative.context.groups.get(cause.fields["resource"])
+            if group:
+                cause = replace(cause, fields={**cause.fields, "resource": group})
+        causes.append(cause)
     return replace(present, causes=tuple(causes))
 
 
@@ -97,16 +102,21 @@ def _find_reason_to_stay(narrative: Narrative, claim: Claim, explainer: Reaction
     target = claim.nodes[0] if claim.nodes else ""
     for resource in narrative.last.resources:
         is_concerned = not claim.resources or {resource.id, *resource.parents}.intersection(claim.resources)
-        if not is_concerned or resource.is_helper or resource.cloned or target in resource.running:
+        could_move = not (resource.is_helper or resource.cloned or target in resource.running)
+        if not (is_concerned and could_move):
             continue
         present = _explain_present(narrative, resource.id, claim.side, explainer.lang)
         if present and present.situation == "running" and resource.running:
-            return explainer.format_sentence(explainer.list_reasons_to_stay(present, target)[:1], brief=True)
+            clauses = explainer.list_reasons_to_stay(present, target)
+            return explainer.format_sentence(clauses[:1], brief=True)
     return ""
 
 
 def _choose_subject(claims: Sequence[Claim], cib: Cib | None) -> Claim:
-    """Return the first claim or, for an outage, that of a dependent resource, whose obstacle accounts for both."""
+    """Return the claim to explain, which is normally the first.
+
+    If that is an outage, the claim of a resource that is colocated with it is preferred, as its obstacle explains both.
+    """
     first = claims[0]
     if cib is None or first.key not in OUTAGE_KEYS:
         return first
@@ -116,27 +126,33 @@ def _choose_subject(claims: Sequence[Claim], cib: Cib | None) -> Claim:
 
 
 def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:
-    """Return a short sentence on what decided the first of the claims for which one exists, or ""."""
+    """Return a short sentence with the reason for the first of the claims that has one, or ""."""
     banned = {node for resource in narrative.last.resources for node in resource.banned}
     for claim in claims:
         if claim.key == "ban" and claim.nodes[0] in banned:
             return translate("caption.ban_remains", lang, node=claim.nodes[0])
     if any(claim.key in REASON_KEYS for claim in claims):
-        return ""
+        return ""  # The headline already states the reason.
+
     explainer = ReactionExplainer(narrative.episodes, narrative.steps[-1].world, lang)
     has_reacted = any(claim.priority >= RESULT and claim.key not in _RETURN_KEYS for claim in claims)
     for claim in claims:
         if claim.key in _RETURN_KEYS and not has_reacted:
             return _find_reason_to_stay(narrative, claim, explainer)
-        reaction = None
-        is_duplicate = claim.key == "result.split_brain"
-        if claim.key in QUORUM_KEYS:
-            if votes := explainer.format_sentence(explainer.describe_quorum(claim.nodes[0]), brief=True):
-                return votes
-        elif claim.key == "fenced":
-            reaction = explainer.explain_fencing(claim.nodes[0])
-        elif claim.key in START_KEYS or is_duplicate:
-            reaction = explainer.explain_start(claim.resources[0], claim.nodes, is_duplicate=is_duplicate)
-        if reaction and reaction.brief:
-            return reaction.brief
+        reason = _explain_claim(claim, explainer)
+        if reason:
+            return reason
     return ""
+
+
+def _explain_claim(claim: Claim, explainer: ReactionExplainer) -> str:
+    """Return a short sentence with the reason for a lack of quorum, a fencing or a start, or ""."""
+    if claim.key in QUORUM_KEYS:
+        return explainer.format_sentence(explainer.describe_quorum(claim.nodes[0]), brief=True)
+    reaction = None
+    is_duplicate = claim.key == "result.split_brain"
+    if claim.key == "fenced":
+        reaction = explainer.explain_fencing(claim.nodes[0])
+    elif claim.key in START_KEYS or is_duplicate:
+        reaction = explainer.explain_start(claim.resources[0], claim.nodes, is_duplicate=is_duplicate)
+    return reaction.brief if reaction else ""

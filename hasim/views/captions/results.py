@@ -19,7 +19,7 @@ from hasim.simulator.stack.status.cluster_status import read_statuses
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.event_captions import caption_misplaced_server
 from hasim.views.captions.narrative import Narrative
-from hasim.views.cluster import MEMBER_STATES, ROLE_OPERATIONS, ClusterView, ResourceView
+from hasim.views.cluster import MEMBER_STATES, PROMOTED_ROLES, ROLE_OPERATIONS, ClusterView, ResourceView
 from hasim.views.service import is_website_down, measure_step_downtime
 
 PROBLEM_KEYS: Final = (
@@ -35,16 +35,25 @@ RUNNING_KEYS: Final = (*START_KEYS, "result.returned", "result.single")
 SPREAD_KEYS: Final = ("result.single", "result.running")
 """The results with a separate message for resources that are on different nodes."""
 DOWN_KEYS: Final = ("fault.power-off", "fault.broken", "fault.crash", "fenced", "reset")
-"""The key prefixes of the events that stop a machine without warning."""
+"""The keys and families of the events that stop a machine without warning."""
 LOSS_KEYS: Final = (*DOWN_KEYS, "killed", "crashed", "service.stopped")
-"""The key prefixes of the events that end an instance without a stop operation."""
+"""The keys and families of the events that end an instance without a stop operation."""
 DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1
 """The priority of data corruption, which is always the main result."""
-PROMOTED_ROLES: Final = ("Promoted", "Master")
 _DUPLICATE_KEYS: Final = ("result.split_brain", "result.multiple_active")
-_MAY_MOVE_KEYS: Final = ("fault", "move_requested", "ban", "cleared", "cleanup", "constraint", "node.standby")
-"""The key prefixes of the events after which a resource may move."""
+_MAY_MOVE_KEYS: Final = (
+    "fault",
+    "move_requested",
+    "ban",
+    "ban_removed",
+    "cleared",
+    "cleanup",
+    "constraint",
+    "node.standby.on",
+    "node.standby.off",
+)
+"""The keys and families of the events after which a resource may move."""
 _JOIN_KEYS: Final = ("joined", "cluster_formed")
 _RECOVERY_KEYS: Final = ("cleanup", "move_requested", "cleared", "role.started", "node.standby.off", "joined")
 _RESTART_KEYS: Final = ("rebooted", "fault.power-on", "machine.restarted", "software.started", "software.restarted")
@@ -71,7 +80,8 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
             if earlier.priority > MINOR and named.isdisjoint(earlier.resources):
                 results.append(replace(_restate_earlier(earlier), time=narrative.last.time))
     results += _list_damage(narrative)
-    if narrative.claims and (misplaced := caption_misplaced_server(narrative.last)):
+    misplaced = caption_misplaced_server(narrative.last) if narrative.claims else None
+    if misplaced:
         # That the web server runs apart from its address replaces the plain statements that something runs.
         results = [result for result in results if result.key not in ("started", "result.running")]
         results.append(misplaced)
@@ -106,6 +116,7 @@ def _list_lasting_outages(episode: Narrative) -> Iterator[Claim]:
         if resource.running or resource.roles or resource.is_helper:
             continue
         names = {resource.id, *resource.parents}
+        # An attempt that names no resource, such as the return of a node, concerns all of them.
         if any(not claim.resources or names.intersection(claim.resources) for claim in attempts):
             yield Claim("result.inactive.still", RESULT, resources=(resource.id,), time=episode.last.time)
 
@@ -120,7 +131,7 @@ def _explain_no_change(episode: Narrative, narrative: Narrative) -> list[Claim]:
 
 
 def restate_start(result: Claim) -> Claim:
-    """Reduce a start that the stated causes did not lead to, to the fact that the resource is running."""
+    """Reword a start as "is running", so that it does not read as a result of the stated causes."""
     if result.key not in RUNNING_KEYS:
         return result
     return replace(result, key="result.running.spread" if result.is_spread else "result.running")
@@ -190,7 +201,8 @@ def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[s
     if len(active) > 1:
         is_split = _count_partitions(view, active) > 1
         return ResourceStatus("result.split_brain" if is_split else "result.multiple_active", active)
-    if failed := sorted(node for node in resource.blocked if resource.fail_counts.get(node)):
+    failed = sorted(node for node in resource.blocked if resource.fail_counts.get(node))
+    if failed:
         return ResourceStatus("result.blocked", tuple(failed))
     if active:
         return ResourceStatus("running", active)
@@ -208,14 +220,16 @@ def _count_partitions(view: ClusterView, names: Sequence[str]) -> int:
 
 def _classify_absence(dead: Sequence[str], unclean: set[str]) -> ResourceStatus:
     """Return the status of a resource that runs nowhere, although the cluster believes it to run on `dead`."""
-    if waiting := tuple(node for node in dead if node in unclean):
+    waiting = tuple(node for node in dead if node in unclean)
+    if waiting:
         return ResourceStatus("result.awaiting_fencing", waiting)
     return ResourceStatus("result.undetected" if dead else "result.inactive")
 
 
 def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
     """Yield one claim for each resource whose status changed or that was started."""
-    first, last = narrative.first, narrative.last
+    first = narrative.first
+    last = narrative.last
     was_unclean = _find_unclean_nodes(narrative.before)
     unclean = _find_unclean_nodes(narrative.steps[-1].world)
     old_statuses = {resource.id: _classify_resource(resource, first, was_unclean) for resource in first.resources}
@@ -234,7 +248,8 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
         time = starts[-1].time if starts and new.key == "running" else last.time
         create_claim = partial(Claim, resources=(resource.id,), time=time)
         if narrative.context.is_background(resource.id) or resource.cloned:
-            if change := _find_background_change(resource, old, new, starts, last):
+            change = _find_background_change(resource, old, new, starts, last)
+            if change:
                 yield create_claim(change.key, priority=MINOR, nodes=change.nodes)
         elif new.key in PROBLEM_KEYS:
             yield create_claim(new.key, priority=CAUSE, nodes=new.nodes)
@@ -268,7 +283,7 @@ def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus,
         return new.key
     if old.key in _DUPLICATE_KEYS:
         # If the cluster stopped nothing, the stated causes may be unrelated to the end of the other instance.
-        has_ended = any(claim.key == "stops" or claim.key.startswith(LOSS_KEYS) for claim in narrative.claims)
+        has_ended = any(claim.matches(("stops", *LOSS_KEYS)) for claim in narrative.claims)
         return "result.single" if has_ended else "result.running"
 
     # It runs now, and did not run twice at the beginning.
@@ -281,7 +296,8 @@ def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus,
     arrivals = list(takewhile(lambda start: start.nodes == new.nodes, reversed(starts)))
     if not arrivals:
         return "" if new.nodes == old.nodes else "started"
-    return "started" if old.key == "result.inactive" else arrivals[-1].key
+    first_arrival = arrivals[-1]
+    return "started" if old.key == "result.inactive" else first_arrival.key
 
 
 def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[str, ...]) -> bool:
@@ -295,7 +311,7 @@ def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[s
     for claim in narrative.claims:
         if claim.nodes == home and claim.time <= elsewhere[-1].time:
             is_stop = claim.key == "stops" and claim.resources == starts[0].resources
-            if is_stop or claim.key.startswith(DOWN_KEYS):
+            if is_stop or claim.matches(DOWN_KEYS):
                 return False
     return True
 
@@ -316,13 +332,15 @@ def _list_node_results(narrative: Narrative) -> Iterator[Claim]:
     if joined:
         yield joined
         rebooted -= set(joined.nodes)
-    powered = [node.name for node in narrative.last.nodes if node.state not in ("off", "booting")]
+    powered = [node.name for node in narrative.last.nodes if node.is_up]
     up = tuple(name for name in powered if name in rebooted)
     if up:
         yield Claim("rebooted", HINT, nodes=up, time=_find_last_time(narrative, "rebooted"))
-    if unclean := _list_newly_unclean(narrative):
+    unclean = _list_newly_unclean(narrative)
+    if unclean:
         yield Claim("result.unclean", HINT, nodes=unclean, time=narrative.last.time)
-    if quorum_loss := _find_quorum_loss(narrative):
+    quorum_loss = _find_quorum_loss(narrative)
+    if quorum_loss:
         yield quorum_loss
 
 
@@ -389,7 +407,7 @@ def _has_spare_link(narrative: Narrative) -> bool:
 def _has_placement_stayed(narrative: Narrative) -> bool:
     """Return whether running resources stayed in place despite an event that could have moved them."""
     keys = {claim.key for claim in narrative.claims}
-    could_move = any(key.startswith(_MAY_MOVE_KEYS) for key in keys)
+    could_move = any(claim.matches(_MAY_MOVE_KEYS) for claim in narrative.claims)
     before = {resource.id: resource.running for resource in narrative.first.resources if not resource.cloned}
     after = {resource.id: resource.running for resource in narrative.last.resources if not resource.cloned}
     is_busy = any(instance.state == "pending" for instance in narrative.last.instances)
@@ -399,7 +417,8 @@ def _has_placement_stayed(narrative: Narrative) -> bool:
 
 def find_client_impact(narrative: Narrative, *, with_downtime: bool) -> Claim | None:
     """Return the remark that gives the duration of the client's outage, or states that the outage is ongoing."""
-    old, new = narrative.first.client, narrative.last.client
+    old = narrative.first.client
+    new = narrative.last.client
     if new is None or new.misplaced:  # A misplaced web server is reported as a result.
         return None
     if any(instance.state == "dead" for instance in narrative.last.instances):

@@ -42,26 +42,29 @@ def format_sentence(
     groups: list[list[str]] = []  # The clauses of a group share their subject.
     previous_subject = None
     for number, claim in enumerate(claims, 1):
+        text = claim.format(context, lang)
         if number < len(claims):
-            clause = _complete_clause(claim.format(context, lang), lang, "continued", "")
+            clause = _complete_clause(text, lang, "continued", remark="")
         else:
-            ending = "state" if claim.key.startswith(STATE_KEYS) else "final"
-            clause = _complete_clause(claim.format(context, lang), lang, ending, remark)
+            ending = "state" if claim.key in STATE_KEYS else "final"
+            clause = _complete_clause(text, lang, ending, remark)
 
-        # Find the subject, if the clause begins with one. `prefix` is its text.
+        # Find the subject, if the clause begins with one.
         template = get_template(f"caption.{claim.key}", lang)
         field = "what" if claim.resources else "node"
-        prefix = translate("caption.clause.subject", lang, subject=claim.format_fields(context, lang)[field])
+        subject_text = translate("caption.clause.subject", lang, subject=claim.format_fields(context, lang)[field])
         subject = None
-        if template.startswith("{" + field + "}") and clause.startswith(prefix):
+        if template.startswith("{" + field + "}") and clause.startswith(subject_text):
             subject = (field, claim.resources or claim.nodes)
 
+        begins_sentence = not groups and not is_abridged
+        begins_with_name = template.startswith("{")  # A name keeps its case.
         if subject is not None and subject == previous_subject:
-            groups[-1].append(clause.removeprefix(prefix).lstrip())
-        elif groups or is_abridged or template.startswith("{"):
-            groups.append([clause])  # It does not begin the sentence, or begins with a name, which keeps its case.
-        else:
+            groups[-1].append(clause.removeprefix(subject_text).lstrip())
+        elif begins_sentence and not begins_with_name:
             groups.append([clause[:1].upper() + clause[1:]])
+        else:
+            groups.append([clause])
         previous_subject = subject
 
     joined_groups = [_join(group, "same", lang) for group in groups]

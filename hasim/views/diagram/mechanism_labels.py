@@ -33,7 +33,7 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
     groups = group_nodes(view)
     devices = [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
     devices += [_serialize_host(view, host, lang) for host in view.hosts]
-    devices.sort(key=lambda device: device["icon"] in ("gateway", "other"))
+    devices.sort(key=lambda device: device["icon"] in ("gateway", "other"))  # These come last.
     facts = {node.name: list(_list_facts(view, node, lang)) for node in view.nodes}
     # An arrow would suggest that a manual confirmation powers the node off.
     arrows = [_serialize_fencing(item, lang) for item in mechanisms.fencing if item.method != "manual"]
@@ -72,6 +72,7 @@ def add_deciding_facts(scene: MechanismsData, shown: ClusterView, hidden: Cluste
 
 
 def _serialize_fencing(fencing: FencingView, lang: str) -> FencingData:
+    """Serialize the arrow of a fencing operation, which has a label while the request is pending."""
     is_pending = fencing.phase == "pending"
     return {
         "origin": fencing.origin,
@@ -95,7 +96,8 @@ def serialize_settings(view: ClusterView, lang: str) -> list[SettingData]:
     """Return the state of fencing and the quorum policy, or nothing unless a running cluster has several nodes."""
     mechanisms = view.mechanisms
     if mechanisms.maintenance_mode:  # It suspends both settings, so it takes their place.
-        label, value = translate("diagram.maintenance", lang), translate("setting.value.true", lang)
+        label = translate("diagram.maintenance", lang)
+        value = translate("setting.value.true", lang)
         return [{"label": label, "value": value, "option": "maintenance-mode=true", "tone": "maintenance"}]
     policy = mechanisms.quorum_policy
     if not policy or len(view.nodes) < 2:
@@ -153,6 +155,7 @@ def _serialize_partition(view: ClusterView, names: list[str], with_votes: bool, 
 
 
 def _serialize_votes(votes: VoteCount, shown_policy: str, lang: str) -> VotesData:
+    """Serialize the votes of a partition. Its no-quorum-policy is named only if it is not `shown_policy`."""
     verdict = translate("diagram.quorum" if votes.quorate else "node.inquorate", lang)
     notes = [votes.rule]
     if votes.policy not in ("", shown_policy):  # The configurations of two partitions can diverge.
@@ -197,7 +200,8 @@ def _create_fact(icon: str, tone: str, text: str, countdown: CountdownData | Non
 
 def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactData]:
     """Yield the lines at the bottom of a node's card."""
-    mechanisms, name = view.mechanisms, node.name
+    mechanisms = view.mechanisms
+    name = node.name
     if name in mechanisms.frozen:
         yield _create_fact("failure", "error", translate("diagram.frozen", lang))
     yield from _list_failure_facts(view, name, lang)
@@ -206,7 +210,8 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactDa
         if name in unplugged:
             link = _format_link_suffix(number, len(mechanisms.unplugged), lang)
             yield _create_fact("cut", "error", translate("diagram.unplugged", lang) + link)
-    if watchdog := mechanisms.watchdogs.get(name):
+    watchdog = mechanisms.watchdogs.get(name)
+    if watchdog:
         if watchdog.countdown:
             text = translate(f"diagram.watchdog.{watchdog.reason}", lang)
             yield _create_fact("watchdog", "error", text, serialize_countdown(watchdog.countdown, lang))
@@ -240,7 +245,7 @@ def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator
                 continue
             key = "diagram.peer_view.unclean" if has_wide_cards else "diagram.peer_view.unclean.short"
             tone = "error"
-        elif belief in MEMBER_STATES and node.state in ("off", "booting"):
+        elif belief in MEMBER_STATES and not node.is_up:
             key, tone = "diagram.peer_view.online", "warning"
         elif belief == "offline" and node.state in MEMBER_STATES and not is_fencing_target and has_wide_cards:
             key, tone = "diagram.peer_view.offline", "warning"
@@ -277,11 +282,11 @@ def _list_storage_facts(view: ClusterView, node: str, lang: str) -> Iterator[Fac
 
 
 def _list_running(view: ClusterView) -> list[str]:
-    return [node.name for node in view.nodes if not node.host and node.state not in ("off", "booting")]
+    return [node.name for node in view.nodes if node.is_up and not node.host]
 
 
 def _list_disconnected(view: ClusterView, host: HostView) -> list[str]:
-    """Return the running nodes that have lost a host. For a gateway, the card of an unplugged node says enough."""
+    """Return the running nodes that cannot reach a host. For a gateway, unplugged nodes are left out."""
     running = _list_running(view)
     if host.down:
         return running
@@ -290,7 +295,7 @@ def _list_disconnected(view: ClusterView, host: HostView) -> list[str]:
 
 
 def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
-    """Serialize a host outside the cluster. It has wires if it votes or if a node has lost it."""
+    """Serialize a host outside the cluster, with its wires to the nodes if it votes or is unreachable."""
     running = _list_running(view)
     lost = _list_disconnected(view, host)
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
@@ -308,7 +313,8 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
             note = translate("diagram.host.votes", lang, nodes=format_list(voted, lang))
             tone = tone or "accent"
     elif not lost or len(view.nodes) > 2:
-        wires = {}  # The note says enough.
+        wires = {}  # Other hosts have wires only in a small cluster, and only while one is cut.
+
     # The address is needed only to tell hosts apart.
     is_ambiguous = host.kind == "other" or sum(other.kind == host.kind for other in view.hosts) > 1
     label = host.name if is_ambiguous else ", ".join(host.devices)

@@ -35,10 +35,14 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
     leaves = _list_leaves(decision, name)
     if not leaves:
         return None
-    first, group = leaves[0], leaves[0].parent
-    if isinstance(group, Group) and name == first.configured_id and first.assigned is group.children[0].assigned:
-        return build_score_overlay(world, group.configured_id, lang)
-    top = leaves[0].top
+    first = leaves[0]
+    parent = first.parent
+    if isinstance(parent, Group) and name == first.configured_id:
+        follows_group = first.assigned is parent.children[0].assigned
+        if follows_group:
+            return build_score_overlay(world, parent.configured_id, lang)
+
+    top = first.top
     members = list(dict.fromkeys(leaf.configured_id for leaf in leaves))
     instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]  # Those of the first member.
     if top.promotable:
@@ -134,6 +138,7 @@ def _is_group_colocation(cause: ScoreCause) -> bool:
 
 
 def _describe_term(cause: ScoreCause, lang: str) -> str:
+    """Return the words for the cause of one term of a score. The id of a group's own constraint starts with "#"."""
     if cause.kind is CauseKind.DEPENDENT:
         key = "diagram.scores.member" if cause.id.startswith("#") else "diagram.scores.dependent"
         return translate(key, lang, resource=cause.resource)

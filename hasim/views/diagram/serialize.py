@@ -44,7 +44,8 @@ def describe_outage(view: cluster.ClusterView, lang: str, world: World | None = 
     """
     if view.client is None or view.client.served:
         return ""
-    if misplaced := caption_misplaced_server(view):
+    misplaced = caption_misplaced_server(view)
+    if misplaced:
         return format_sentence([misplaced], CaptionContext({view.client.misplaced: ""}), lang)
     symptom = translate(f"caption.availability.{view.client.result}", lang)
     down = [resource.id for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
@@ -92,7 +93,8 @@ def _serialize_node(
     drawn_devices = {device for host in view.hosts for device in host.devices}
     resources = [item for item in resources if not (item["is_helper"] and item["id"] in drawn_devices)]
     # The frame of a partition tells whether it has quorum.
-    short_label = list_node_labels(replace(node, quorate=None) if view.has_network else node, lang)[-1]
+    labeled_node = replace(node, quorate=None) if view.has_network else node
+    short_label = list_node_labels(labeled_node, lang)[-1]  # The most important label.
     style = classify_node(view, node)
     if style == "fenced":
         short_label = NODE_STATES[style].format_word(lang) + translate("list.separator", lang) + short_label
@@ -115,26 +117,25 @@ def _serialize_node(
 
 def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
     """Serialize a node's rows for the resources that have failed there, are banned from it, or were moved to it."""
+
+    def create_row(name: str, note: str, *, allowed: bool, can_unmove: bool) -> RestrictionData:
+        selection = str(cluster.Selection("resource", (name, node)))
+        return {"id": name, "note": note, "allowed": allowed, "can_unmove": can_unmove, "selection": selection}
+
     allowed = {item.id for item in view.resources if node in item.fail_counts and not item.has_reached_threshold(node)}
-    rows = [(name, note, name in allowed, False) for name, note in list_restrictions(view, node, lang)]
+    failures = list_restrictions(view, node, lang)
+    rows = [create_row(name, note, allowed=name in allowed, can_unmove=False) for name, note in failures]
     for name, constraint in list_bans(view, node):
-        rows.append((name, translate("caption.banned", lang, constraint=constraint), False, is_from_move(constraint)))
+        note = translate("caption.banned", lang, constraint=constraint)
+        rows.append(create_row(name, note, allowed=False, can_unmove=is_from_move(constraint)))
     for name, destination in view.mechanisms.moves.items():
         if destination == node:
-            rows.append((name, translate("diagram.move", lang), True, True))
-    return [
-        {
-            "id": name,
-            "note": note,
-            "allowed": is_allowed,
-            "can_unmove": can_unmove,
-            "selection": str(cluster.Selection("resource", (name, node))),
-        }
-        for name, note, is_allowed, can_unmove in rows
-    ]
+            rows.append(create_row(name, translate("diagram.move", lang), allowed=True, can_unmove=True))
+    return rows
 
 
 def _serialize_instance(instance: cluster.InstanceView, positions: dict[str, int], lang: str) -> InstanceData:
+    """Serialize a resource on a node. `positions` has the index of each resource in the configuration."""
     return {
         "id": instance.resource.id,
         "key": instance.key,
@@ -153,7 +154,8 @@ def _serialize_instance(instance: cluster.InstanceView, positions: dict[str, int
 
 def _needs_attention(instance: cluster.InstanceView) -> bool:
     """Return whether an instance has a problem other than the loss of its node."""
-    resource, node = instance.resource, instance.node
+    resource = instance.resource
+    node = instance.node
     has_failed = instance.state not in ("running", "pending") or node.name in resource.fail_counts
     return has_failed and node.display_state in cluster.MEMBER_STATES
 
