@@ -29,6 +29,8 @@ from hasim.views.palette import DARK, LIGHT, Palette
 SMALL_FONT_SCALE: Final = 0.92
 """The size of secondary text, which is 11 px if the main text is 12 px."""
 _MIN_FONT_POINTS: Final = 5.5
+_WORD: Final = re.compile(r"[（「]?(?:[!-~]+|[ァ-ー]+|\S)[、。）」:]* ?")
+"""An ASCII word, a katakana word or any other single character, with the punctuation that must stay on its line."""
 
 
 class DescribedFigure(Figure):
@@ -40,6 +42,7 @@ class DescribedFigure(Figure):
     """The state shown in the most recent overview, used to avoid repeating it at the end of the cell."""
 
     def _repr_mimebundle_(self, **_: object) -> tuple[dict[str, str], dict[str, Any]]:
+        """Return the alternative text, to which IPython adds the image."""
         pyplot = sys.modules.get("matplotlib.pyplot")
         if pyplot is not None and "inline" in mpl.get_backend():
             pyplot.close(self)  # Otherwise the backend displays it again when the cell ends.
@@ -70,11 +73,18 @@ def resolve_figsize(figsize: tuple[float, float] | None) -> tuple[float, float] 
 
 @contextmanager
 def prepare_axes(ax: Axes | None, figsize: tuple[float, float] | None) -> Iterator[Axes | None]:
-    """Yield an Axes in a figure of the requested size, or `ax` if there is no request. Errors leave no new figure."""
-    if ax is not None or (size := resolve_figsize(figsize)) is None:
-        if ax is not None and figsize is not None:
-            check_axes(ax).figure.figure.set_size_inches(figsize)
+    """Yield `ax` resized to `figsize`, or else a new Axes of that size, or None to let the plot choose its size.
+
+    A new figure is closed again if the plot fails.
+    """
+    if ax is not None:
+        if figsize is not None:
+            check_axes(ax).figure.figure.set_size_inches(figsize)  # The Axes may be in a subfigure.
         yield ax
+        return
+    size = resolve_figsize(figsize)
+    if size is None:
+        yield None
         return
     ax = create_axes(size)
     try:
@@ -100,23 +110,28 @@ def finish_axes(ax: Axes, title: str, alt_text: str) -> Axes:
     """Set the title and the alternative text (stored as the Axes label), and select a font for Japanese text."""
     ax.set_label(alt_text)
     # An explicit position saves matplotlib a layout pass over the ticks.
-    texts = [ax.set_title(title, y=mpl.rcParams["axes.titley"] or 1), *ax.texts, ax.xaxis.label, ax.yaxis.label]
-    if legend := ax.get_legend():
+    title_text = ax.set_title(title, y=mpl.rcParams["axes.titley"] or 1)
+    texts = [title_text, *ax.texts, ax.xaxis.label, ax.yaxis.label]
+    legend = ax.get_legend()
+    if legend:
         texts += [*legend.get_texts(), legend.get_title()]
     if ax.axison:
-        texts += [tick.label1 for axis in (ax.xaxis, ax.yaxis) for tick in axis.majorTicks]
+        texts += [tick.label1 for tick in (*ax.xaxis.majorTicks, *ax.yaxis.majorTicks)]
     select_fonts(texts)
     return ax
 
 
 def select_fonts(texts: Iterable[Text]) -> None:
-    """Show texts literally, in a font that has their characters."""
+    """Turn off math parsing in texts, and give them fonts that have their characters."""
     for text in texts:
         text.set_parse_math(False)  # Names come from the user and may contain "$".
-        if not text.get_text().isascii():
+        content = text.get_text()
+        if not content.isascii():
             text.set_fontfamily(_add_symbol_font(text.get_fontfamily()))
-        if measure_width(text.get_text()) > len(text.get_text()):
-            text.set_fontfamily(list(dict.fromkeys([*text.get_fontfamily(), *_load_japanese_font()])))
+        has_wide_characters = measure_width(content) > len(content)
+        if has_wide_characters:
+            families = dict.fromkeys([*text.get_fontfamily(), *_load_japanese_font()])
+            text.set_fontfamily(list(families))
         if not _has_bold_face(text.get_fontfamily()):
             text.set_fontweight("normal")
 
@@ -148,8 +163,10 @@ def get_background(ax: Axes) -> str:
     """Return the color behind a plot."""
     colors = [ax.get_facecolor()] if ax.axison else []
     for color in (*colors, cast(Figure, ax.figure).get_facecolor()):
-        if to_rgba(color)[3]:
+        _, _, _, alpha = to_rgba(color)
+        if alpha:
             return to_hex(color)
+    # Everything is transparent, so assume a background on which the text is legible.
     return LIGHT.background if is_dark(mpl.rcParams["text.color"]) else DARK.background
 
 
@@ -189,6 +206,26 @@ def get_size(ax: Axes) -> tuple[float, float]:
     return ax.bbox.width * scale, ax.bbox.height * scale
 
 
+def get_size_in_ems(ax: Axes) -> tuple[float, float]:
+    """Return the width and height of the Axes as multiples of the font size."""
+    width, height = get_size(ax)
+    em = get_font_size()
+    return width / em, height / em
+
+
+def convert_bounds(
+    figure: Figure, left: float, bottom: float, right: float, top: float
+) -> tuple[float, float, float, float]:
+    """Convert edges in points to the left, bottom, width and height of an Axes as fractions of its figure."""
+    width, height = 72 * figure.get_size_inches()
+    return left / width, bottom / height, (right - left) / width, (top - bottom) / height
+
+
+def clamp(value: float, low: float, high: float) -> float:
+    """Return `value` limited to a range. If the limits conflict, `low` wins."""
+    return max(low, min(value, high))
+
+
 def get_font_size(name: str | float = "medium") -> float:
     """Convert a font size such as ``"small"`` to points, according to ``rcParams``."""
     return FontProperties(size=name).get_size_in_points()
@@ -213,9 +250,12 @@ def shorten_text(text: str, width: float, size: float, *, bold: bool = False) ->
     """Shorten text to `width` points by eliding its middle, because names often differ only at the end."""
     if measure_text(text, size, bold=bold) <= width:
         return text
-    for kept in range(min(len(text) - 1, int(4 * width / size)), 0, -1):
-        tail = min(kept // 2, 6)
-        short = f"{text[: kept - tail]}…{text[len(text) - tail :]}"
+    max_kept = min(len(text) - 1, int(4 * width / size))  # At most about four characters fit into one em.
+    for kept in range(max_kept, 0, -1):
+        tail_length = min(kept // 2, 6)
+        head = text[: kept - tail_length]
+        tail = text[len(text) - tail_length :]
+        short = f"{head}…{tail}"
         if measure_text(short, size, bold=bold) <= width:
             return short
     return "…"
@@ -230,24 +270,29 @@ def shorten_names(names: Iterable[str], width: float, size: float, *, bold: bool
     ['server1', 'server2']
     """
     labels = {name: name for name in names}
-    for remove in (_remove_shared_suffix, _remove_shared_prefix):
-        if len(labels) > 1 and any(measure_text(label, size, bold=bold) > width for label in labels.values()):
-            labels = dict(zip(labels, remove(list(labels.values())), strict=True))
+    for remove_shared in (_remove_shared_suffix, _remove_shared_prefix):
+        texts = list(labels.values())
+        if len(texts) > 1 and any(measure_text(text, size, bold=bold) > width for text in texts):
+            labels = dict(zip(labels, remove_shared(texts), strict=True))
     short = {name: shorten_text(label, width, size, bold=bold) for name, label in labels.items()}
+
+    # If several names got the same label, start their labels where the names differ.
     for label, count in Counter(short.values()).items():
-        if count > 1:  # Start these labels where the names differ.
+        if count > 1:
             alike = [name for name in short if short[name] == label]
-            shared = len(_find_shared_prefix(alike))
-            short |= {name: truncate_text(f"…{name[shared:]}", width, size, bold=bold) for name in alike}
+            shared_length = len(_find_shared_prefix(alike))
+            for name in alike:
+                short[name] = truncate_text(f"…{name[shared_length:]}", width, size, bold=bold)
     return short
 
 
 def wrap_text(text: str, width: float, size: float, *, bold: bool = False) -> list[str]:
     """Break text into lines of `width` points, at spaces or between Japanese characters."""
     lines = [""]
-    for word in re.findall(r"[（「]?(?:[!-~]+|[ァ-ー]+|\S)[、。）」:]* ?", " ".join(text.split())):
+    single_spaced = " ".join(text.split())
+    for word in _WORD.findall(single_spaced):
         fits_on_a_line = measure_text(word, size, bold=bold) <= width
-        parts = [word] if fits_on_a_line else list(word)
+        parts = [word] if fits_on_a_line else list(word)  # A word that is too long may break anywhere.
         for part in parts:
             if lines[-1] and measure_text(lines[-1] + part.rstrip(), size, bold=bold) > width:
                 lines.append("")
@@ -267,25 +312,31 @@ def _find_shared_prefix(names: list[str]) -> str:
 
 
 def _remove_shared_suffix(names: list[str]) -> list[str]:
-    shared = _find_shared_prefix([name[:0:-1] for name in names])[::-1]
-    suffix = re.sub(r"^[^._-]*", "", shared)
-    return [name.removesuffix(suffix) + ("" if suffix[:1] in ("", ".") else "…") for name in names]
+    """Remove the words at the end of all names. An ellipsis replaces them, unless they are a domain."""
+    reversed_tails = [name[1:][::-1] for name in names]  # The first character always stays.
+    shared = _find_shared_prefix(reversed_tails)[::-1]
+    suffix = re.sub(r"^[^._-]*", "", shared)  # Start at a separator.
+    ellipsis = "" if suffix[:1] in ("", ".") else "…"
+    return [name.removesuffix(suffix) + ellipsis for name in names]
 
 
 def _remove_shared_prefix(names: list[str]) -> list[str]:
-    prefix = re.sub(r"[._-][^._-]*$|^[^._-]*$", "", _find_shared_prefix(names))
+    """Replace the words at the start of all names with an ellipsis."""
+    prefix = re.sub(r"[._-][^._-]*$|^[^._-]*$", "", _find_shared_prefix(names))  # End before the last separator.
     return [f"…{name.removeprefix(prefix)}" for name in names] if len(prefix) > 1 else names
 
 
 @lru_cache(maxsize=4096)
 def _measure_character(character: str, family: tuple[str, ...], bold: bool) -> float:
-    if measure_width(character) == 2:
+    """Return the width of a character as a multiple of the font size."""
+    if measure_width(character) == 2:  # A full-width character is square.
         return 1.0
     weight = "bold" if bold and _has_bold_face(family) else "normal"
     font = FontProperties(family=_add_symbol_font(family), weight=weight, size=100)
     # Measure the text between two "|" characters so that side bearings and spaces are included.
-    full, empty = (text_to_path.get_text_width_height_descent(t, font, False)[0] for t in (f"|{character}|", "||"))
-    return (full - empty) / 100
+    with_character, _, _ = text_to_path.get_text_width_height_descent(f"|{character}|", font, ismath=False)
+    without_character, _, _ = text_to_path.get_text_width_height_descent("||", font, ismath=False)
+    return (with_character - without_character) / 100
 
 
 def _load_japanese_font() -> tuple[str, ...]:

@@ -17,6 +17,7 @@ from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
+    clamp,
     measure_text,
     shorten_names,
 )
@@ -38,6 +39,7 @@ from hasim.plotting._time_axis import (
     SKIPPED_SIGN,
     STRIP_HEIGHT_EM,
     KeyEntry,
+    locate_action_rows,
     measure_label,
     shorten_node_names,
 )
@@ -74,8 +76,9 @@ class ChartState(NamedTuple):
 
     def list_times(self) -> list[float]:
         """Return the sorted times at which anything is drawn."""
-        times = {*self.list_changes(), *(action.time for action in self.actions)}
-        return sorted(times.union(*self.waits))
+        times = set(self.list_changes())
+        times.update(action.time for action in self.actions)
+        return sorted(times.union(*self.waits))  # Each wait is a pair of times.
 
 
 class _BlockHeights(NamedTuple):
@@ -99,9 +102,10 @@ def measure_names(nodes: Sequence[str], blocks: Sequence[ServiceBlock], lang: st
 
 def measure_height(blocks: Sequence[ServiceBlock]) -> float:
     """Return a height at which nothing is left out."""
-    lanes = count_lanes(blocks)
-    more_strips = (len(blocks) - 1) * (MIN_STRIP_EM + LINE_HEIGHT)
-    return 11 + more_strips + min(3.6 * lanes, 8 + _THIN_LANE_EM * lanes)
+    lane_count = count_lanes(blocks)
+    extra_strips_height = (len(blocks) - 1) * (MIN_STRIP_EM + LINE_HEIGHT)
+    lanes_height = min(3.6 * lane_count, 8 + _THIN_LANE_EM * lane_count)  # Many lanes are thinner than a few.
+    return 11 + extra_strips_height + lanes_height
 
 
 class BlockChart(LaneChart):
@@ -122,29 +126,38 @@ class BlockChart(LaneChart):
         legend: bool = True,
     ) -> None:
         super().__init__(ax, timeline, lang, indent)
-        self.all_blocks, self.actions, self.selected, self.legend = blocks, timeline.actions, selected, legend
+        self.all_blocks = blocks
+        self.actions = timeline.actions
+        self.selected = selected
+        self.legend = legend
         self.has_several_services = len(blocks) > 1
         self.has_counts = any(block.needs_fail_counts for block in blocks)
-        self.key_rows = self.duration_rows = self.action_rows = 0
+        self.key_rows = 0
+        self.duration_rows = 0
+        self.action_rows = 0
+
         name_width = indent - NAME_GAP_EM if indent else MAX_NAME_EM
         self._block_names = shorten_names([block.name for block in blocks], name_width, _BOLD_SCALE)
         self._block_marks: dict[object, list[Mark]] = {}
+
         self.blocks = self._select_blocks()
         has_tall_lanes = self.height - 8.2 >= _ROOMY_LANE_EM * count_lanes(self.blocks)
         self.has_clock = self.width >= _MIN_CLOCK_WIDTH_EM and has_tall_lanes and not self.has_several_services
 
     def _select_blocks(self) -> tuple[ServiceBlock, ...]:
+        """Return the blocks that fit into the height, each with the lanes that fit."""
         if self.has_several_services:
             room = self.height - 3 * LINE_HEIGHT - 0.6  # One row of the key, and two of the actions.
             blocks = select_blocks(self.all_blocks, room, self.selected)
-            if self.list_omissions(blocks):
+            if self.list_omissions(blocks):  # The note about the omissions needs a row, too.
                 return select_blocks(self.all_blocks, room - LINE_HEIGHT, self.selected)
             return blocks
         (block,) = self.all_blocks
-        capacity = int((self.height - 7.5) / _THIN_LANE_EM)
-        if len(block.lanes) <= max(capacity, 2):
+        lane_capacity = int((self.height - 7.5) / _THIN_LANE_EM)
+        if len(block.lanes) <= max(lane_capacity, 2):
             return (block,)
-        return (select_lanes(block, max(capacity - 1, 1)),)
+        # The note about the omitted lanes takes the room of one more.
+        return (select_lanes(block, max(lane_capacity - 1, 1)),)
 
     def crop(self, start: float = -inf, end: float = inf, view: ClusterView | None = None) -> ChartState:
         """Return the history from `start` as it was known at `end`, when the diagram showed `view`."""
@@ -158,21 +171,25 @@ class BlockChart(LaneChart):
 
     def compress(self, end: float) -> TimeScale:
         """Return the scale of the page that ends at `end` seconds."""
-        actions = [action.time for action in self.actions if action.time <= end]
-        starts = actions[-RECENT_ACTIONS:]
-        if len(actions) <= RECENT_ACTIONS and not self.timeline.is_partial:
-            starts.insert(0, -inf)  # Nothing was cut off, so the page may start before the first action.
-        state = self.crop(starts[0] if starts else -inf, end)
-        outages = []
-        if end == self.timeline.end:
+        action_times = [action.time for action in self.actions if action.time <= end]
+        possible_starts = action_times[-RECENT_ACTIONS:]
+        if len(action_times) <= RECENT_ACTIONS and not self.timeline.is_partial:
+            possible_starts.insert(0, -inf)  # Nothing was cut off, so the page may start before the first action.
+        earliest_start = possible_starts[0] if possible_starts else -inf
+        state = self.crop(earliest_start, end)
+
+        latest_outage = None
+        if end == self.timeline.end:  # The last page makes room for the latest outage.
             outages = [find_latest_outage(self.timeline, block.client) for block in state.blocks]
-        outage = max(filter(None, outages), default=None)
-        return compress_time(state.list_times(), self.list_spans(state), starts, end, self.width, outage)
+            latest_outage = max(filter(None, outages), default=None)
+        times = state.list_times()
+        return compress_time(times, self.list_spans(state), possible_starts, end, self.width, latest_outage)
 
     def compress_latest(self) -> TimeScale:
         """Return the scale of the last page. The clock is omitted if a short session then fits on that page."""
         scale = self.compress(self.timeline.end)
-        if self.has_clock and len(self.actions) <= RECENT_ACTIONS / 2 and self.has_earlier(scale):
+        is_short_session = len(self.actions) <= RECENT_ACTIONS / 2
+        if self.has_clock and is_short_session and self.has_earlier(scale):
             self.has_clock = False
             without_clock = self.compress(self.timeline.end)
             if not self.has_earlier(without_clock):
@@ -181,14 +198,15 @@ class BlockChart(LaneChart):
         return scale
 
     def list_spans(self, state: ChartState) -> list[Span]:
-        """Return the room that the labels need."""
+        """Return the widths that the labels of the actions, waits, strips and lanes need on the time axis."""
         action_spans = list(self.list_action_spans(state.actions, state.list_changes(), has_clock=self.has_clock))
         spans = [*action_spans, *self.list_wait_spans(state.waits, action_spans)]
         for block in state.blocks:
             if self.has_several_services:
-                label = self._label_downtime(block)[0]
+                label = self._label_downtime(block)[0]  # The longest wording.
             else:
-                label = self.label_status(block.client, is_named=self._needs_service_name(block))[-1]
+                labels = self.label_status(block.client, is_named=self._needs_service_name(block))
+                label = labels[-1]  # The shortest wording.
                 spans += self.list_duration_spans(block.client)
             spans += self.list_strip_spans(block.client, label)
             for lane in block.lanes:
@@ -200,10 +218,12 @@ class BlockChart(LaneChart):
         widths = []
         for block in self.all_blocks:
             if self.has_several_services:
-                widths.append(measure_label(self._label_downtime(block)[0]))
+                longest_label = self._label_downtime(block)[0]
+                widths.append(measure_label(longest_label))
             for lane in block.lanes:
                 widths += [measure_label(text, bold=True) for text in self.label_current_count(block, lane)]
-        return min(max(_MIN_PRESENT_EM, max(widths, default=0) + 1), MAX_PRESENT_EM)
+        needed_width = max(widths, default=0) + 1
+        return clamp(needed_width, _MIN_PRESENT_EM, MAX_PRESENT_EM)
 
     def locate_moments(self, moments: Sequence[Moment]) -> list[float]:
         """Return the time of each moment in seconds."""
@@ -212,39 +232,56 @@ class BlockChart(LaneChart):
 
     def has_earlier(self, scale: TimeScale) -> bool:
         """Return whether anything happened before the left edge."""
-        return self.timeline.is_partial or min(self.crop()._replace(waits=()).list_times(), default=inf) < scale.start
+        if self.timeline.is_partial:
+            return True
+        without_waits = self.crop()._replace(waits=())
+        return min(without_waits.list_times(), default=inf) < scale.start
 
     # The rows
 
     def arrange_rows(self, scale: TimeScale, states: Collection[ChartState]) -> None:
         """Divide the height among the key, the blocks and the actions, dropping details if it is small."""
-        for layout in self._list_layouts(scale):
-            least_height, self.duration_rows, self.action_rows = layout
-            self.is_roomy = least_height >= _ROOMY_LANE_EM
-            self.key_rows = 1 if self.legend else 0
-            if self._measure_lane() >= least_height:  # Otherwise, there is no need to lay out the key.
-                self.key_rows = max(len(self.wrap_key(self.list_key(scale, state))) for state in states)
-                if self._measure_lane() >= least_height:
-                    break
-        least_height = MIN_LANE_EM if self.has_several_services else _THIN_LANE_EM
-        if self._measure_lane() < least_height and not self.has_several_services:
+        self._choose_layout(scale, states)
+
+        # If the lanes are still too thin, take rows from the actions and then from the key, except for its notes.
+        min_lane_height = MIN_LANE_EM if self.has_several_services else _THIN_LANE_EM
+        if self._measure_lane() < min_lane_height and not self.has_several_services:
             self.action_rows = 1
         note_rows = len(self.wrap_key(self.list_omissions(self.blocks)))
-        while self.key_rows > note_rows and self._measure_lane() < least_height:
+        while self.key_rows > note_rows and self._measure_lane() < min_lane_height:
             self.key_rows -= 1
-        self.lane_height = max(1.2, min(self._measure_lane(), inf if scale.is_linear else _MAX_LANE_EM))
-        self.place_rows(self.key_rows * LINE_HEIGHT + 0.2)
+
+        max_lane_height = inf if scale.is_linear else _MAX_LANE_EM
+        self.lane_height = clamp(self._measure_lane(), 1.2, max_lane_height)
+        self.place_rows(top=self.key_rows * LINE_HEIGHT + 0.2)
+
+    def _choose_layout(self, scale: TimeScale, states: Collection[ChartState]) -> None:
+        """Set the numbers of rows to those of the first layout that leaves the lanes tall enough."""
+        for min_lane_height, duration_rows, action_rows in self._list_layouts(scale):
+            self.duration_rows = duration_rows
+            self.action_rows = action_rows
+            self.is_roomy = min_lane_height >= _ROOMY_LANE_EM
+            self.key_rows = 1 if self.legend else 0
+            if self._measure_lane() < min_lane_height:
+                continue  # Even the shortest key leaves too little room, so there is no need to lay it out.
+            keys = [self.wrap_key(self.list_key(scale, state)) for state in states]
+            self.key_rows = max(map(len, keys))
+            if self._measure_lane() >= min_lane_height:
+                return
 
     def _list_layouts(self, scale: TimeScale) -> list[tuple[float, int, int]]:
-        """Return the least height of a lane and the rows of durations and of actions, from the best to the smallest."""
-        action_rows = 2 + self.has_clock
+        """Return the (minimum lane height, duration rows, action rows) to try, from the best to the most compact."""
         if self.is_crowded(scale):
             action_rows = 1
         elif scale.is_linear:
             action_rows = min(3, len(self.actions) + len(self.timeline.waits))
+        else:
+            action_rows = 3 if self.has_clock else 2
+        # The last layout accepts lanes of any height.
         if self.has_several_services:
             return [(_ROOMY_LANE_EM, 1, action_rows), (_THIN_LANE_EM, 1, action_rows), (-inf, 0, 2)]
-        return [(_ROOMY_LANE_EM, 1 + scale.is_linear, action_rows), (_ROOMY_LANE_EM, 1, 2), (-inf, 1, 2)]
+        duration_rows = 2 if scale.is_linear else 1
+        return [(_ROOMY_LANE_EM, duration_rows, action_rows), (_ROOMY_LANE_EM, 1, 2), (-inf, 1, 2)]
 
     def measure_strips(self) -> float:
         """Return the height of all strips with their durations and gaps."""
@@ -252,21 +289,28 @@ class BlockChart(LaneChart):
         return len(self.blocks) * (height + self.duration_rows * LINE_HEIGHT)
 
     def _measure_lane(self) -> float:
+        """Return the height that the key, the strips and the actions leave for each lane."""
         room = self.height - (self.key_rows + self.action_rows) * LINE_HEIGHT - self.measure_strips() - 0.6
         return room / max(count_lanes(self.blocks), 1)
 
     def place_rows(self, top: float) -> None:
         """Stack the blocks below `top`."""
-        margin, strip_height, gap = 0.0, STRIP_HEIGHT_EM, LANE_GAP_EM
         if self.has_several_services:
-            strip_height, gap = _THIN_STRIP_EM, _STRIP_GAP_EM
+            strip_height = _THIN_STRIP_EM
+            gap = _STRIP_GAP_EM
             margin = MIN_STRIP_EM - strip_height - gap
+        else:
+            strip_height = STRIP_HEIGHT_EM
+            gap = LANE_GAP_EM
+            margin = 0.0
         self._heights = []
         for block in self.blocks:
             strip_top = top + margin + self.duration_rows * LINE_HEIGHT
-            lanes_top = strip_top + strip_height + gap
-            top = lanes_top + len(block.lanes) * self.lane_height
-            self._heights.append(_BlockHeights(strip_top, strip_top + strip_height, lanes_top, top - gap))
+            strip_bottom = strip_top + strip_height
+            lanes_top = strip_bottom + gap
+            lanes_bottom = lanes_top + len(block.lanes) * self.lane_height
+            self._heights.append(_BlockHeights(strip_top, strip_bottom, lanes_top, lanes_bottom - gap))
+            top = lanes_bottom
         self.lanes_bottom = top
 
     def get_extent(self) -> tuple[float, float]:
@@ -278,22 +322,28 @@ class BlockChart(LaneChart):
         top, bottom = self.get_extent()
         outages = []
         for block, heights in zip(self.blocks, self._heights, strict=True):
-            strip = (heights.top - top) / (bottom - top), (heights.strip_bottom - top) / (bottom - top)
-            outages += list_outage_details(self.timeline, block.client, scale, strip, self.lang)
+            strip_top = (heights.top - top) / (bottom - top)
+            strip_bottom = (heights.strip_bottom - top) / (bottom - top)
+            outages += list_outage_details(self.timeline, block.client, scale, (strip_top, strip_bottom), self.lang)
         return outages
 
     # The key
 
     def list_omissions(self, shown: Sequence[ServiceBlock]) -> list[KeyEntry]:
         """Return the notes that count what is missing from the `shown` blocks."""
-        entries, lang, error = [], self.lang, self.palette.error
-        if services := len(self.all_blocks) - len(shown):
-            entries.append(KeyEntry(translate("plot.more_services", lang, number=services), "", error, "omitted"))
-        if failures := count_failures(self.all_blocks) - count_failures(shown):
-            entries.append(KeyEntry(translate("plot.more_fail_counts", lang, number=failures), "", error, "omitted"))
-        nodes = len(self.timeline.nodes) - len({lane.node for lane in shown[0].lanes})
-        if nodes and not self.has_several_services:
-            entries.append(KeyEntry(translate("placement.more_nodes", lang, count=nodes), gid="omitted"))
+        omitted_services = len(self.all_blocks) - len(shown)
+        omitted_failures = count_failures(self.all_blocks) - count_failures(shown)
+        omitted_nodes = len(self.timeline.nodes) - len({lane.node for lane in shown[0].lanes})
+        entries = []
+        if omitted_services:
+            text = translate("plot.more_services", self.lang, number=omitted_services)
+            entries.append(KeyEntry(text, color=self.palette.error, gid="omitted"))
+        if omitted_failures:
+            text = translate("plot.more_fail_counts", self.lang, number=omitted_failures)
+            entries.append(KeyEntry(text, color=self.palette.error, gid="omitted"))
+        if omitted_nodes and not self.has_several_services:
+            text = translate("placement.more_nodes", self.lang, count=omitted_nodes)
+            entries.append(KeyEntry(text, gid="omitted"))
         return entries
 
     def list_key(self, scale: TimeScale, state: ChartState) -> list[KeyEntry]:
@@ -306,17 +356,19 @@ class BlockChart(LaneChart):
         return entries
 
     def _list_legend(self, scale: TimeScale, state: ChartState) -> list[KeyEntry]:
-        """Return the entries of the key that ``legend=False`` leaves out."""
+        """Return the entries of the key that explain colors and signs, followed by the total downtime."""
         lanes = [lane for block in state.blocks for lane in block.lanes]
         may_lack_room = scale.is_linear or scale.is_squeezed
         has_outage = any("down" in block.client.status.values for block in state.blocks)
-        entries = self.list_role_key(lanes, omit_current=self.is_roomy and not may_lack_room, has_outage=has_outage)
-        if not self.has_several_services:
-            entries += self.list_count_key(lanes)
-        else:
-            if has_outage and all(entry.swatch != self.palette.error for entry in entries):
+        has_role_labels = self.is_roomy and not may_lack_room
+        entries = self.list_role_key(lanes, omit_current=has_role_labels, has_outage=has_outage)
+        if self.has_several_services:
+            is_red_explained = any(entry.swatch == self.palette.error for entry in entries)
+            if has_outage and not is_red_explained:
                 entries.append(KeyEntry(translate("plot.down", self.lang), self.palette.error))
             entries += self.list_count_key([lane for lane in lanes if lane.has_failed])
+        else:
+            entries += self.list_count_key(lanes)
         if may_lack_room:
             entries += self.list_expiry_key(lanes) + self.list_state_key(scale, lanes)
         if any(action.is_skipped for action in state.actions):
@@ -334,6 +386,7 @@ class BlockChart(LaneChart):
             values = [1]
             for lane in block.lanes:
                 values += [count for count in lane.fail_count.values if count < INFINITY]
+                # A lane without a threshold has room for three failures.
                 values += [threshold or 3 for threshold in lane.threshold.values]
             highest[block.service] = max(values)
         return highest
@@ -341,16 +394,19 @@ class BlockChart(LaneChart):
     def list_marks(self, scale: TimeScale, state: ChartState, highest: Mapping[str, int]) -> list[Mark]:
         """Return the marks of one moment. `highest` has the fail count that fills a lane of each service."""
         scene = Scene(self.width, self.height)
-        self.add_key(scene, self.wrap_key(self.list_key(scale, state))[: self.key_rows], 0)
+        key_rows = self.wrap_key(self.list_key(scale, state))
+        self.add_key(scene, key_rows[: self.key_rows], top=0)
         for block, heights in zip(state.blocks, self._heights, strict=True):
             if (scale, block) not in self._block_marks:  # Most blocks stay the same during an animation.
                 self._block_marks[scale, block] = self._list_block_marks(scale, block, heights, highest[block.service])
             scene.marks += self._block_marks[scale, block]
-        top, bottom = self._heights[0].top, self._heights[-1].bottom
+
+        top = self._heights[0].top
+        bottom = self._heights[-1].bottom
         self.add_present(scene, scale, (top, bottom))
         if self.has_several_services:
             self._add_action_lines(scene, scale, state.actions)
-            top = bottom
+            top = bottom  # The remaining lines only lead from the last block to the labels.
         self.add_actions(scene, scale, state.actions, state.list_changes(), (top, bottom), self.action_rows)
         if not self.is_crowded(scale):
             self.add_waits(scene, scale, state.waits, bottom, self.action_rows)
@@ -359,14 +415,14 @@ class BlockChart(LaneChart):
     def _list_block_marks(
         self, scale: TimeScale, block: ServiceBlock, heights: _BlockHeights, highest: int
     ) -> list[Mark]:
+        """Return the marks of a block's strip and lanes. `highest` is the fail count that fills a lane."""
         scene = Scene(self.width, self.height)
         if self.has_several_services:
             self._add_named_strip(scene, scale, block, heights)
         else:
             top = heights.top - self.duration_rows * LINE_HEIGHT
-            self.add_client(
-                scene, scale, block.client, top, self.duration_rows, is_named=self._needs_service_name(block)
-            )
+            is_named = self._needs_service_name(block)
+            self.add_client(scene, scale, block.client, top, self.duration_rows, is_named=is_named)
         self.add_lanes(scene, scale, block, heights.lanes_top, highest)
         return scene.marks
 
@@ -375,25 +431,27 @@ class BlockChart(LaneChart):
         return block.client.service != WEBSITE or self.timeline.configuration.website not in ("", block.service)
 
     def _add_named_strip(self, scene: Scene, scale: TimeScale, block: ServiceBlock, heights: _BlockHeights) -> None:
-        y, name = (heights.top + heights.strip_bottom) / 2, self._block_names[block.name]
+        """Add the name of one of several services, and its strip or, if it has no clients, a separator line."""
+        y = (heights.top + heights.strip_bottom) / 2
+        name = self._block_names[block.name]
         scene.marks.append(Label(-NAME_GAP_EM, y, name, align="right", bold=True, gid=f"select:{block.name}"))
         if block.service not in self.timeline.services:
             scene.marks.append(Rule((0, y), (scale.width, y), self.palette.border, gid="separator"))
             return
         self.add_strip(scene, scale, block.client, (heights.top, heights.strip_bottom), self.duration_rows)
         current = block.client.status.list_periods()[-1]
-        left = scale.locate(current.start)
-        rect = Rect((left + scale.width) / 2, y, scale.width - left, 1)
+        rect = Rect.for_label(scale.locate(current.start), scale.width, y)
         color = self.background if current.value == "down" else None
         self.label_bar(scene, rect, self._label_downtime(block), color, "right", gid="status")
 
     def _label_downtime(self, block: ServiceBlock) -> list[str]:
-        """Return the labels of a named strip, from long to short."""
+        """Return the labels with the current state and the total downtime of a service, from long to short."""
         state = SERVICE_STATES[block.client.current_state].format_word(self.lang)
-        since, status = block.client.status.changes[-1]
+        status_since, status = block.client.status.changes[-1]
         counted_until, seconds = block.downtime.changes[-1]
         # During an animation, the total does not include the outage that is under way.
-        if not seconds or (status == "down" and counted_until < since):
+        is_total_outdated = status == "down" and counted_until < status_since
+        if not seconds or is_total_outdated:
             return [state]
         duration = format_duration(seconds, self.lang)
         key = "plot.total.up" if status in ("served", "address") else "plot.total.state"
@@ -410,22 +468,30 @@ class BlockChart(LaneChart):
             return
         for block, heights in zip(self.blocks, self._heights, strict=True):
             zorder = 1.8 if block.lanes else 2.02  # The line passes behind the strip, unless there is nothing else.
+            gid = f"action:{block.service}"
             for action in actions:
-                if action in self._concerning_actions[block.service] and scale.start <= action.time <= scale.times[-1]:
-                    x, gid = round(scale.locate(action.time), 2), f"action:{block.service}"
-                    line = Rule((x, heights.top), (x, heights.bottom), self.palette.border, zorder=zorder, gid=gid)
-                    scene.marks.append(line._replace(is_dashed=action.is_skipped))
+                if action not in self._concerning_actions[block.service] or not scale.shows(action.time):
+                    continue
+                x = scale.locate_rounded(action.time)
+                start = (x, heights.top)
+                end = (x, heights.bottom)
+                line = Rule(start, end, self.palette.border, is_dashed=action.is_skipped, zorder=zorder, gid=gid)
+                scene.marks.append(line)
 
     def list_links(self, scale: TimeScale, later: TimeScale | None, *, is_clickable: bool) -> list[Mark]:
         """Return links to the neighboring pages. The gid of a link has the time to show, in milliseconds."""
-        times = {"earlier": scale.start - MILLISECOND / 2} if self.has_earlier(scale) else {}
-        times |= {"later": later.end} if later else {}
+        targets = []
+        if self.has_earlier(scale):
+            targets.append(("earlier", scale.start - MILLISECOND / 2))
+        if later:
+            targets.append(("later", later.end))
         color = self.palette.accent if is_clickable else self.palette.muted
+        # The links stand left of the rows of actions, one in each row.
+        row_ys = locate_action_rows(self._heights[-1].bottom, self.action_rows)
         links: list[Mark] = []
-        for row, (key, time) in zip(range(self.action_rows), times.items(), strict=False):
-            y = self._heights[-1].bottom + 0.3 + (row + 0.5) * LINE_HEIGHT
-            text = translate(f"plot.page.{key}", self.lang)
-            links.append(Label(-(self.indent or 0), y, text, color, "left", gid=f"seek:{1000 * time:.0f}"))
+        for y, (direction, time) in zip(row_ys, targets, strict=False):
+            text = translate(f"plot.page.{direction}", self.lang)
+            links.append(Label(-self.indent, y, text, color, "left", gid=f"seek:{1000 * time:.0f}"))
         return links
 
     def list_cursor(self, scale: TimeScale, time: float) -> list[Mark]:

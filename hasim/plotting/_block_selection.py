@@ -26,7 +26,7 @@ def count_failures(blocks: Sequence[ServiceBlock]) -> int:
 
 
 def select_lanes(block: ServiceBlock, capacity: int) -> ServiceBlock:
-    """Return a block with at most `capacity` lanes, keeping those that say most."""
+    """Return a block with at most `capacity` lanes, keeping the most important ones."""
     if len(block.lanes) <= capacity:
         return block
     kept = sorted(block.lanes, key=_rank_lane, reverse=True)[:capacity]
@@ -40,23 +40,32 @@ def select_blocks(blocks: Sequence[ServiceBlock], height: float, selected: str) 
         strip_count = max(_MANY_STRIPS, int((height - 2 * MIN_LANE_EM) / MIN_STRIP_EM))
     ranked = sorted(blocks, key=lambda block: _rank_block(block, selected), reverse=True)[:strip_count]
     free_lanes = max(0, int((height - len(ranked) * MIN_STRIP_EM) / MIN_LANE_EM))
+    capacities = _distribute_lanes(ranked, free_lanes)
+    return tuple(select_lanes(block, capacities[block.service]) for block in blocks if block.service in capacities)
 
+
+def _distribute_lanes(ranked: Sequence[ServiceBlock], free_lanes: int) -> dict[str, int]:
+    """Return how many of the free lanes each service gets. The most important block comes first in `ranked`."""
+    # Serve the lanes that are not idle. If they do not fit, a less important block gets only those at the threshold.
     capacities = {}
     for block in ranked:
-        count = sum(not lane.is_idle for lane in block.lanes)
-        if count > free_lanes and block is not ranked[0]:
-            count = sum(lane.is_at_threshold() for lane in block.lanes)
-        capacities[block.service] = min(count, free_lanes)
+        wanted = sum(not lane.is_idle for lane in block.lanes)
+        if wanted > free_lanes and block is not ranked[0]:
+            wanted = sum(lane.is_at_threshold() for lane in block.lanes)
+        capacities[block.service] = min(wanted, free_lanes)
         free_lanes -= capacities[block.service]
+
+    # Use the rest to complete whole blocks.
     for block in ranked:
         missing = len(block.lanes) - capacities[block.service]
         if missing <= free_lanes:
             capacities[block.service] += missing
             free_lanes -= missing
-    return tuple(select_lanes(block, capacities[block.service]) for block in blocks if block.service in capacities)
+    return capacities
 
 
 def _rank_block(block: ServiceBlock, selected: str) -> tuple[float, ...]:
+    """Return a sort key that is larger for a more important block."""
     is_at_threshold = any(lane.is_at_threshold() for lane in block.lanes)
     is_down = block.client.status.current == "down"
     has_fail_count = any(lane.fail_count.current for lane in block.lanes)
@@ -64,6 +73,7 @@ def _rank_block(block: ServiceBlock, selected: str) -> tuple[float, ...]:
 
 
 def _rank_lane(lane: Lane) -> tuple[float, ...]:
+    """Return a sort key that is larger for a more important lane."""
     is_host = lane.is_exclusive and bool(lane.role.current)
     is_notable = is_host or lane.fail_count.current > 0 or lane.state.current != "online"
     return lane.is_at_threshold(), not lane.is_idle, is_notable, max(lane.list_changes(), default=-inf)

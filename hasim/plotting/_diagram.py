@@ -40,6 +40,8 @@ LABEL_WIDTH: Final = 14.0
 LINE_HEIGHT: Final = 1.35
 BLEED: Final = 0.2
 ARROW_LENGTH: Final = 0.6
+_WORD: Final = re.compile(r"(?:[!-~]+|\S)[、。）]*\s*")
+"""An ASCII word or any other single character, with the closing punctuation and the spaces after it."""
 
 
 class BoxLine(NamedTuple):
@@ -77,8 +79,12 @@ class Diagram:
         return min(1.0, available[0] / width, available[1] / height)
 
     def _get_width(self, available: Point) -> float:
-        shrinkage = max(1, self.body[1] / available[1])
-        return max(self.body[0], min(available[0] * shrinkage - 2 * BLEED, 42))
+        """Return the width of the drawing, widened for the notes as far as the available space allows."""
+        body_width, body_height = self.body
+        available_width, available_height = available
+        shrinkage = max(1, body_height / available_height)
+        notes_width = min(available_width * shrinkage - 2 * BLEED, 42)
+        return max(body_width, notes_width)
 
 
 @dataclass
@@ -109,12 +115,16 @@ class _ScaledText(Text):
 
 def get_available_size(ax: Axes) -> Point:
     """Return the size that the Axes will have when it is drawn."""
-    em, figure = get_font_size(), ax.figure
+    em = get_font_size()
+    figure = ax.figure
     width, height = get_size(ax)
-    if isinstance(figure, Figure) and figure.get_layout_engine() and (spec := ax.get_subplotspec()):
-        if spec.get_geometry()[:2] == (1, 1):
-            width = max(width, 72 * figure.get_figwidth() - em * MARGINS[0])
-            height = max(height, 72 * figure.get_figheight() - em * MARGINS[1])
+    spec = ax.get_subplotspec()
+    if spec and isinstance(figure, Figure) and figure.get_layout_engine():
+        rows, columns, _, _ = spec.get_geometry()
+        if (rows, columns) == (1, 1):  # The layout engine will enlarge the only Axes to fill the figure.
+            x_margin, y_margin = MARGINS
+            width = max(width, 72 * figure.get_figwidth() - em * x_margin)
+            height = max(height, 72 * figure.get_figheight() - em * y_margin)
     return width / em, height / em
 
 
@@ -125,7 +135,8 @@ def get_min_scale() -> float:
 
 def compute_figure_size(diagram: Diagram) -> Point:
     """Return the size in inches of a figure that holds only this diagram."""
-    (width, height), scale = diagram.measure(MAX_SIZE), diagram.compute_scale(MAX_SIZE)
+    width, height = diagram.measure(MAX_SIZE)
+    scale = diagram.compute_scale(MAX_SIZE)
     inches = get_font_size() / 72
     return (max(width * scale, 42.5) + MARGINS[0]) * inches, (height * scale + MARGINS[1]) * inches
 
@@ -149,8 +160,9 @@ def select_diagram(candidates: Iterable[_D], available: Point) -> _D:
 def wrap_text(text: str, width: float = LABEL_WIDTH, max_lines: int = 3) -> list[str]:
     """Wrap small text at spaces and between Japanese characters, eliding what exceeds `max_lines`."""
     lines = [""]
-    for word in re.findall(r"(?:[!-~]+|\S)[、。）]*\s*", text):
-        if lines[-1] and len(lines) < max_lines and measure_text(lines[-1] + word.rstrip(), SMALL_FONT_SCALE) > width:
+    for word in _WORD.findall(text):
+        can_break = lines[-1] and len(lines) < max_lines
+        if can_break and measure_text(lines[-1] + word.rstrip(), SMALL_FONT_SCALE) > width:
             lines.append("")
         lines[-1] += word
     return [shorten_text(line.rstrip(), width, SMALL_FONT_SCALE) for line in lines if line]
@@ -168,16 +180,28 @@ def arrange_graph(
     graph: nx.DiGraph[Any], notes: list[str], available: Point, lanes: Sequence[str] = ()
 ) -> GraphDiagram:
     """Lay out boxes from left to right, or from top to bottom if that fits clearly better."""
-    name_width = min(LABEL_WIDTH, max((measure_text(name, 1, bold=True) for name in lanes), default=0))
-    options = []
-    for vertical in (False, True):
-        layout = compute_layout(graph, vertical=vertical, layer_gap=2.0 if vertical else 2.6)
-        header = 0 if not lanes else 2.2 if vertical else name_width + 1.8
-        extra = header + 0.6 if lanes else 0
-        width, height = layout.size
-        body = (width, height + extra) if vertical else (width + extra, height)
-        options.append(GraphDiagram(body, notes, graph, layout, vertical, lanes, header))
-    return max(options, key=lambda option: option.compute_scale(available) * (0.85 if option.vertical else 1))
+    horizontal = _arrange_in_direction(graph, notes, lanes, vertical=False)
+    vertical = _arrange_in_direction(graph, notes, lanes, vertical=True)
+    if 0.85 * vertical.compute_scale(available) > horizontal.compute_scale(available):
+        return vertical
+    return horizontal
+
+
+def _arrange_in_direction(
+    graph: nx.DiGraph[Any], notes: list[str], lanes: Sequence[str], *, vertical: bool
+) -> GraphDiagram:
+    """Lay out the boxes, with room for the names of the lanes above them or on their left."""
+    layout = compute_layout(graph, vertical=vertical, layer_gap=2.0 if vertical else 2.6)
+    width, height = layout.size
+    header: float = 0
+    if lanes and vertical:
+        header = 2.2
+        height += header + 0.6
+    elif lanes:
+        name_width = max(measure_text(name, 1, bold=True) for name in lanes)
+        header = min(LABEL_WIDTH, name_width) + 1.8
+        width += header + 0.6
+    return GraphDiagram((width, height), notes, graph, layout, vertical, lanes, header)
 
 
 def resolve_color(ax: Axes, name: str) -> Any:
@@ -199,15 +223,20 @@ def draw_text(ax: Axes, x: float, y: float, line: BoxLine, align: str = "center"
 def finish_diagram(ax: Axes, diagram: Diagram, title: str, alt_text: str, origin: Point = (0, 0)) -> Axes:
     """Draw the notes and the title, and scale the Axes to the diagram, whose top left corner is `origin`."""
     available = get_available_size(ax)
+    available_width, available_height = available
     left, top = origin
+    _, body_height = diagram.body
+    notes_top = top + body_height + 0.6
     for row, note in enumerate(diagram.wrap_notes(available)):
-        y = top + diagram.body[1] + 0.6 + SMALL_FONT_SCALE * LINE_HEIGHT * (row + 0.5)
+        y = notes_top + SMALL_FONT_SCALE * LINE_HEIGHT * (row + 0.5)
         draw_text(ax, left, y, BoxLine(note, "muted"), "left")
+
     scale = diagram.compute_scale(available)
-    ax.set_xlim(left - BLEED, left - BLEED + available[0] / scale)
-    ax.set_ylim(top - BLEED + available[1] / scale, top - BLEED)
+    ax.set_xlim(left - BLEED, left - BLEED + available_width / scale)
+    ax.set_ylim(top - BLEED + available_height / scale, top - BLEED)
     ax.set_aspect("equal", adjustable="box", anchor="NW")
-    title = shorten_text(title, available[0] * get_font_size(), get_font_size(mpl.rcParams["axes.titlesize"]))
+    title_size = get_font_size(mpl.rcParams["axes.titlesize"])
+    title = shorten_text(title, available_width * get_font_size(), title_size)
     return finish_axes(ax, title, alt_text)
 
 
@@ -225,49 +254,64 @@ def draw_graph(ax: Axes, diagram: GraphDiagram, title: str, alt_text: str) -> Ax
 
 
 def _draw_lanes(ax: Axes, diagram: GraphDiagram) -> None:
+    """Draw a shaded band for each lane, with its name at the start."""
     start = -diagram.header
+    body_width, body_height = diagram.body
     for lane, name in enumerate(diagram.lanes):
         low, high = diagram.layout.lanes[lane]
-        width = high - low - 0.4 if diagram.vertical else LABEL_WIDTH
-        label = BoxLine(shorten_text(name, width, 1, bold=True), heading=True)
+        thickness = high - low
+        middle = (low + high) / 2
+        name_width = thickness - 0.4 if diagram.vertical else LABEL_WIDTH
+        label = BoxLine(shorten_text(name, name_width, 1, bold=True), heading=True)
         if diagram.vertical:
-            band = Rectangle((low + 0.1, start), high - low - 0.2, diagram.body[1])
-            draw_text(ax, (low + high) / 2, start / 2, label)
+            band = Rectangle((low + 0.1, start), thickness - 0.2, body_height)
+            draw_text(ax, middle, start / 2, label)
         else:
-            band = Rectangle((start, low + 0.1), diagram.body[0], high - low - 0.2)
-            draw_text(ax, start + 0.6, (low + high) / 2, label, "left")
+            band = Rectangle((start, low + 0.1), body_width, thickness - 0.2)
+            draw_text(ax, start + 0.6, middle, label, "left")
         band.set(facecolor=blend(ax, get_palette(ax).muted, 0.14), linewidth=0, zorder=0, in_layout=False)
         ax.add_artist(band)
 
 
 def _draw_box(ax: Axes, center: Point, data: dict[str, Any], linewidth: float) -> None:
-    (x, y), (width, height) = center, data["size"]
+    """Draw a box and its lines of text. `data` has the attributes that `add_box` has set."""
+    x, y = center
+    width, height = data["size"]
     color = resolve_color(ax, data["color"])
     style = f"round,pad=0,rounding_size={data.get('rounding', 0.35)}"
     box = FancyBboxPatch((x - width / 2, y - height / 2), width, height, style, linewidth=linewidth, in_layout=False)
     box.set(edgecolor=color, facecolor=blend(ax, color, data.get("fill", 0)), linestyle=data.get("linestyle", "-"))
     ax.add_artist(box)
-    y += 0.35 - height / 2
+    y += 0.35 - height / 2  # The top of the first line.
     for line in data["lines"]:
         draw_text(ax, x, y + LINE_HEIGHT * line.size / 2, line)
         y += LINE_HEIGHT * line.size
 
 
 def _draw_edge(ax: Axes, route: list[Point], data: dict[str, Any], linewidth: float, *, vertical: bool) -> None:
+    """Draw a smooth curve along a route, with an arrowhead unless `data` turns it off."""
+
     def orient(points: list[Point]) -> list[Point]:
+        """Swap x and y in a vertical diagram, so that the code below can treat every edge as horizontal."""
         return [(y, x) for x, y in points] if vertical else list(points)
 
     color = resolve_color(ax, data.get("color", "muted"))
     points = orient(route[::-1] if data.get("reverse") else route)
     if data.get("arrow", True):
-        tip, y = points[-1]
-        length = copysign(ARROW_LENGTH, tip - points[0][0])
-        points[-2:] = [(x - length, y) for x, _ in points[-2:]]
-        head = orient([(tip, y), (tip - length, y - 0.3), (tip - length, y + 0.3)])
+        start_x, _ = points[0]
+        tip_x, tip_y = points[-1]
+        head_length = copysign(ARROW_LENGTH, tip_x - start_x)
+        base_x = tip_x - head_length
+        head = orient([(tip_x, tip_y), (base_x, tip_y - 0.3), (base_x, tip_y + 0.3)])
         ax.add_artist(Polygon(head, facecolor=color, linewidth=0, zorder=2, in_layout=False))
+        # Move the last segment back, so that the line ends at the base of the arrowhead.
+        points[-2:] = [(x - head_length, tip_y) for x, _ in points[-2:]]
+
+    # Each segment is a cubic Bézier curve that starts and ends horizontally.
     vertices = points[:1]
     for (x1, y1), (x2, y2) in pairwise(points):
-        vertices += [((x1 + x2) / 2, y1), ((x1 + x2) / 2, y2), (x2, y2)]
+        middle_x = (x1 + x2) / 2
+        vertices += [(middle_x, y1), (middle_x, y2), (x2, y2)]
     path = Path(orient(vertices), [Path.MOVETO] + [Path.CURVE4] * (len(vertices) - 1))
     style = data.get("linestyle", "-")
     ax.add_artist(PathPatch(path, fill=False, edgecolor=color, linewidth=linewidth, linestyle=style, in_layout=False))

@@ -5,7 +5,7 @@ Lengths are multiples of the font size, and y points down.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import product
 from math import inf, isclose
 from typing import Final, NamedTuple
@@ -18,6 +18,7 @@ from hasim.i18n.display import format_duration
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
+    clamp,
     mix_colors,
     shorten_names,
 )
@@ -66,8 +67,10 @@ class _LaneHeights(NamedTuple):
 
     def locate(self, count: int) -> float:
         """Return the height of a fail count."""
-        headroom = min(0.35, max(0.05, self.floor - self.top - 1.25))
-        return self.floor - max(0.15, (self.floor - self.top - headroom) * min(1, count / self.highest))
+        room = self.floor - self.top
+        headroom = clamp(room - 1.25, 0.05, 0.35)
+        share = min(1, count / self.highest)
+        return self.floor - max(0.15, (room - headroom) * share)
 
 
 class _SharedState(NamedTuple):
@@ -79,24 +82,36 @@ class _SharedState(NamedTuple):
 
 
 def _list_shared_states(lanes: Sequence[Lane]) -> list[_SharedState]:
-    """Return the periods in which nodes were not online, joining those that neighbors had as a partition."""
+    """Return the periods in which nodes were not online. Adjacent lanes that were cut off together share one."""
     states: list[_SharedState] = []
     for index, lane in enumerate(lanes):
         for period in lane.state.list_periods():
             if period.value == "online":
                 continue
-            above = next((each for each in states if each.last == index - 1 and _are_alike(each.period, period)), None)
-            if above:
-                states.remove(above)
-            states.append(above._replace(last=index) if above else _SharedState(period, index, index))
+            for shared in states:
+                ends_in_lane_above = shared.last == index - 1
+                if ends_in_lane_above and _are_alike(shared.period, period):
+                    states.remove(shared)
+                    states.append(shared._replace(last=index))
+                    break
+            else:
+                states.append(_SharedState(period, first=index, last=index))
     return sorted(states, key=lambda state: -state.period.end)  # The latest state gets its label first.
 
 
 def _are_alike(one: Period[str], other: Period[str]) -> bool:
-    pairs = (one.start, other.start), (one.end, other.end)
-    is_simultaneous = all(isclose(*pair, abs_tol=_SIMULTANEOUS_SECONDS) for pair in pairs)
+    """Return whether two nodes were without quorum, or split off, during about the same period."""
+    starts_together = isclose(one.start, other.start, abs_tol=_SIMULTANEOUS_SECONDS)
+    ends_together = isclose(one.end, other.end, abs_tol=_SIMULTANEOUS_SECONDS)
     # Any other state has its own cause on each node, however soon one follows the other.
-    return one.value == other.value and one.value in ("inquorate", "split") and is_simultaneous
+    return one.value == other.value and one.value in ("inquorate", "split") and starts_together and ends_together
+
+
+def create_threshold_entry(thresholds: Collection[int], separator: str, lang: str) -> KeyEntry:
+    """Return the entry of the key that lists migration thresholds. A threshold of 0 means that there is none."""
+    values = separator.join(str(value or "∞") for value in thresholds)
+    text = translate("plot.threshold", lang, threshold=values)
+    return KeyEntry(text, "dashed" if any(thresholds) else "", gid="threshold")
 
 
 class LaneChart(TimeChart):
@@ -136,62 +151,78 @@ class LaneChart(TimeChart):
         is_needed = lane.has_failed or block.shows_several_members or not self.has_several_services
         if not (is_needed and lane.resource and self.has_counts):
             return []
-        count, threshold = lane.fail_count.current, lane.threshold.current
+        count = lane.fail_count.current
+        threshold = lane.threshold.current
         text = format_fail_count(count)
         if threshold and count < INFINITY:
             text = translate("plot.count_of_threshold", self.lang, number=count, threshold=threshold)
         labels = [text, _abbreviate_count(count)]
-        if block.shows_several_members or (self.has_several_services and len(block.members) > 1):
+        needs_member_name = block.shows_several_members or (self.has_several_services and len(block.members) > 1)
+        if needs_member_name:
             member = shorten_names(block.members, MAX_NAME_EM, SMALL_FONT_SCALE)[lane.resource]
             return [f"{member}: {label}" for label in labels] + labels
         return labels
 
     def list_lane_spans(self, block: ServiceBlock, lane: Lane) -> Iterator[Span]:
-        """Yield the room that the labels in a lane need."""
-        padding = 2 * PADDING_EM
-        for start, end, role in lane.role.list_periods():
-            is_conflict = role and RESOURCE_STATES[role].tone == "error" and end - start > _BRIEF_SECONDS
-            is_labeled = is_conflict or (role and end == inf)
-            yield Span(start, end, measure_label(self._label_role(role)) + padding if is_labeled else 0.4)
-        counts = []
+        """Yield the widths that the labels of a lane's roles, fail counts and node states need."""
+        yield from self._list_role_spans(lane)
+        count_spans = []
         for start, end, count in lane.fail_count.list_periods():
-            texts = [_abbreviate_count(count)] if count else []
-            if end == inf:
-                texts = self.label_current_count(block, lane)[:1]
             if end in lane.expiries:
                 yield Span(start, end, _SHORT_EXPIRY_EM if self.has_several_services else _EXPIRY_EM)
-            counts += [Span(start, end, measure_label(text, bold=True) + padding) for text in texts]
-        yield from counts
-        yield from self._list_state_spans(lane, counts)
+            texts: list[str] = []  # From long to short.
+            if end == inf:
+                texts = self.label_current_count(block, lane)
+            elif count:
+                texts = [_abbreviate_count(count)]
+            if texts:
+                count_spans.append(Span(start, end, measure_label(texts[0], bold=True) + 2 * PADDING_EM))
+        yield from count_spans
+        yield from self._list_state_spans(lane, count_spans)
+
+    def _list_role_spans(self, lane: Lane) -> Iterator[Span]:
+        """Yield the width of each role's bar. Only the current role and lasting conflicts get room for a label."""
+        for start, end, role in lane.role.list_periods():
+            is_conflict = role and RESOURCE_STATES[role].tone == "error" and end - start > _BRIEF_SECONDS
+            is_current = role and end == inf
+            width = 0.4
+            if is_conflict or is_current:
+                width = measure_label(self._label_role(role)) + 2 * PADDING_EM
+            yield Span(start, end, width)
 
     def _list_state_spans(self, lane: Lane, counts: Sequence[Span]) -> Iterator[Span]:
-        """Yield the room for the states of a node, whose labels share a row with those of the `counts`."""
-        padding = 2 * PADDING_EM
-        current_width = sum(count.width for count in counts if count.end == inf)
+        """Yield the widths for the states of a node, whose labels share a row with those of the fail `counts`."""
+        # The label of the current count is at the right edge, and the others are where their count begins.
+        current_count_width = sum(count.width for count in counts if count.end == inf)
+        past_counts = [count for count in counts if count.end < inf]
         for start, end, state in lane.state.list_periods():
-            # The label of the current count is at the right edge, and the others are where their count begins.
-            beside = sum(count.width for count in counts if count.end < inf and count.start < end and count.end > start)
+            if state == "online":  # This state has no label.
+                yield Span(start, end, 0.3, is_period=False)
+                continue
+            counts_width = sum(count.width for count in past_counts if count.start < end and count.end > start)
             if end == inf:
-                beside += current_width
-            elif state != "online":
-                yield Span(end, inf, current_width)
-            width = measure_label(self._label_state(state)) + padding + beside if state != "online" else 0.3
-            yield Span(start, end, width, is_period=state != "online")
-            for count in counts:  # A count that begins during the state divides the room for its label.
-                if state != "online" and start < count.start < end and count.end < inf:
+                counts_width += current_count_width
+            else:
+                yield Span(end, inf, current_count_width)
+            width = measure_label(self._label_state(state)) + 2 * PADDING_EM + counts_width
+            yield Span(start, end, width)
+            for count in past_counts:  # A count that begins during the state divides the room for its label.
+                if start < count.start < end:
                     yield Span(count.start, end, width)
 
     # The key
 
     def list_role_key(self, lanes: Sequence[Lane], *, omit_current: bool, has_outage: bool) -> list[KeyEntry]:
         """Return an entry for each role that the resource has had on the nodes."""
-        roles = {role for lane in lanes for _, role in lane.role.changes}
+        roles = {role for lane in lanes for role in lane.role.values}
         if omit_current:
             roles -= {lane.role.current for lane in lanes}
         entries = []
-        for role in filter(roles.__contains__, RESOURCE_STATES):
+        for role, style in RESOURCE_STATES.items():
+            if role not in roles:
+                continue
             text = self._label_role(role)
-            if has_outage and RESOURCE_STATES[role].tone == "error":  # The strip has the same red.
+            if has_outage and style.tone == "error":  # The strip has the same red.
                 text = translate("plot.outage_or", self.lang, state=text)
             entries.append(KeyEntry(text, self._get_role_fill(role)))
         return entries
@@ -199,12 +230,12 @@ class LaneChart(TimeChart):
     def list_state_key(self, scale: TimeScale, lanes: Sequence[Lane]) -> list[KeyEntry]:
         """Return an entry for each color in the visible period, which names the node states that have it."""
         periods = (period for lane in lanes for period in lane.state.list_periods())
-        states = {state for start, end, state in periods if start <= scale.times[-1] and end >= scale.start}
-        words: dict[str, list[str]] = {}
+        visible_states = {period.value for period in periods if scale.overlaps(period.start, period.end)}
+        words_by_tone: dict[str, list[str]] = {}
         for state, style in NODE_STATES.items():
-            if state in states and state != "online":
-                words.setdefault(style.tone, []).append(self._label_state(state))
-        return [KeyEntry(" / ".join(each), self.pale_fills[tone]) for tone, each in words.items()]
+            if state in visible_states and state != "online":
+                words_by_tone.setdefault(style.tone, []).append(self._label_state(state))
+        return [KeyEntry(" / ".join(words), self.pale_fills[tone]) for tone, words in words_by_tone.items()]
 
     def list_count_key(self, lanes: Sequence[Lane]) -> list[KeyEntry]:
         """Return the entries for the fail counts and thresholds."""
@@ -213,10 +244,8 @@ class LaneChart(TimeChart):
             return []
         entries = [KeyEntry(translate("plot.fail_count", self.lang), self.count_fill)]
         if self.has_threshold_lines:
-            values = " / ".join(str(value or "∞") for value in sorted(thresholds))
-            text = translate("plot.threshold", self.lang, threshold=values)
-            entries.append(KeyEntry(text, "dashed" if any(thresholds) else "", gid="threshold"))
-        if any(lane.is_at_threshold(time) for lane in lanes for time in (-inf, *lane.list_changes())):
+            entries.append(create_threshold_entry(sorted(thresholds), " / ", self.lang))
+        if any(lane.was_ever_at_threshold for lane in lanes):
             entries.append(KeyEntry(translate("plot.at_threshold", self.lang), self.reached_fill))
         return entries
 
@@ -230,17 +259,23 @@ class LaneChart(TimeChart):
 
     def add_lanes(self, scene: Scene, scale: TimeScale, block: ServiceBlock, top: float, highest: int) -> None:
         """Add the lanes of a block below `top`. `highest` is the fail count that fills a lane."""
-        height = self.lane_height - (LANE_GAP_EM if self.is_roomy else min(0.2, self.lane_height / 12))
-        bar_height = _BAR_HEIGHT_EM if self.is_roomy else min(_THIN_BAR_HEIGHT_EM, height / 4)
+        if self.is_roomy:
+            height = self.lane_height - LANE_GAP_EM
+            bar_height = _BAR_HEIGHT_EM
+        else:
+            height = self.lane_height - min(0.2, self.lane_height / 12)
+            bar_height = min(_THIN_BAR_HEIGHT_EM, height / 4)
         rows = []
         for lane in block.lanes:
-            row = _LaneHeights(top, top + height - bar_height, top + height, highest)
+            bottom = top + height
+            row = _LaneHeights(top=top, floor=bottom - bar_height, bottom=bottom, highest=highest)
             rows.append(row)
             rect = Rect(scale.width / 2, top + height / 2, scale.width, height)
             scene.marks.append(Box(rect, self.lane_fill, zorder=1, gid="lane"))
             scene.marks.append(Label(-NAME_GAP_EM, rect.y, self.node_names[lane.node], align="right", gid="name"))
             self._add_roles(scene, scale, lane, row)
-            if labels := self.label_current_count(block, lane):
+            labels = self.label_current_count(block, lane)
+            if labels:
                 self._add_counts(scene, scale, lane, row, labels)
                 self._add_thresholds(scene, scale, lane, row)
             top += self.lane_height
@@ -248,85 +283,118 @@ class LaneChart(TimeChart):
         self._label_returns(scene, scale, block.lanes, rows)
 
     def _add_roles(self, scene: Scene, scale: TimeScale, lane: Lane, row: _LaneHeights) -> None:
-        for start, end, role in (period for period in lane.role.list_periods() if period.value):
-            prefix = "current-" if end == inf else ""
+        """Add a bar for each period in which the resource had a role on the node."""
+        heights = (row.floor, row.bottom)
+        for start, end, role in lane.role.list_periods():
+            if not role:
+                continue
+            is_current = end == inf
+            prefix = "current-" if is_current else ""
             gid = f"{prefix}role:{lane.resource}@{lane.node}={role}"
-            heights, fill = (row.floor, row.bottom), self._get_role_fill(role)
+            fill = self._get_role_fill(role)
             rect = self.add_bar(scene, scale, (start, end), heights, fill, gid, style=RESOURCE_STATES[role])
-            if self.is_roomy and (end == inf or role != "running"):
-                self.label_bar(scene, rect, [self._label_role(role)], None if role in _PALE_ROLES else self.background)
+            if self.is_roomy and (is_current or role != "running"):
+                text_color = None if role in _PALE_ROLES else self.background
+                self.label_bar(scene, rect, [self._label_role(role)], text_color)
 
     def _add_counts(
         self, scene: Scene, scale: TimeScale, lane: Lane, row: _LaneHeights, current_labels: Sequence[str]
     ) -> None:
-        for start, end, count in reversed(lane.fail_count.list_periods()):
-            left, right = scale.locate(start), scale.locate(end)
-            rect = Rect((left + right) / 2, row.label_y, right - left, 1)
-            color = self.palette.error if lane.is_at_threshold(end - MILLISECOND / 2) else None
-            for first, last, _ in lane.threshold.list_periods():
-                since, until = max(start, first), min(end, last)
-                if count and since < until:
-                    fill = self.reached_fill if lane.is_at_threshold(since) else self.count_fill
-                    heights = row.locate(count), row.floor
-                    self.add_bar(scene, scale, (since, until), heights, fill, f"failcount:{lane.node}", 1.6)
-            if end in lane.expiries and scale.start <= end <= scale.times[-1]:
+        """Add the bars and labels of a lane's fail counts. The latest count gets its label first."""
+        for period in reversed(lane.fail_count.list_periods()):
+            start, end, count = period
+            self._add_count_bars(scene, scale, lane, row, period)
+            rect = Rect.for_label(scale.locate(start), scale.locate(end), row.label_y)
+            if end in lane.expiries and scale.shows(end):
                 self._label_expiry(scene, rect, end - start)
+            ends_at_threshold = lane.is_at_threshold(end - MILLISECOND / 2)
+            color = self.palette.error if ends_at_threshold else None
             if end == inf:
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 self.label_bar(scene, rect, current_labels, color, "right", bold=bool(count), gid=gid)
             elif count:
                 self.label_bar(scene, rect, [_abbreviate_count(count)], color, "left", gid=f"count:{lane.node}")
 
+    def _add_count_bars(
+        self, scene: Scene, scale: TimeScale, lane: Lane, row: _LaneHeights, count: Period[int]
+    ) -> None:
+        """Add the bar of one fail count. It is divided where the threshold changed, which may change its color."""
+        for threshold in lane.threshold.list_periods():
+            start = max(count.start, threshold.start)
+            end = min(count.end, threshold.end)
+            if count.value and start < end:
+                fill = self.reached_fill if lane.is_at_threshold(start) else self.count_fill
+                heights = (row.locate(count.value), row.floor)
+                self.add_bar(scene, scale, (start, end), heights, fill, f"failcount:{lane.node}", zorder=1.6)
+
     def _label_expiry(self, scene: Scene, bar: Rect, seconds: float) -> None:
         """Mark the end of a fail count's bar, with a word if there is room."""
-        right = bar.x + bar.width / 2 + measure_label(_EXPIRY_SIGN) / 2
+        right = bar.right + measure_label(_EXPIRY_SIGN) / 2
         sign = Label(right, bar.y, _EXPIRY_SIGN, self.palette.accent, "right", gid="expiry")
         texts = [translate("plot.expired", self.lang)]
         if seconds < inf:  # Otherwise, the failure precedes the timeline.
-            texts.insert(
-                0, translate("plot.expired_after", self.lang, duration=format_duration(round(seconds), self.lang))
-            )
-        labels = [sign._replace(text=f"{text} {_EXPIRY_SIGN}") for text in texts]
-        scene.add(next((label for label in labels if label.rect.width + 1 < bar.width), sign))
+            duration = format_duration(round(seconds), self.lang)
+            texts.insert(0, translate("plot.expired_after", self.lang, duration=duration))
+        for text in texts:
+            label = sign._replace(text=f"{text} {_EXPIRY_SIGN}")
+            if label.rect.width + 1 < bar.width:
+                scene.add(label)
+                return
+        scene.add(sign)
 
     def _add_thresholds(self, scene: Scene, scale: TimeScale, lane: Lane, row: _LaneHeights) -> None:
+        """Add a dashed line at the height of each migration threshold that the lane has had."""
         error = self.palette.error
         for start, end, threshold in lane.threshold.list_periods():
-            left, right, y = scale.locate(start), scale.locate(end), row.locate(threshold)
+            left = scale.locate(start)
+            right = scale.locate(end)
+            y = row.locate(threshold)
             if self.has_threshold_lines and threshold and right > left:
                 scene.marks.append(Rule((left, y), (right, y), error, is_dashed=True, gid=f"threshold:{threshold}"))
 
     def _add_states(self, scene: Scene, scale: TimeScale, lanes: Sequence[Lane], rows: Sequence[_LaneHeights]) -> None:
         """Add a box for each state other than online. Neighbors that share a state share the box and its label."""
-        for (start, end, state), first, last in _list_shared_states(lanes):
-            style, heights = NODE_STATES[state], (rows[first].top, rows[last].bottom)
+        for period, first, last in _list_shared_states(lanes):
+            start, end, state = period
+            style = NODE_STATES[state]
+            heights = (rows[first].top, rows[last].bottom)
             prefix = "current-" if end == inf else ""
-            gid = f"{prefix}state:{','.join(lane.node for lane in lanes[first : last + 1])}={state}"
-            fill, zorder = self.pale_fills[style.tone], 1.4 if state == "fenced" else 1.3
+            nodes = ",".join(lane.node for lane in lanes[first : last + 1])
+            gid = f"{prefix}state:{nodes}={state}"
+            fill = self.pale_fills[style.tone]
+            zorder = 1.4 if state == "fenced" else 1.3
             rect = self.add_bar(scene, scale, (start, end), heights, fill, gid, zorder, style, has_outline=True)
             if rect is None:
                 continue
-            places = []
-            for index in sorted(range(first, last + 1), key=lambda index: abs(2 * index + 1 - first - last)):
-                row = rows[index]
-                if self.is_roomy:  # Where the resource does not run, the label takes the place of its bar.
-                    runs = (run for run in lanes[index].role.list_periods() if run.value and run.start < end)
-                    left, right = scale.locate(max([start, *(run.end for run in runs)])), rect.x + rect.width / 2
-                    places.append(Rect((left + right) / 2, (row.floor + row.bottom) / 2, right - left, 1))
-                places.append(rect._replace(y=row.label_y))
+
+            # The label takes the first free place, starting with the lanes near the middle of the box.
+            middle = (first + last - 1) / 2
+            places: list[Rect] = []
+            for index in sorted(range(first, last + 1), key=lambda index: abs(index - middle)):
+                places += self._list_state_places(scale, lanes[index], rows[index], period, rect)
             for place, align in product(places, ("left", "center", "right")):
                 if self.label_bar(scene, place, [self._label_state(state)], align=align, gid="state"):
                     break
 
+    def _list_state_places(
+        self, scale: TimeScale, lane: Lane, row: _LaneHeights, state: Period[str], box: Rect
+    ) -> Iterator[Rect]:
+        """Yield the places in one lane for the label of a node state's `box`, starting with the best."""
+        if self.is_roomy:  # Where the resource does not run, the label takes the place of its bar.
+            role_ends = [role.end for role in lane.role.list_periods() if role.value and role.start < state.end]
+            free_since = max([state.start, *role_ends])
+            yield Rect.for_label(scale.locate(free_since), box.right, (row.floor + row.bottom) / 2)
+        yield box._replace(y=row.label_y)
+
     def _label_returns(
         self, scene: Scene, scale: TimeScale, lanes: Sequence[Lane], rows: Sequence[_LaneHeights]
     ) -> None:
-        """Say which nodes are online again. Otherwise, the last word in their lanes would be a past state."""
+        """Label the nodes that are online again, so that the last label in their lanes is not a past state."""
         for lane, row in zip(lanes, rows, strict=True):
             *earlier, current = lane.state.list_periods()
-            if current.value == "online" and earlier and earlier[-1].end > scale.start:
-                left = scale.locate(current.start)
-                rect = Rect((left + scale.width) / 2, row.label_y, scale.width - left, 1)
+            has_visible_change = earlier and earlier[-1].end > scale.start
+            if current.value == "online" and has_visible_change:
+                rect = Rect.for_label(scale.locate(current.start), scale.width, row.label_y)
                 self.label_bar(scene, rect, [self._label_state("online")], self.palette.muted, "left", gid="return")
 
 

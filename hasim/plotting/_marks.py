@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
+from itertools import chain
 from math import ceil, nan
 from typing import Any, Final, NamedTuple, TypeAlias
 
@@ -41,6 +42,35 @@ class Rect(NamedTuple):
     width: float
     height: float
 
+    @classmethod
+    def for_label(cls, left: float, right: float, y: float) -> Rect:
+        """Return the space for one line of text between two x coordinates."""
+        return cls((left + right) / 2, y, right - left, 1)
+
+    @property
+    def left(self) -> float:
+        """The x coordinate of the left side."""
+        return self.x - self.width / 2
+
+    @property
+    def right(self) -> float:
+        """The x coordinate of the right side."""
+        return self.x + self.width / 2
+
+    @property
+    def top(self) -> float:
+        """The y coordinate of the upper side."""
+        return self.y - self.height / 2
+
+    @property
+    def bottom(self) -> float:
+        """The y coordinate of the lower side."""
+        return self.y + self.height / 2
+
+    def is_within_width(self, width: float) -> bool:
+        """Return whether the rectangle lies between x = 0 and `width`, apart from a small overhang."""
+        return abs(2 * self.x - width) + self.width <= width + 0.3
+
     def overlaps(self, other: Rect) -> bool:
         """Return whether the rectangles share an area."""
         return (
@@ -50,11 +80,14 @@ class Rect(NamedTuple):
 
     def is_crossed_by(self, start: Point, end: Point) -> bool:
         """Return whether a line segment passes through the rectangle."""
-        dx, dy = end[0] - start[0], end[1] - start[1]
-        distance = abs(dx * (self.y - start[1]) - dy * (self.x - start[0]))
-        return 2 * distance <= abs(dx) * self.height + abs(dy) * self.width and self.overlaps(
-            Rect(start[0] + dx / 2, start[1] + dy / 2, abs(dx), abs(dy))
-        )
+        start_x, start_y = start
+        end_x, end_y = end
+        dx = end_x - start_x
+        dy = end_y - start_y
+        # By the separating axis theorem, both the infinite line and the segment's bounding box must hit the rectangle.
+        cross_product = dx * (self.y - start_y) - dy * (self.x - start_x)
+        is_hit_by_line = 2 * abs(cross_product) <= abs(dx) * self.height + abs(dy) * self.width
+        return is_hit_by_line and self.overlaps(Rect(start_x + dx / 2, start_y + dy / 2, abs(dx), abs(dy)))
 
 
 class Label(NamedTuple):
@@ -116,7 +149,8 @@ class Edge:
 
     def locate(self, fraction: float) -> Point:
         """Return the point at a fraction of the way from the start to the end."""
-        dx, dy = self.end[0] - self.start[0], self.end[1] - self.start[1]
+        dx = self.end[0] - self.start[0]
+        dy = self.end[1] - self.start[1]
         bulge = 2 * fraction * (1 - fraction) * self.bend
         return self.start[0] + fraction * dx - bulge * dy, self.start[1] + fraction * dy + bulge * dx
 
@@ -142,14 +176,17 @@ class Hatch(NamedTuple):
     gid: str = "hatch"
 
     def list_points(self) -> list[Point]:
-        """Return the ends of each line, followed by a gap."""
-        x, y, width, height = self.rect
-        left, bottom = x - width / 2, y + height / 2
+        """Return the two ends of each line, followed by a NaN point, at which matplotlib interrupts a path."""
+        rect = self.rect
         points = []
-        for index in range(1, ceil((width + height) / _HATCH_SPACING_EM)):
-            offset = index * _HATCH_SPACING_EM - height
-            points += [(left + dx, bottom - (dx - offset)) for dx in (max(0, offset), min(width, offset + height))]
-            points.append((nan, nan))
+        for index in range(1, ceil((rect.width + rect.height) / _HATCH_SPACING_EM)):
+            # The line rises at 45 degrees from this offset along the lower side, and is clipped to the rectangle.
+            offset = index * _HATCH_SPACING_EM - rect.height
+            start_dx = max(0, offset)
+            end_dx = min(rect.width, offset + rect.height)
+            start = (rect.left + start_dx, rect.bottom - (start_dx - offset))
+            end = (rect.left + end_dx, rect.bottom - (end_dx - offset))
+            points += [start, end, (nan, nan)]
         return points
 
 
@@ -171,7 +208,8 @@ class Scene:
 
     def __init__(self, width: float, height: float) -> None:
         self.marks: list[Mark] = []
-        self._width, self._height = width, height
+        self._width = width
+        self._height = height
         self._taken: list[Rect] = []
 
     def add(self, label: Label) -> None:
@@ -181,10 +219,11 @@ class Scene:
 
     def is_free(self, label: Label, *, margin: float = 0) -> bool:
         """Return whether a label is inside the scene, and `margin` away from other labels on both sides."""
-        x, y, width, height = label.rect
-        is_inside = abs(2 * x - self._width) + width <= self._width + 0.3
-        is_inside = is_inside and abs(2 * y - self._height) + height <= self._height
-        return is_inside and not any(map(Rect(x, y, width + 2 * margin, height).overlaps, self._taken))
+        rect = label.rect
+        is_within_height = abs(2 * rect.y - self._height) + rect.height <= self._height
+        is_inside = is_within_height and rect.is_within_width(self._width)
+        padded = Rect(rect.x, rect.y, rect.width + 2 * margin, rect.height)
+        return is_inside and not any(map(padded.overlaps, self._taken))
 
     def place(self, candidates: Iterable[Label], *, margin: float = 0) -> bool:
         """Add the first label that has free space, with `margin` on both sides, and return whether there was one."""
@@ -202,23 +241,28 @@ def format_gid(name: str, visible: Sequence[bool]) -> str:
 
 def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform) -> list[Artist]:
     """Draw each distinct mark once, and return the artists."""
-    em, sets, artists = get_font_size(), [set(marks) for marks in moments], []
+    em = get_font_size()
+    marks_by_moment = [set(marks) for marks in moments]
+    distinct_marks = dict.fromkeys(chain.from_iterable(moments))
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
     draw_mark = _draw_reusable_mark if len(moments) > 1 else _draw_mark
-    for mark in dict.fromkeys(mark for marks in moments for mark in marks):
+    artists = []
+    for mark in distinct_marks:
         artist = draw_mark(ax, mark, em)
-        if not isinstance(mark, Edge | VertexLabel):
+        if not isinstance(mark, Edge | VertexLabel):  # networkx draws these in data coordinates.
             artist.set_transform(transform)
         if artist.axes is None:
             artist.set_clip_path(clip_path)
             ax.add_artist(artist)
         artist.set_clip_on(False)
-        artist.set_gid(format_gid(mark.gid, [mark in marks for marks in sets]))
+        visibility = [mark in marks for marks in marks_by_moment]
+        artist.set_gid(format_gid(mark.gid, visibility))
         artists.append(artist)
     return artists
 
 
 def _create_artist(mark: Label | Box | Rule | Hatch, em: float) -> Artist:
+    """Return the matplotlib artist for a mark. `em` is the font size in points."""
     if isinstance(mark, Label):
         text = BaselineText(mark.x, mark.y + 0.33 * mark.scale, mark.text, color=mark.color, ha=mark.align)
         text.set_fontsize(mark.scale * em)
@@ -231,33 +275,49 @@ def _create_artist(mark: Label | Box | Rule | Hatch, em: float) -> Artist:
         return line
     if isinstance(mark, Hatch):
         points = mark.list_points()
-        columns = [x for x, _ in points], [y for _, y in points]
-        return Line2D(*columns, linewidth=0.12 * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
-    x, y, width, height = mark.rect
+        x_data = [x for x, _ in points]
+        y_data = [y for _, y in points]
+        return Line2D(x_data, y_data, linewidth=0.12 * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
+    rect = mark.rect
     shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
     style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "linestyle": mark.style}
-    return FancyBboxPatch((x - width / 2, y - height / 2), width, height, shape, zorder=mark.zorder, **style)
+    return FancyBboxPatch((rect.left, rect.top), rect.width, rect.height, shape, zorder=mark.zorder, **style)
 
 
 def _draw_vertex_label(ax: Axes, mark: VertexLabel, em: float) -> Artist:
-    label, vertex = mark.label, mark.vertex
-    options: dict[str, Any] = {"font_size": label.scale * em, "font_weight": "bold" if label.bold else "normal"}
-    options |= {"font_color": label.color, "font_family": None, "verticalalignment": "baseline", "hide_ticks": False}
+    """Draw the name of a vertex with networkx, and return its artist."""
+    label = mark.label
+    vertex = mark.vertex
+    options: dict[str, Any] = {
+        "font_size": label.scale * em,
+        "font_weight": "bold" if label.bold else "normal",
+        "font_color": label.color,
+        "font_family": None,
+        "verticalalignment": "baseline",
+        "hide_ticks": False,
+    }
     position = {vertex: (label.x, label.y + 0.33 * label.scale)}
     artist: Artist = nx.draw_networkx_labels(mark.graph, position, {vertex: label.text}, ax=ax, **options)[vertex]
     return artist
 
 
 def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
-    options: dict[str, Any] = {"edge_color": edge.color, "width": edge.width * em, "style": [edge.style]}
-    options["arrows"] = edge.has_arrow or bool(edge.bend)
-    if options["arrows"]:
+    """Draw an edge with networkx, and return its artist."""
+    # networkx can bend only arrow patches, which it returns in a list.
+    is_patch = edge.has_arrow or bool(edge.bend)
+    options: dict[str, Any] = {
+        "edge_color": edge.color,
+        "width": edge.width * em,
+        "style": [edge.style],
+        "arrows": is_patch,
+    }
+    if is_patch:
         options |= {"arrowstyle": "-|>" if edge.has_arrow else "-", "arrowsize": 0.9 * em, "node_size": 0}
         options["connectionstyle"] = f"arc3,rad={edge.bend}"
     ends = {edge.source: edge.start, edge.target: edge.end}  # An edge ends at the outline of a box, not at its center.
     pair = edge.source, edge.target
     drawn: Any = nx.draw_networkx_edges(edge.graph, ends, [pair], nodelist=pair, ax=ax, hide_ticks=False, **options)
-    artist: Artist = drawn[0] if options["arrows"] else drawn
+    artist: Artist = drawn[0] if is_patch else drawn
     return artist
 
 

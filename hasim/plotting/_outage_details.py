@@ -11,6 +11,7 @@ from hasim.i18n.display import format_duration, format_seconds
 from hasim.plotting._time_scale import TimeScale
 from hasim.plotting.rendering import OutageDetails, PhaseDetails
 from hasim.replay.history.timeline import WEBSITE, Timeline
+from hasim.views.labels import join_with_commas
 from hasim.views.timeline_series import ClientSeries, format_reason
 
 
@@ -18,11 +19,13 @@ def list_outage_details(
     timeline: Timeline, client: ClientSeries, scale: TimeScale, heights: tuple[float, float], lang: str
 ) -> list[OutageDetails]:
     """Describe the outages that are visible on a scale. `heights` are the top and bottom of their strip."""
+    top, bottom = heights
     outages = []
     for period in client.list_outages():
         if period.end < scale.start or period.start > scale.end:
             continue
-        start, end = max(period.start, timeline.start), min(period.end, timeline.end)
+        start = max(period.start, timeline.start)
+        end = min(period.end, timeline.end)
         split = timeline.split_outage(client.service, start, end)
         phases = [_describe_phase(phase, seconds, lang) for phase, seconds in _round_phases(split.seconds).items()]
         title_key = "plot.outage.open" if period.end == inf else "plot.outage"
@@ -30,8 +33,8 @@ def list_outage_details(
             start=start,
             left=float(scale.locate(period.start) / scale.width),
             right=float(scale.locate(period.end) / scale.width),
-            top=float(heights[0]),
-            bottom=float(heights[1]),
+            top=float(top),
+            bottom=float(bottom),
             title=translate(title_key, lang, duration=format_duration(end - start, lang)),
             trigger=describe_triggers(split.triggers, lang),
             responses=_describe_responses(client, start, end, lang),
@@ -44,7 +47,8 @@ def list_outage_details(
 def _round_phases(phases: Mapping[str, float]) -> dict[str, float]:
     """Round the end of each phase, so that the lengths add up to the rounded total. Omit the phases that vanish."""
     rounded = {}
-    elapsed = start = 0.0
+    elapsed = 0.0
+    start = 0.0
     for phase, seconds in phases.items():
         elapsed += seconds
         end = float(format_seconds(elapsed))
@@ -62,7 +66,7 @@ def _describe_responses(client: ClientSeries, start: float, end: float, lang: st
     responses = dict.fromkeys(format_reason(period.value, lang) for period in periods if period.value)
     if not responses:
         return ""
-    return translate("plot.outage.responses", lang, responses=translate("list.separator", lang).join(responses))
+    return translate("plot.outage.responses", lang, responses=join_with_commas(responses, lang))
 
 
 def _describe_phase(phase: str, seconds: float, lang: str) -> PhaseDetails:

@@ -19,11 +19,11 @@ from hasim.i18n import translate
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
+    clamp,
     get_background,
-    get_font_size,
     get_pale_fills,
     get_palette,
-    get_size,
+    get_size_in_ems,
     measure_text,
     shorten_names,
 )
@@ -34,6 +34,7 @@ from hasim.plotting._marks import (
     LineStyle,
     Rect,
 )
+from hasim.views.labels import join_with_commas
 from hasim.views.placement import RESOURCE_KINDS
 from hasim.views.states import RESOURCE_STATES
 
@@ -76,10 +77,12 @@ class Phrase(NamedTuple):
 
 
 def list_nodes(graph: PlacementGraph) -> list[str]:
+    """Return the vertices that are cluster nodes."""
     return [name for name, data in graph.nodes.items() if data["is_node"]]
 
 
 def list_resources(graph: PlacementGraph) -> list[str]:
+    """Return the vertices that are resources, in configuration order."""
     positions = {name: data["position"] for name, data in graph.nodes.items() if data["is_resource"]}
     return sorted(positions, key=positions.__getitem__)
 
@@ -90,29 +93,44 @@ def list_instances(graph: PlacementGraph, resource: str) -> list[tuple[str, str]
     return [(node, kind) for node, data in edges for kind in data["kinds"] if kind in INSTANCE_STATES]
 
 
+def list_kinds(edge: Mapping[str, Any], *, to_node: bool) -> list[str]:
+    """Return the kinds of an edge that point to a node or, without `to_node`, those that point to a resource."""
+    return [kind for kind in edge["kinds"] if (kind not in RESOURCE_KINDS) == to_node]
+
+
 def _select_nodes(graphs: Sequence[PlacementGraph], names: list[str], capacity: int) -> list[str]:
     """Return the nodes that fit, in order. Those that are not online or that run a single instance are preferred."""
     if len(names) <= capacity:
         return list(names)
-    unusual, hosts = set(), set()
+    not_online: set[str] = set()
+    hosts: set[str] = set()
     for graph in graphs:
-        unusual |= {name for name in list_nodes(graph) if graph.nodes[name]["state"] != "online"}
-        single = (name for name in list_resources(graph) if not graph.nodes[name]["cloned"])
-        hosts |= {node for name in single for node, _ in list_instances(graph, name)}
-    return sorted(sorted(names, key=lambda name: (name not in unusual, name not in hosts))[:capacity], key=names.index)
+        not_online |= {name for name in list_nodes(graph) if graph.nodes[name]["state"] != "online"}
+        for resource in list_resources(graph):
+            if not graph.nodes[resource]["cloned"]:
+                hosts |= {node for node, _ in list_instances(graph, resource)}
+    ranked = sorted(names, key=lambda name: (name not in not_online, name not in hosts))
+    return sorted(ranked[:capacity], key=names.index)
 
 
 def _select_resources(graphs: Sequence[PlacementGraph], names: list[str], capacity: int) -> list[str]:
     """Return the resources that fit, in order. Those that have changed, failed or stopped are preferred."""
+    if len(names) <= capacity:
+        return names
 
     def rank(name: str) -> tuple[bool, ...]:
+        """Return a sort key that is smaller for a more important resource."""
         states = [(each.nodes[name].get("fail_counts"), list_instances(each, name)) for each in graphs if name in each]
-        return all(state == states[0] for state in states), not states[0][0], bool(states[0][1])
+        is_unchanged = all(state == states[0] for state in states)
+        fail_counts, instances = states[0]
+        return is_unchanged, not fail_counts, bool(instances)
 
-    return names if len(names) <= capacity else sorted(sorted(names, key=rank)[:capacity], key=names.index)
+    ranked = sorted(names, key=rank)
+    return sorted(ranked[:capacity], key=names.index)
 
 
 def wrap_text(text: str, width: float) -> list[str]:
+    """Break small text into lines of at most `width`, after spaces and Japanese commas."""
     lines = [""]
     for word in re.findall(r"[^ 、]+[ 、]?", text):
         if lines[-1] and measure_text(lines[-1] + word.strip(), SMALL_FONT_SCALE) > width:
@@ -122,75 +140,128 @@ def wrap_text(text: str, width: float) -> list[str]:
 
 
 def _format_score(score: int) -> str:
-    return ("+" if score > 0 else "−") + ("∞" if abs(score) >= INFINITY else str(abs(score)))
+    sign = "+" if score > 0 else "−"
+    magnitude = "∞" if abs(score) >= INFINITY else abs(score)
+    return f"{sign}{magnitude}"
 
 
 class GraphLayout:
     """The positions, names and colors of the vertices, which all moments share."""
 
     def __init__(self, ax: Axes, graphs: Sequence[PlacementGraph], lang: str, *, legend: bool) -> None:
-        self.lang, self.legend, self.palette, self.background = lang, legend, get_palette(ax), get_background(ax)
-        self.width, self.height = (length / get_font_size() for length in get_size(ax))
-        all_nodes = list(dict.fromkeys(name for graph in graphs for name in list_nodes(graph)))
-        groups = {name: graph.nodes[name]["group"] for graph in graphs for name in list_resources(graph)}
+        self.lang = lang
+        self.legend = legend
+        self.palette = get_palette(ax)
+        self.background = get_background(ax)
+        self.pale_fills = get_pale_fills(ax)
+        self.group_fill = blend(ax, self.palette.muted, 0.08)
+        self.width, self.height = get_size_in_ems(ax)
+
+        # Choose the nodes and resources that fit above the footer.
         height = self.height - FOOTER_HEIGHT
+        all_nodes = list(dict.fromkeys(name for graph in graphs for name in list_nodes(graph)))
+        group_of = {name: graph.nodes[name]["group"] for graph in graphs for name in list_resources(graph)}
         self.has_sides = len(all_nodes) == 2
-        nodes = all_nodes if self.has_sides else _select_nodes(graphs, all_nodes, max(1, int(height / _MIN_NODE_ROW)))
-        resources = _select_resources(graphs, list(groups), max(1, int(height / _MIN_ROW)))
-        self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(groups) - len(resources)}
-        self.groups = {name: groups[name] for name in resources}
-        self._arrange_columns(nodes, resources, height)
+        """Whether there is one node on each side of the resources, instead of a column of nodes on the left."""
+        node_capacity = 2 if self.has_sides else max(1, int(height / _MIN_NODE_ROW))
+        resource_capacity = max(1, int(height / _MIN_ROW))
+        nodes = _select_nodes(graphs, all_nodes, node_capacity)
+        resources = _select_resources(graphs, list(group_of), resource_capacity)
+        self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(group_of) - len(resources)}
+        self.groups = {name: group_of[name] for name in resources}
+
+        width = min(self.width, MAX_WIDTH)
+        self._size_nodes(nodes, width)
+        self._size_resources(resources, width, height)
+        self._arrange_columns(width, height)
         self._arrange_resources(resources, height)
         self._arrange_nodes(nodes, height)
-        self.pale_fills, self.group_fill = get_pale_fills(ax), blend(ax, self.palette.muted, 0.08)
 
-    def _arrange_columns(self, nodes: list[str], resources: list[str], height: float) -> None:
-        width = min(self.width, MAX_WIDTH)
-        self.left, self.right = (self.width - width) / 2 + 0.1, (self.width + width) / 2 - 0.1
+    def _size_nodes(self, nodes: list[str], width: float) -> None:
+        """Set the labels of the nodes and the width of their boxes, in a graph that is `width` wide."""
         self.node_names = shorten_names(nodes, 0.27 * width - 0.3, 1, bold=True)
-        longest = max(measure_text(name, 1, bold=True) for name in self.node_names.values())
+        name_width = max(measure_text(name, 1, bold=True) for name in self.node_names.values())
+        badge_width = 0 if self.has_sides else BADGE_WIDTH
         # The edges start at the box of a node, so a wide box keeps them away from the notes under it.
-        badge = 0 if self.has_sides else BADGE_WIDTH
-        self._node_width = max(longest + 0.6 + badge, min(NOTE_WIDTH, (0.22 if self.has_sides else 0.29) * width))
-        side = self._node_width + _MIN_EDGE_SPAN
-        room = max(4, width - side - (side if self.has_sides else 3))
-        is_small = len(resources) * 2.4 > height or any(measure_text(name, 1) > room - 0.5 for name in resources)
+        share = 0.22 if self.has_sides else 0.29
+        preferred_width = min(NOTE_WIDTH, share * width)
+        self._node_width = max(name_width + 0.6 + badge_width, preferred_width)
+
+    def _size_resources(self, resources: list[str], width: float, height: float) -> None:
+        """Set the labels, font scale, line thickness and box width of the resources."""
+        left_margin = self._node_width + _MIN_EDGE_SPAN
+        right_margin = left_margin if self.has_sides else 3
+        room = max(4, width - left_margin - right_margin)
+
+        has_many_rows = len(resources) * 2.4 > height
+        has_long_name = any(measure_text(name, 1) > room - 0.5 for name in resources)
+        self._is_compact = has_many_rows or has_long_name
+        self.scale = SMALL_FONT_SCALE if self._is_compact else 1
         self.thickness = 0.7 if len(resources) * 2 > height else 1  # Thin lines are easier to follow in a crowd.
-        self.scale = SMALL_FONT_SCALE if is_small else 1
+
         self.names = shorten_names(resources, room - 0.4, self.scale)
-        self._note_names = shorten_names(resources, min(room - 0.4, side - 0.5), SMALL_FONT_SCALE)
-        longest = max((measure_text(name, self.scale) for name in self.names.values()), default=0)
-        self._resource_width = min(room, max(3 if is_small else 4.2, longest + 0.9))
-        free = width - self._node_width - self._resource_width
-        arcs = min(free - _MIN_EDGE_SPAN, (0.25 if is_small else 0.5) * free, 6)
-        self.center = self.width / 2 if self.has_sides else self.right - max(0.4, arcs) - self._resource_width / 2
+        self._note_names = shorten_names(resources, min(room - 0.4, left_margin - 0.5), SMALL_FONT_SCALE)
+        name_width = max((measure_text(name, self.scale) for name in self.names.values()), default=0)
+        min_width = 3 if self._is_compact else 4.2
+        self._resource_width = min(room, max(min_width, name_width + 0.9))
+
+    def _arrange_columns(self, width: float, height: float) -> None:
+        """Center a graph of `width` in the Axes, and set the x coordinate of the resources."""
+        self.left = (self.width - width) / 2 + 0.1
+        self.right = (self.width + width) / 2 - 0.1
+        if self.has_sides:
+            self.center = self.width / 2
+        else:  # The resources stand on the right, but leave room for the arcs between them.
+            free_width = width - self._node_width - self._resource_width
+            arc_share = 0.25 if self._is_compact else 0.5
+            arc_width = min(free_width - _MIN_EDGE_SPAN, arc_share * free_width, 6)
+            self.center = self.right - max(0.4, arc_width) - self._resource_width / 2
         # A label that reaches into these columns could be taken for part of a box.
         self.columns = [Rect(self.center, height / 2, self._resource_width + 0.4, height)]
-        self.columns += [] if self.has_sides else [Rect(self.left, height / 2, 2 * self._node_width + 0.6, height)]
+        if not self.has_sides:
+            self.columns.append(Rect(self.left, height / 2, 2 * self._node_width + 0.6, height))
 
     def _arrange_resources(self, names: list[str], height: float) -> None:
-        captions = [bool(group) and group != above for above, group in pairwise([None, *self.groups.values()])]
-        count = max(1, len(names))
-        self.caption = LINE_HEIGHT if (height - LINE_HEIGHT * sum(captions)) / count >= 2 else 0
-        pitch = min(_MAX_ROW, (height - self.caption * sum(captions)) / count)
-        y, size = (height - pitch * (count + 1) - self.caption * sum(captions)) / 2, min(_BOX_HEIGHT, 0.55 * pitch)
+        """Stack the boxes of the resources, with a line for the name of each group if there is room."""
+        starts_group = [bool(group) and group != above for above, group in pairwise([None, *self.groups.values()])]
+        group_count = sum(starts_group)
+        row_count = max(1, len(names))
+        has_room_for_captions = (height - LINE_HEIGHT * group_count) / row_count >= 2
+        self.caption_height = LINE_HEIGHT if has_room_for_captions else 0
+        total_caption_height = self.caption_height * group_count
+        row_height = min(_MAX_ROW, (height - total_caption_height) / row_count)
+        box_height = min(_BOX_HEIGHT, 0.55 * row_height)
+
+        # Start one row above the first box of a vertically centered column.
+        y = (height - row_height * (row_count + 1) - total_caption_height) / 2
         if not self.has_sides:  # The last resource needs room for a label that replaces its edges.
-            y -= max(0, min(0.6, (pitch - size) / 2 - 0.3))
+            y -= clamp((row_height - box_height) / 2 - 0.3, 0, 0.6)
         self.resources = {}
-        for name, has_caption in zip(names, captions, strict=True):
-            y += pitch + self.caption * has_caption
-            self.resources[name] = Rect(self.center, y, self._resource_width, max(1.1, size))
+        for name, has_caption in zip(names, starts_group, strict=True):
+            y += row_height + (self.caption_height if has_caption else 0)
+            self.resources[name] = Rect(self.center, y, self._resource_width, max(1.1, box_height))
 
     def _arrange_nodes(self, names: list[str], height: float) -> None:
-        width, row = self._node_width, height if self.has_sides else height / len(names)
-        size = min(_BOX_HEIGHT, max(1.3, 0.3 * row))
+        """Set the box of each node, and the y coordinate down to which its notes may reach."""
+        width = self._node_width
+        row_height = height if self.has_sides else height / len(names)
+        box_height = clamp(0.3 * row_height, 1.3, _BOX_HEIGHT)
         # The box is centered in its row, unless that leaves less than three lines for its notes.
-        offset = size / 2 + 0.1 + max(0, min((row - size) / 2, row - size - 0.5 - 3 * NOTE_HEIGHT))
-        self.nodes, self.floors = {}, {}
+        spare_height = row_height - box_height
+        top_margin = max(0, min(spare_height / 2, spare_height - 0.5 - 3 * NOTE_HEIGHT))
+        center_offset = box_height / 2 + 0.1 + top_margin
+        self.nodes = {}
+        self.note_bottoms = {}
         for index, name in enumerate(names):
-            top = 0 if self.has_sides else index * row
-            x = self.right - width / 2 if self.has_sides and index else self.left + width / 2
-            self.nodes[name], self.floors[name] = Rect(x, top + offset, width, size), top + row - 0.3
+            top = 0 if self.has_sides else index * row_height
+            is_on_right = self.has_sides and index == 1
+            x = self.right - width / 2 if is_on_right else self.left + width / 2
+            self.nodes[name] = Rect(x, top + center_offset, width, box_height)
+            self.note_bottoms[name] = top + row_height - 0.3
+
+    def share_group(self, one: str, other: str) -> bool:
+        """Return whether two resources are members of the same group."""
+        return bool(self.groups[one]) and self.groups[one] == self.groups[other]
 
     def fits_under_node(self, line: str) -> bool:
         """Return whether a line that is wider than a node ends before the resources."""
@@ -199,38 +270,44 @@ class GraphLayout:
     def wrap_note(self, subject: str, text: str) -> list[str]:
         """Return the lines of a note under a node. Without a subject, it continues the note above it."""
         width = self._node_width + 0.5
-        if subject and measure_text(note := f"{subject}: {text}", SMALL_FONT_SCALE) <= width:
-            return [note]
-        return [*(wrap_text(f"{subject}:", width) if subject else ()), *wrap_text(text, width + 1.1)]
+        one_line = f"{subject}: {text}"
+        if subject and measure_text(one_line, SMALL_FONT_SCALE) <= width:
+            return [one_line]
+        subject_lines = wrap_text(f"{subject}:", width) if subject else []
+        return subject_lines + wrap_text(text, width + 1.1)
 
     def list_phrases(self, source: str, edge: Mapping[str, Any], *, to_node: bool) -> list[Phrase]:
         """Return what an edge says about a node or about another resource, apart from simply running."""
         if not self.legend:
             return []
         phrases = []
-        for kind in edge["kinds"]:
-            if kind in ("running", "reported") or (kind in RESOURCE_KINDS) == to_node:
+        for kind in list_kinds(edge, to_node=to_node):
+            if kind in ("running", "reported"):
                 continue
-            if kind == "pending":
-                text = translate(f"caption.pending.{edge['operation']}", self.lang)
-            elif kind in INSTANCE_STATES:
-                text = INSTANCE_STATES[kind].format_word(self.lang)
-            elif kind == "ban" and "rule" in edge:
-                text = translate("placement.edge.rule", self.lang)
-            elif kind == "order" and edge["first"] != source:
-                text = translate("placement.edge.after", self.lang)
-            else:
-                text = translate(f"placement.edge.{kind}", self.lang)
-            if (score := edge.get("scores", {}).get(kind)) and (to_node or abs(score) < INFINITY):
+            text = self._describe_kind(kind, source, edge)
+            score = edge.get("scores", {}).get(kind)
+            if score and (to_node or abs(score) < INFINITY):  # A mandatory colocation needs no score.
                 text += f" {_format_score(score)}"
-            phrases.append(Phrase(RANKS[kind], text, getattr(self.palette, STYLES[kind][0])))
+            tone, _, _ = STYLES[kind]
+            phrases.append(Phrase(RANKS[kind], text, getattr(self.palette, tone)))
         return sorted(phrases)
 
-    def join_names(self, resources: Sequence[str]) -> str:
-        """Return the names of resources as a list."""
-        return translate("list.separator", self.lang).join(self._note_names[name] for name in resources)
+    def _describe_kind(self, kind: str, source: str, edge: Mapping[str, Any]) -> str:
+        """Return the words for one kind of an edge that starts at the resource `source`."""
+        if kind == "pending":
+            return translate(f"caption.pending.{edge['operation']}", self.lang)
+        if kind in INSTANCE_STATES:
+            return INSTANCE_STATES[kind].format_word(self.lang)
+        if kind == "ban" and "rule" in edge:
+            return translate("placement.edge.rule", self.lang)
+        if kind == "order" and edge["first"] != source:
+            return translate("placement.edge.after", self.lang)
+        return translate(f"placement.edge.{kind}", self.lang)
 
     def list_subjects(self, resources: Sequence[str]) -> list[str]:
         """Return the ways to refer to resources in a note, from long to short."""
-        counted = [translate("placement.several", self.lang, number=len(resources))] if len(resources) > 1 else []
-        return [self.join_names(resources), *counted]
+        names = [self._note_names[name] for name in resources]
+        subjects = [join_with_commas(names, self.lang)]
+        if len(resources) > 1:
+            subjects.append(translate("placement.several", self.lang, number=len(resources)))
+        return subjects

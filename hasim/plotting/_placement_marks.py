@@ -10,7 +10,6 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby, pairwise, product
 from math import copysign
-from operator import itemgetter
 from typing import NamedTuple
 
 import networkx as nx
@@ -46,11 +45,13 @@ from hasim.plotting._placement_layout import (
     Phrase,
     PlacementGraph,
     list_instances,
+    list_kinds,
     list_nodes,
     list_resources,
     wrap_text,
 )
 from hasim.plotting._sugiyama import Point
+from hasim.views.labels import join_with_commas
 from hasim.views.placement import RESOURCE_KINDS
 from hasim.views.states import NODE_STATES, RESOURCE_STATES, StateStyle
 
@@ -72,37 +73,46 @@ class _FooterNote(NamedTuple):
 
 
 class Drawing:
-    """The marks of one graph. Helper resources recede, except the `selected` one."""
+    """The marks of one graph. Helper resources are drawn pale, except the `selected` one."""
 
     def __init__(self, layout: GraphLayout, graph: PlacementGraph, selected: str) -> None:
         self.marks: list[Mark] = []
-        self._layout, self._graph, self._palette = layout, graph, layout.palette
+        self._layout = layout
+        self._graph = graph
+        self._palette = layout.palette
         self._faint_color = mix_colors(layout.palette.ok, layout.background, 0.45)
         self._inquorate_note = self._format_inquorate_note()
         helpers = (name for name in list_resources(graph) if graph.nodes[name]["is_helper"])
-        self._receding = {name for name in helpers if selected not in (name, *graph.nodes[name]["parents"])}
-        self._taken: list[Rect] = []
-        self._paths: list[tuple[Edge, list[tuple[Point, Point]]]] = []
+        self._pale_resources = {name for name in helpers if selected not in (name, *graph.nodes[name]["parents"])}
+        self._taken: list[Rect] = []  # The space that a new label must not overlap.
+        self._paths: list[tuple[Edge, list[tuple[Point, Point]]]] = []  # Each edge, with its straight segments.
         # The notes of the footer, each with the resources that it describes and the names of their targets.
         self._remarks: dict[Phrase, list[tuple[str, str]]] = defaultdict(list)
+
+        # The boxes and edges come first, because the labels take the space that they leave.
         self._nodes = {name: self._add_node(name) for name in list_nodes(graph) if name in layout.nodes}
         self._resources = {name: self._add_resource(name) for name in list_resources(graph) if name in layout.resources}
         self._add_groups()
         self._add_boundaries()
-        edges = dict(self._add_edges(pair for pair in graph.edges if not self._is_routine(*pair)))
+        notable_pairs = [pair for pair in graph.edges if not self._is_routine(*pair)]
+        edges = dict(self._add_edges(notable_pairs))
+
         self._label_resources()
         for name in self._resources:
             self._add_routine_instances(name)
         self._label_edges(edges)
         if not self._resources:
             self._add(Label(layout.center, 1, translate("placement.empty", layout.lang), self._palette.muted))
-        self._add_footer(has_key=layout.legend and any(edge.gid.startswith("running") for edge in edges))
+        has_running_edge = any(edge.gid.startswith("running") for edge in edges)
+        self._add_footer(has_key=layout.legend and has_running_edge)
 
     def _label_edges(self, edges: Mapping[Edge, list[Phrase]]) -> None:
+        """Label the edges to each node, and then the arrows between resources, starting with the most important."""
         to_nodes = [(edge, phrases) for edge, phrases in edges.items() if not edge.has_arrow]
         for node in self._nodes:
             self._label_node(node, {edge: phrases for edge, phrases in to_nodes if edge.target == node})
-        for edge in sorted((edge for edge in edges if edge.has_arrow and edges[edge]), key=edges.__getitem__):
+        arrows = [edge for edge, phrases in edges.items() if edge.has_arrow and phrases]
+        for edge in sorted(arrows, key=lambda arrow: edges[arrow]):
             self._label_arrow(edge, edges[edge])
 
     def _add(self, mark: Label | Box) -> None:
@@ -114,80 +124,110 @@ class Drawing:
         self._taken.append(box.rect)
 
     def _add_node(self, name: str) -> Rect:
-        layout, node, rect = self._layout, self._graph.nodes[name], self._layout.nodes[name]
-        gid = f"node:{name}={'fencing' if node['fencing'] else node['state']}"
+        """Add the box and the name of a node, and return its rectangle."""
+        layout = self._layout
+        node = self._graph.nodes[name]
+        rect = self._layout.nodes[name]
+        state = "fencing" if node["fencing"] else node["state"]
+        gid = f"node:{name}={state}"
         style = NODE_STATES[node["shown_state"]]
         fill = layout.background if style.tone == "ok" else layout.pale_fills[style.tone]
         self._add_box(Box(rect, fill, style.get_color(self._palette), gid=gid), style)
         x = rect.x
         if not layout.has_sides:  # The name leaves room for the letter of a partition, so that it never moves.
             x += BADGE_WIDTH / 2
-            if side := node.get("side"):
-                self.marks.append(Label(rect.x - rect.width / 2 + 0.7, rect.y, side, gid=f"partition:{name}"))
+            side = node.get("side")
+            if side:
+                self.marks.append(Label(rect.left + 0.7, rect.y, side, gid=f"partition:{name}"))
         self.marks.append(VertexLabel(self._graph, name, Label(x, rect.y, layout.node_names[name], scale=1, bold=True)))
         return rect
 
     def _add_boundaries(self) -> None:
         """Draw a line between the neighbors in a column of nodes that are in different partitions."""
-        sides = nx.get_node_attributes(self._graph, "side") if not self._layout.has_sides else {}
+        if self._layout.has_sides:
+            return
+        sides = nx.get_node_attributes(self._graph, "side")
         for above, below in pairwise(name for name in self._layout.nodes if name in sides):
             if sides[above] != sides[below]:
                 rect = self._nodes[below]
-                y = rect.y - rect.height / 2 - 0.3
-                start, end = (rect.x - rect.width / 2, y), (rect.x + rect.width / 2, y)
+                y = rect.top - 0.3
+                start = (rect.left, y)
+                end = (rect.right, y)
                 self.marks.append(Rule(start, end, self._palette.error, 0.16, is_dashed=True, gid="boundary"))
 
     def _add_resource(self, name: str) -> Rect:
-        """Add a resource in the state of its instances. That of a clone is the best one, and otherwise the worst."""
-        layout, resource, rect = self._layout, self._graph.nodes[name], self._layout.resources[name]
-        by_node = groupby(list_instances(self._graph, name), itemgetter(0))
-        kinds = sorted(
-            (min((kind for _, kind in each), key=RANKS.__getitem__) for _, each in by_node), key=RANKS.__getitem__
-        )
-        style = INSTANCE_STATES[kinds[-1 if resource["cloned"] else 0]] if kinds else RESOURCE_STATES["stopped"]
+        """Add the box and the name of a resource, and return its rectangle."""
+        layout = self._layout
+        rect = layout.resources[name]
+        kind = self._find_shown_kind(name)
+        style = INSTANCE_STATES[kind] if kind else RESOURCE_STATES["stopped"]
         color = style.get_color(self._palette)
-        if not kinds:
-            box, ink = Box(rect, layout.background, color), color
-        elif name in self._receding and style.tone == "ok":
-            box, ink = Box(rect, layout.background, self._faint_color), color
-        else:
-            box, ink = Box(rect, color, color), layout.background
-        self._add_box(box._replace(rounding=0.35, gid=f"resource:{name}"), style)
-        label = Label(rect.x, rect.y, layout.names[name], ink, scale=layout.scale)
+        fill = layout.background
+        outline = color
+        text_color = color
+        if name in self._pale_resources and style.tone == "ok":
+            outline = self._faint_color
+        elif kind:  # Any other resource that has an instance is filled.
+            fill = color
+            text_color = layout.background
+        self._add_box(Box(rect, fill, outline, rounding=0.35, gid=f"resource:{name}"), style)
+        label = Label(rect.x, rect.y, layout.names[name], text_color, scale=layout.scale)
         self.marks.append(VertexLabel(self._graph, name, label))
         return rect
 
+    def _find_shown_kind(self, name: str) -> str:
+        """Return the kind of a resource's worst instance, that of a clone's best one, or "" if it has none."""
+        worst_by_node: dict[str, str] = {}
+        for node, kind in list_instances(self._graph, name):
+            if node not in worst_by_node or RANKS[kind] < RANKS[worst_by_node[node]]:
+                worst_by_node[node] = kind
+        worst_first = sorted(worst_by_node.values(), key=lambda kind: RANKS[kind])
+        if not worst_first:
+            return ""
+        return worst_first[-1] if self._graph.nodes[name]["cloned"] else worst_first[0]
+
     def _label_resources(self) -> None:
-        """Say which resources are stopped, unmanaged or no longer configured: next to all of them, or in the footer."""
+        """Label the resources that are stopped, unmanaged or no longer configured."""
         names_by_key = defaultdict(list)
         for name in self._resources:
-            resource, instances = self._graph.nodes[name], list_instances(self._graph, name)
+            resource = self._graph.nodes[name]
+            instances = list_instances(self._graph, name)
+            is_blocked = any(kind == "blocked" for _, kind in instances)
             if not instances:
                 names_by_key[RESOURCE_STATES["stopped"].message].append(name)
             if resource["orphan"]:
                 names_by_key["placement.orphan"].append(name)
-            elif not resource["managed"] and not any(kind == "blocked" for _, kind in instances):
+            elif not resource["managed"] and not is_blocked:
                 names_by_key["placement.unmanaged"].append(name)
         for key, names in names_by_key.items():
-            word, color = translate(key, self._layout.lang), self._palette.muted
-            labels = [label for name in names if (label := self._place_beside(name, word, color))]
-            if len(labels) < len(names):
-                self._remarks[Phrase(-1, word, color)] += [(name, "") for name in names]
-                continue
-            for label in labels:
+            self._label_all(names, translate(key, self._layout.lang))
+
+    def _label_all(self, names: Sequence[str], word: str) -> None:
+        """Write a word next to each of the resources or, if one of them has no room, once in the footer."""
+        color = self._palette.muted
+        labels = [self._place_beside(name, word, color) for name in names]
+        if all(labels):
+            for label in filter(None, labels):
                 self._add(label)
+        else:
+            self._remarks[Phrase(rank=-1, text=word, color=color)] += [(name, "") for name in names]
 
     def _place_beside(self, name: str, text: str, color: str) -> Label | None:
         """Return a label under a resource or to its right, or None if there is no room."""
-        x, y, width, height = self._resources[name]
-        labels = Label(x, y + height / 2 + 0.6, text, color), Label(x + width / 2 + 0.4, y, text, color, "left")
-        return next((each for each in labels if self._is_free(each.rect) and not self._is_crossed(each.rect)), None)
+        rect = self._resources[name]
+        below = Label(rect.x, rect.bottom + 0.6, text, color)
+        on_right = Label(rect.right + 0.4, rect.y, text, color, "left")
+        for label in (below, on_right):
+            if self._is_clear(label.rect):
+                return label
+        return None
 
     def _is_routine(self, source: str, target: str) -> bool:
         """Return whether an edge only says that a helper runs on a node, or that a fence device must avoid it."""
-        resource, kinds = self._graph.nodes[source], self._graph.edges[source, target]["kinds"]
+        resource = self._graph.nodes[source]
+        kinds = self._graph.edges[source, target]["kinds"]
         is_own_target = kinds == ("ban",) and resource["is_fence_device"]
-        return source in self._receding and (kinds == ("running",) or is_own_target)
+        return source in self._pale_resources and (kinds == ("running",) or is_own_target)
 
     def _add_routine_instances(self, name: str) -> None:
         """Show where a helper simply runs. A label replaces the edges that would cross those of other resources."""
@@ -196,183 +236,278 @@ class Drawing:
         if not nodes:
             return
         if not layout.has_sides and layout.legend:
-            if len(nodes) > 1:
-                text = translate("placement.on_nodes", layout.lang, number=len(nodes))
-            else:
-                text = translate("placement.on_node", layout.lang, node=layout.node_names.get(nodes[0], nodes[0]))
-            gid = f"running:{','.join(f'{name}@{node}' for node in nodes)}"
-            if label := self._place_beside(name, text, self._palette.ok):
-                self._add(label._replace(gid=gid))
+            label = self._place_beside(name, self._describe_hosts(nodes), self._palette.ok)
+            if label:
+                instances = ",".join(f"{name}@{node}" for node in nodes)
+                self._add(label._replace(gid=f"running:{instances}"))
                 return
-        for node in filter(self._nodes.__contains__, nodes):
+        for node in nodes:
+            if node not in self._nodes:
+                continue
             route = self._route_to_node(self._resources[name], self._nodes[node])
             edge = Edge(self._graph, name, node, *route, self._faint_color, 0.08, gid=f"running:{name}@{node}")
             self.marks.insert(0, edge)  # It lies under the other edges.
             self._paths.append((edge, [(edge.start, edge.end)]))
 
+    def _describe_hosts(self, nodes: Sequence[str]) -> str:
+        """Return a label that names the only node of a resource, or counts several."""
+        layout = self._layout
+        if len(nodes) > 1:
+            return translate("placement.on_nodes", layout.lang, number=len(nodes))
+        return translate("placement.on_node", layout.lang, node=layout.node_names.get(nodes[0], nodes[0]))
+
     def _add_groups(self) -> None:
-        layout, ordered = self._layout, sorted(self._resources, key=lambda name: self._resources[name].y)
-        for group, members in groupby(ordered, lambda name: self._graph.nodes[name]["group"]):
-            if not group:
-                continue
-            rects, padding = [self._resources[name] for name in members], 0.3 if layout.caption else 0.1
-            top = rects[0].y - rects[0].height / 2 - (layout.caption + 0.1 if layout.caption else padding)
-            bottom, width = rects[-1].y + rects[-1].height / 2 + padding, max(rect.width for rect in rects)
-            rect = Rect(layout.center, (top + bottom) / 2, width + 0.6, bottom - top)
-            self.marks.append(Box(rect, layout.group_fill, rounding=0.5, zorder=0.5, gid=f"group:{group}"))
-            label = Label(rect.x, top + 0.62, shorten_text(group, width + 2, SMALL_FONT_SCALE), self._palette.muted)
-            if layout.caption and self._is_free(label.rect):
-                self._add(label)
+        """Add a shaded box behind the members of each group."""
+        top_to_bottom = sorted(self._resources, key=lambda name: self._resources[name].y)
+        for group, members in groupby(top_to_bottom, lambda name: self._graph.nodes[name]["group"]):
+            if group:
+                self._add_group(group, [self._resources[name] for name in members])
+
+    def _add_group(self, group: str, members: Sequence[Rect]) -> None:
+        """Add the box around the members of a group, and its name if there is room."""
+        layout = self._layout
+        top_padding = layout.caption_height + 0.1
+        bottom_padding = 0.3 if layout.caption_height else 0.1
+        top = members[0].top - top_padding
+        bottom = members[-1].bottom + bottom_padding
+        width = max(member.width for member in members)
+        rect = Rect(layout.center, (top + bottom) / 2, width + 0.6, bottom - top)
+        self.marks.append(Box(rect, layout.group_fill, rounding=0.5, zorder=0.5, gid=f"group:{group}"))
+        label = Label(rect.x, top + 0.62, shorten_text(group, width + 2, SMALL_FONT_SCALE), self._palette.muted)
+        if layout.caption_height and self._is_free(label.rect):
+            self._add(label)
 
     def _add_edges(self, pairs: Iterable[tuple[str, str]]) -> Iterator[tuple[Edge, list[Phrase]]]:
         """Add the edges, and yield each with its phrases."""
         # A remote node and its connection share a vertex but have two boxes, so the kinds decide which one is meant.
         for (source, target), to_node in product(pairs, (True, False)):
             data = self._graph.edges[source, target]
-            kinds = [kind for kind in data["kinds"] if (kind in RESOURCE_KINDS) != to_node]
-            start, end = self._resources.get(source), (self._nodes if to_node else self._resources).get(target)
-            if not (kinds and start and end):
+            kinds = list_kinds(data, to_node=to_node)
+            shown_targets = self._nodes if to_node else self._resources
+            if not kinds or source not in self._resources or target not in shown_targets:
                 continue
-            kind = min(kinds, key=RANKS.__getitem__)
-            tone, width, style = STYLES[kind]
-            gid = f"{'running' if 'running' in kinds else kind}:{source}@{target}"
-            route = self._route_to_node(start, end) if to_node else self._route_between_resources(source, target)
-            color = getattr(self._palette, tone)
-            width = max(0.1, width * self._layout.thickness) if kind != "promoted" else width
-            edge = Edge(self._graph, source, target, *route, color, width, style, has_arrow=not to_node, gid=gid)
+            edge = self._create_edge(source, target, kinds, to_node=to_node)
             self.marks.append(edge)
-            points = map(edge.locate, (0, 0.15, 0.35, 0.65, 0.85, 1) if edge.bend else (0, 1))
+            # An arc is approximated by straight segments, which labels must avoid.
+            fractions = (0, 0.15, 0.35, 0.65, 0.85, 1) if edge.bend else (0, 1)
+            points = map(edge.locate, fractions)
             self._paths.append((edge, list(pairwise(points))))
             yield edge, self._layout.list_phrases(source, data, to_node=to_node)
 
+    def _create_edge(self, source: str, target: str, kinds: Sequence[str], *, to_node: bool) -> Edge:
+        """Return an edge in the style of the most important of its kinds."""
+        main_kind = min(kinds, key=lambda kind: RANKS[kind])
+        tone, width, style = STYLES[main_kind]
+        color = getattr(self._palette, tone)
+        if main_kind != "promoted":
+            width = max(0.1, width * self._layout.thickness)
+        if to_node:
+            route = self._route_to_node(self._resources[source], self._nodes[target])
+        else:
+            route = self._route_between_resources(source, target)
+        prefix = "running" if "running" in kinds else main_kind
+        gid = f"{prefix}:{source}@{target}"
+        return Edge(self._graph, source, target, *route, color, width, style, has_arrow=not to_node, gid=gid)
+
     def _route_to_node(self, start: Rect, end: Rect) -> tuple[Point, Point, float]:
-        side = copysign(0.5, end.x - start.x)
-        return (start.x + side * start.width, start.y), (end.x - side * end.width, end.y), 0
+        """Return the start, end and bend of a straight line between the facing sides of two boxes."""
+        if end.x < start.x:
+            return (start.left, start.y), (end.right, end.y), 0
+        return (start.right, start.y), (end.left, end.y), 0
 
     def _route_between_resources(self, source: str, target: str) -> tuple[Point, Point, float]:
-        """Join neighbors with a straight arrow, and others with an arc on the right."""
-        start, end = self._resources[source], self._resources[target]
-        down, length = copysign(1, end.y - start.y), abs(end.y - start.y)
-        is_adjacent = not any((rect.y - start.y) * (rect.y - end.y) < 0 for rect in self._resources.values())
-        is_mutual = down < 0 and self._graph.has_edge(target, source)
-        groups = [self._layout.groups[name] for name in (source, target)][:: int(down)]
-        has_caption = self._layout.caption and groups[1] and groups[0] != groups[1]
-        has_room = length - (start.height + end.height) / 2 > 0.6 or (groups[0] and groups[0] == groups[1])
-        if is_adjacent and has_room and not (is_mutual or has_caption):
-            return (start.x, start.y + down * start.height / 2), (end.x, end.y - down * end.height / 2), 0
-        right = start.x + max(start.width, end.width) / 2
-        room = 2.2 if self._layout.has_sides else self._layout.right - right
-        bulge = min(room * (0.4 + 0.3 * length / self._layout.height), 0.6 + 0.3 * length) * (1.4 if is_mutual else 1)
-        inset = 0.3 * down * min(start.height, end.height)  # The middle of a side belongs to the edges of nodes.
-        first, last = (start.x + start.width / 2, start.y + inset), (end.x + end.width / 2, end.y - inset)
-        return first, last, -2 * down * bulge / length
+        """Return the start, end and bend of an arrow: straight between neighbors, or else an arc on the right."""
+        start = self._resources[source]
+        end = self._resources[target]
+        points_up = end.y < start.y
+        # Of two opposite arrows, the upward one makes way for the other.
+        makes_way = points_up and self._graph.has_edge(target, source)
+        upper, lower = (target, source) if points_up else (source, target)
+        if makes_way or not self._fits_straight_arrow(upper, lower):
+            return self._route_arc(start, end, is_wide=makes_way)
+        if points_up:
+            return (start.x, start.top), (end.x, end.bottom), 0
+        return (start.x, start.bottom), (end.x, end.top), 0
+
+    def _fits_straight_arrow(self, upper: str, lower: str) -> bool:
+        """Return whether two resources are neighbors with room for an arrow, and no group name is between them."""
+        upper_box = self._resources[upper]
+        lower_box = self._resources[lower]
+        if any(upper_box.y < box.y < lower_box.y for box in self._resources.values()):
+            return False
+        if self._layout.share_group(upper, lower):
+            return True
+        has_caption = self._layout.caption_height and self._layout.groups[lower]
+        gap = lower_box.y - upper_box.y - (upper_box.height + lower_box.height) / 2
+        return gap > 0.6 and not has_caption
+
+    def _route_arc(self, start: Rect, end: Rect, *, is_wide: bool) -> tuple[Point, Point, float]:
+        """Return the start, end and bend of an arc between the right sides of two resources."""
+        layout = self._layout
+        direction = copysign(1, end.y - start.y)  # 1 is downward.
+        length = abs(end.y - start.y)
+        room = 2.2 if layout.has_sides else layout.right - max(start.right, end.right)
+        # A longer arc bulges more, so that it passes around the shorter ones.
+        share_of_room = 0.4 + 0.3 * length / layout.height
+        bulge = min(room * share_of_room, 0.6 + 0.3 * length)
+        if is_wide:
+            bulge *= 1.4
+        bend = -2 * direction * bulge / length
+        inset = 0.3 * direction * min(start.height, end.height)  # The middle of a side belongs to the edges of nodes.
+        return (start.right, start.y + inset), (end.right, end.y - inset), bend
 
     def _is_free(self, rect: Rect) -> bool:
-        x, y, width, height = rect
-        is_inside = abs(2 * x - self._layout.width) + width <= self._layout.width + 0.3
-        is_inside = is_inside and height / 2 <= y <= self._layout.height - FOOTER_HEIGHT - height / 2 + 0.01
+        """Return whether a rectangle is inside the plot, above the footer, and overlaps no box or label."""
+        max_y = self._layout.height - FOOTER_HEIGHT - rect.height / 2 + 0.01
+        is_inside = rect.is_within_width(self._layout.width) and rect.height / 2 <= rect.y <= max_y
         return is_inside and not any(map(rect.overlaps, self._taken))
 
     def _is_crossed(self, rect: Rect, own: Edge | None = None) -> bool:
+        """Return whether an edge other than `own` passes through a rectangle."""
         paths = (path for edge, path in self._paths if edge is not own)
         return any(rect.is_crossed_by(*segment) for path in paths for segment in path)
 
+    def _is_clear(self, rect: Rect, own: Edge | None = None) -> bool:
+        """Return whether a rectangle is free, and no edge other than `own` passes through it."""
+        return self._is_free(rect) and not self._is_crossed(rect, own)
+
     def _label_edge(self, edge: Edge, lines: Sequence[str]) -> bool:
-        """Put a label on an edge, if enough of the edge stays visible and no other edge comes near the label."""
-        layout, (dx, dy) = self._layout, (abs(end - start) for start, end in zip(edge.start, edge.end, strict=True))
-        width, height = max(measure_text(line, SMALL_FONT_SCALE) for line in lines) + 0.2, len(lines) * NOTE_HEIGHT
-        share = 0.5 if edge.has_arrow else 0.4
-        if width > share * dx and height > share * dy:
+        """Try to put lines of text on an edge, and return whether there was room."""
+        layout = self._layout
+        width = max(measure_text(line, SMALL_FONT_SCALE) for line in lines) + 0.2
+        rect = self._find_place_on_edge(edge, width, len(lines) * NOTE_HEIGHT)
+        if rect is None:
             return False
+        # A box in the color of the background hides the edge behind the text.
+        is_in_group = edge.has_arrow and not edge.bend and layout.share_group(edge.source, edge.target)
+        self._add(Box(rect, layout.group_fill if is_in_group else layout.background))
+        for row, line in enumerate(lines):
+            self.marks.append(Label(rect.x, rect.top + (row + 0.5) * NOTE_HEIGHT, line, edge.color))
+        return True
+
+    def _find_place_on_edge(self, edge: Edge, width: float, height: float) -> Rect | None:
+        """Return a place for a label that leaves enough of its edge visible and is near no other edge, or None."""
+        start_x, start_y = edge.start
+        end_x, end_y = edge.end
+        dx = abs(end_x - start_x)
+        dy = abs(end_y - start_y)
+        max_hidden_share = 0.5 if edge.has_arrow else 0.4
+        if width > max_hidden_share * dx and height > max_hidden_share * dy:
+            return None
         is_vertical = not dx and not edge.bend
-        fractions = (0.45,) if is_vertical else (0.5, 0.4, 0.6, 0.3, 0.7)
+        fractions = (0.45,) if is_vertical else (0.5, 0.4, 0.6, 0.3, 0.7)  # From the middle of the edge outward.
         for fraction in fractions:
-            x, y, _, _ = rect = Rect(*edge.locate(fraction), width, height)
-            margin = Rect(x, y, width + 0.3, height + 0.3)
-            if not edge.has_arrow and any(map(rect.overlaps, layout.columns)):
+            x, y = edge.locate(fraction)
+            rect = Rect(x, y, width, height)
+            if not edge.has_arrow and any(map(rect.overlaps, self._layout.columns)):
                 continue
-            if self._is_free(rect) and not self._is_crossed(margin, edge):
-                group = layout.groups[edge.source]
-                is_in_group = edge.has_arrow and not edge.bend and group and group == layout.groups[edge.target]
-                self._add(Box(rect, layout.group_fill if is_in_group else layout.background))
-                for row, line in enumerate(lines):
-                    self.marks.append(Label(x, y - height / 2 + (row + 0.5) * NOTE_HEIGHT, line, edge.color))
-                return True
-        return False
+            padded = Rect(x, y, width + 0.3, height + 0.3)
+            if self._is_free(rect) and not self._is_crossed(padded, edge):
+                return rect
+        return None
 
     def _label_arrow(self, edge: Edge, phrases: Sequence[Phrase]) -> None:
-        """Label an arrow between resources. A short one has its label beside it, between the two boxes."""
-        layout, lines = self._layout, [phrase.text for phrase in phrases]
-        text = translate("list.separator", layout.lang).join(lines)
-        if self._label_edge(edge, [text]) or (len(lines) > 1 and self._label_edge(edge, lines)):
+        """Put the label of an arrow between resources on the arrow, or else beside it, or else in the footer."""
+        layout = self._layout
+        lines = [phrase.text for phrase in phrases]
+        one_line = join_with_commas(lines, layout.lang)
+        if self._label_edge(edge, [one_line]):
+            return
+        if len(lines) > 1 and self._label_edge(edge, lines):
             return
         x, y = edge.locate(0.5)
-        label, group = Label(x + 0.3, y, text, edge.color, "left"), layout.groups[edge.source]
-        if not edge.bend and self._is_free(label.rect) and not self._is_crossed(label.rect, edge):
-            self._add(label)
-        elif not group or group != layout.groups[edge.target]:  # The box of a group explains its arrows.
-            self._remarks[phrases[0]._replace(text=text)].append((edge.source, layout.names[edge.target]))
+        beside = Label(x + 0.3, y, one_line, edge.color, "left")
+        if not edge.bend and self._is_clear(beside.rect, edge):
+            self._add(beside)
+        elif not layout.share_group(edge.source, edge.target):  # The box of a group explains its arrows.
+            remark = phrases[0]._replace(text=one_line)
+            self._remarks[remark].append((edge.source, layout.names[edge.target]))
 
     def _label_node(self, node: str, edges: Mapping[Edge, Sequence[Phrase]]) -> None:
         """Write the states of a node under it, followed by the phrases that do not fit on their edges."""
-        layout, rect, states = self._layout, self._nodes[node], self._list_states(node)
-        notes: dict[Phrase, list[Edge]] = defaultdict(list)
-        for edge in sorted(edges, key=lambda edge: edge.start[1]):
+        states = self._list_states(node)
+        edges_by_phrase: dict[Phrase, list[Edge]] = defaultdict(list)
+        for edge in sorted(edges, key=lambda edge: edge.start[1]):  # From top to bottom.
             for phrase in edges[edge]:
-                notes[phrase].append(edge)
-        if not (states or notes):
+                edges_by_phrase[phrase].append(edge)
+        if not (states or edges_by_phrase):
             return
-        top = rect.y + rect.height / 2 + 0.1
-        capacity = int((layout.floors[node] - top) / NOTE_HEIGHT + 0.01)
-        lines = self._wrap_states(node, states, capacity)
-        # No label on an edge may take the room that the notes might need.
-        height = min(capacity, len(lines) + 2 * len(notes)) * NOTE_HEIGHT
-        self._taken.append(reserved := Rect(rect.x, top + height / 2, 2 * NOTE_WIDTH - rect.width, height))
-        above: list[str] = []
-        for phrase, its_edges in sorted(notes.items()):
-            names = [edge.source for edge in its_edges]
-            if len(names) == 1 and self._label_own_edge(its_edges[0], phrase):
-                continue
-            subjects = [""] if names == above else layout.list_subjects(names)
-            forms = [layout.wrap_note(subject, phrase.text) for subject in subjects]
-            forms += [[line] for form in forms if layout.fits_under_node(line := " ".join(form))]
-            if form := next((form for form in forms if len(lines) + len(form) <= capacity), None):
-                lines += [_NodeLine(line, phrase.color, "label") for line in form]
-                above = names
-            else:
-                self._remarks[phrase] += [(name, layout.node_names[node]) for name in names]
+        rect = self._nodes[node]
+        top = rect.bottom + 0.1
+        max_lines = int((self._layout.note_bottoms[node] - top) / NOTE_HEIGHT + 0.01)
+        lines = self._wrap_states(node, states, max_lines)
+
+        # No label on an edge may take the room that the notes might need, which is two lines each.
+        height = min(max_lines, len(lines) + 2 * len(edges_by_phrase)) * NOTE_HEIGHT
+        reserved = Rect(rect.x, top + height / 2, 2 * NOTE_WIDTH - rect.width, height)
+        self._taken.append(reserved)
+        lines += self._place_phrases(node, edges_by_phrase, max_lines - len(lines))
         self._taken.remove(reserved)
-        self._add_node_lines(rect, top, lines[:capacity])
+        self._add_node_lines(rect, top, lines[:max_lines])
+
+    def _place_phrases(
+        self, node: str, edges_by_phrase: Mapping[Phrase, list[Edge]], max_lines: int
+    ) -> list[_NodeLine]:
+        """Put each phrase on its edge, under the node, or in the footer. Return the lines to write under the node."""
+        lines: list[_NodeLine] = []
+        previous_names: list[str] = []
+        for phrase, edges in sorted(edges_by_phrase.items()):
+            if len(edges) == 1 and self._label_own_edge(edges[0], phrase):
+                continue
+            names = [edge.source for edge in edges]
+            # A note about the same resources as the one above it does not repeat their names.
+            subjects = [""] if names == previous_names else self._layout.list_subjects(names)
+            note = self._fit_note(subjects, phrase.text, max_lines - len(lines))
+            if note:
+                lines += [_NodeLine(line, phrase.color, "label") for line in note]
+                previous_names = names
+            else:
+                self._remarks[phrase] += [(name, self._layout.node_names[node]) for name in names]
+        return lines
+
+    def _fit_note(self, subjects: Sequence[str], text: str, max_lines: int) -> list[str] | None:
+        """Return the lines of the first form of a note that fits: wrapped, or else as one long line."""
+        wrapped = [self._layout.wrap_note(subject, text) for subject in subjects]
+        joined = [" ".join(lines) for lines in wrapped]
+        single_lines = [[line] for line in joined if self._layout.fits_under_node(line)]
+        return next((lines for lines in wrapped + single_lines if len(lines) <= max_lines), None)
 
     def _list_states(self, name: str) -> list[tuple[str, str]]:
         """Return the text and color of each state of a node that is neither "online" nor in the footer."""
-        layout, node = self._layout, self._graph.nodes[name]
+        layout = self._layout
+        node = self._graph.nodes[name]
         shown = node["shown_state"]
         states = [node["state"]] if shown == "inquorate" else [shown]
         if node["quorate"] is False and not self._inquorate_note:
             states.append("inquorate")
         styles = [NODE_STATES[state] for state in states if state != "online"]
         notes = [(style.format_word(layout.lang), style.get_color(self._palette)) for style in styles]
-        if layout.has_sides and (side := node.get("side")):  # In a column of nodes, a letter takes less room.
+        side = node.get("side")
+        if side and layout.has_sides:  # In a column of nodes, a letter takes less room.
             notes.append((translate("placement.partition", layout.lang, side=side), self._palette.muted))
         return notes
 
     def _format_inquorate_note(self) -> _FooterNote | None:
         """Return one note for all partitions without quorum, unless each of them is a single node."""
         sides = [node.get("side", "") for node in self._graph.nodes.values() if node.get("quorate") is False]
-        if len(set(sides)) == len(sides):
+        letters = sorted(set(sides))
+        if len(letters) == len(sides):  # No two of the nodes are in the same partition.
             return None
-        lang, style = self._layout.lang, NODE_STATES["inquorate"]
-        letters = translate("list.separator", lang).join(sorted(set(sides)))
-        text = f"{letters}: {style.format_word(lang)}" if letters else style.format_word(lang)
+        style = NODE_STATES["inquorate"]
+        text = style.format_word(self._layout.lang)
+        subject = join_with_commas(letters, self._layout.lang)
+        if subject:
+            text = f"{subject}: {text}"
         return _FooterNote([text], style.get_color(self._palette), "inquorate")
 
     def _wrap_states(self, node: str, states: Sequence[tuple[str, str]], capacity: int) -> list[_NodeLine]:
         """Return the lines for the (text, color) states of a node, joined into one if they exceed `capacity`."""
         gid = f"note:{node}"
-        lines = [_NodeLine(line, color, gid) for text, color in states for line in wrap_text(text, STATE_WIDTH)]
+        lines: list[_NodeLine] = []
+        for text, color in states:
+            lines += [_NodeLine(line, color, gid) for line in wrap_text(text, STATE_WIDTH)]
         if states and len(lines) > capacity:
-            joined = translate("list.separator", self._layout.lang).join(text for text, _ in states)
+            joined = join_with_commas((text for text, _ in states), self._layout.lang)
             return [lines[0]._replace(text=joined)]
         return lines
 
@@ -385,49 +520,61 @@ class Drawing:
     def _add_node_lines(self, rect: Rect, top: float, lines: Sequence[_NodeLine]) -> None:
         """Write lines from `top` downward, aligned with the outer side of a node's box."""
         layout = self._layout
-        side = copysign(0.5, rect.x - layout.center)
-        align = "left" if side < 0 else "right"
+        if rect.x < layout.center:
+            x, align = rect.left, "left"
+        else:
+            x, align = rect.right, "right"
         for row, (text, color, gid) in enumerate(lines):
             y = top + (row + 0.5) * NOTE_HEIGHT
-            label = Label(rect.x + side * rect.width, y, text, color, align, gid=gid)
-            if self._is_crossed(label.rect):
+            label = Label(x, y, text, color, align, gid=gid)
+            if self._is_crossed(label.rect):  # A translucent box keeps the text legible.
                 self.marks.append(Box(label.rect, layout.background + "bb"))
             self._add(label)
 
     def _add_footer(self, *, has_key: bool) -> None:
-        """Write what was left out and the notes that have no other place, from the last line up into free space."""
+        """Write the notes from left to right in the last line, shortening or counting those that do not fit."""
         layout = self._layout
         notes = self._list_footer_notes(has_key=has_key)
-        x, y = layout.left, layout.height - FOOTER_HEIGHT / 2
+        x = layout.left
+        y = layout.height - FOOTER_HEIGHT / 2
         for index, (forms, color, gid) in enumerate(notes):
+            remaining_count = len(notes) - index
             room = layout.right - x
-            if index + 1 < len(notes):
+            if remaining_count > 1:
                 room -= 2.2  # Leave room to count the notes that do not fit.
             labels = [Label(x, y, form, color, "left", gid=gid) for form in forms]
             longest = labels[0]
-            label = next((label for label in labels if label.rect.width <= room + 0.2), None)
+            fitting = next((label for label in labels if label.rect.width <= room + 0.2), None)
+
+            # The full text in the line above is better than a shorter form.
             above = longest._replace(x=layout.left, y=y - LINE_HEIGHT - 0.1)
-            if label is not longest and self._is_free(above.rect) and not self._is_crossed(above.rect):
+            if fitting is not longest and self._is_clear(above.rect):
                 self._add(above)
                 continue
-            if label is None and gid == "omitted":  # Any other note could lose a word such as "not".
-                label = longest._replace(text=shorten_text(forms[-1], room, SMALL_FONT_SCALE))
-            if label is None:
-                self._add(Label(x, y, f"(+{len(notes) - index})", self._palette.muted, "left", gid="omitted"))
-                break
-            self._add(label)
-            x += label.rect.width + 0.5
+            if fitting is None:
+                if gid != "omitted":  # Eliding any other note could remove a word such as "not".
+                    self._add(Label(x, y, f"(+{remaining_count})", self._palette.muted, "left", gid="omitted"))
+                    break
+                fitting = longest._replace(text=shorten_text(forms[-1], room, SMALL_FONT_SCALE))
+            self._add(fitting)
+            x += fitting.rect.width + 0.5
 
     def _list_footer_notes(self, *, has_key: bool) -> list[_FooterNote]:
         """Return the counts of what was left out and the remarks or, if there are neither, a key."""
-        layout, muted = self._layout, self._palette.muted
+        layout = self._layout
+        muted = self._palette.muted
         notes = [self._inquorate_note] if self._inquorate_note else []
-        omitted = [translate(f"placement.more_{key}", layout.lang, count=n) for key, n in layout.omitted.items() if n]
+        omitted = [
+            translate(f"placement.more_{noun}", layout.lang, count=count)
+            for noun, count in layout.omitted.items()
+            if count
+        ]
         if omitted:
-            notes.append(_FooterNote([translate("list.separator", layout.lang).join(omitted)], muted, "omitted"))
+            notes.append(_FooterNote([join_with_commas(omitted, layout.lang)], muted, "omitted"))
         notes += [self._format_remark(phrase, pairs) for phrase, pairs in sorted(self._remarks.items())]
         if notes:
             return notes
+
         letters = sorted(set(nx.get_node_attributes(self._graph, "side").values()))
         if letters and not layout.has_sides and layout.legend:
             key = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
@@ -439,12 +586,13 @@ class Drawing:
     def _format_remark(self, phrase: Phrase, pairs: Sequence[tuple[str, str]]) -> _FooterNote:
         """Return the note that says `phrase` about pairs of a resource and its target, which may be ""."""
         layout = self._layout
-        subjects = layout.list_subjects(list(dict.fromkeys(name for name, _ in pairs)))
+        resources = list(dict.fromkeys(name for name, _ in pairs))
+        subjects = layout.list_subjects(resources)
         _, first_target = pairs[0]
         if first_target:
-            separator = translate("list.separator", layout.lang)
-            arrows = separator.join(f"{layout.names[name]} → {target}" for name, target in pairs)
-            if list(STYLES)[phrase.rank] in RESOURCE_KINDS:
+            arrows = join_with_commas([f"{layout.names[name]} → {target}" for name, target in pairs], layout.lang)
+            kind = list(STYLES)[phrase.rank]
+            if kind in RESOURCE_KINDS:
                 subjects = [arrows]
             else:  # The short forms leave it to the edges to show which nodes are meant.
                 subjects = [arrows, *subjects]

@@ -39,6 +39,7 @@ class _Vertex:
     successors: list[_Vertex] = field(default_factory=list)
 
     def compute_barycenter(self, sweep: int) -> float:
+        """Return the mean y of the neighbors in the layer that a sweep comes from."""
         neighbors = self.successors if sweep % 2 else self.predecessors
         return fmean(vertex.y for vertex in neighbors) if neighbors else self.y
 
@@ -49,29 +50,49 @@ def compute_layout(
     """Lay out a graph. Nodes have a ``size`` (width, height) and an optional ``lane``. Self-loops are not routed."""
 
     def orient(point: Point) -> Point:
-        return (point[1], point[0]) if vertical else point
+        """Convert between the internal coordinates, in which x runs along the edges, and those of the result."""
+        x, y = point
+        return (y, x) if vertical else point
 
     dag = _remove_cycles(graph)
     ranks = _assign_layers(dag)
-    vertices = {n: _Vertex(ranks[n], data.get("lane", 0), *orient(data["size"])) for n, data in graph.nodes.items()}
-    chains = {(a, b): _insert_dummies(vertices[a], vertices[b]) for a, b in dag.edges}
-    everything = [*vertices.values(), *(vertex for chain in chains.values() for vertex in chain[1:-1])]
-    everything.sort(key=lambda vertex: (vertex.layer, vertex.lane))
-    layers = _reduce_crossings([list(layer) for _, layer in groupby(everything, lambda vertex: vertex.layer)])
+    vertices = {}
+    for node, data in graph.nodes.items():
+        width, height = orient(data["size"])
+        vertices[node] = _Vertex(ranks[node], data.get("lane", 0), width, height)
+    chains = {(source, target): _insert_dummies(vertices[source], vertices[target]) for source, target in dag.edges}
+    dummies = [vertex for chain in chains.values() for vertex in chain[1:-1]]
+    layers = _reduce_crossings(_group_by_layer([*vertices.values(), *dummies]))
     lanes = _assign_coordinates(layers, node_gap)
+    spans, length = _place_layers(layers, layer_gap)
+    breadth = max((end for _, end in lanes.values()), default=0)
 
-    spans, right = {}, -layer_gap
+    positions = {node: orient((fmean(spans[vertex.layer]), vertex.y)) for node, vertex in vertices.items()}
+    dag_routes = {edge: list(map(orient, _route(chain, spans))) for edge, chain in chains.items()}
+    routes: dict[tuple[Hashable, Hashable], list[Point]] = {}
+    for source, target in graph.edges:
+        if (source, target) in dag_routes:
+            routes[source, target] = dag_routes[source, target]
+        elif source != target:  # The edge was reversed to remove a cycle.
+            routes[source, target] = dag_routes[target, source][::-1]
+    return LayeredLayout(positions, routes, orient((length, breadth)), lanes)
+
+
+def _group_by_layer(vertices: list[_Vertex]) -> list[list[_Vertex]]:
+    """Return the vertices of each layer, sorted by lane."""
+    ordered = sorted(vertices, key=lambda vertex: (vertex.layer, vertex.lane))
+    return [list(layer) for _, layer in groupby(ordered, lambda vertex: vertex.layer)]
+
+
+def _place_layers(layers: list[list[_Vertex]], gap: float) -> tuple[dict[int, Point], float]:
+    """Return the left and right side of each layer by its number, and the total length."""
+    spans = {}
+    right = -gap
     for layer in layers:
-        left = right + layer_gap
+        left = right + gap
         right = left + max(vertex.width for vertex in layer)
         spans[layer[0].layer] = (left, right)
-    routes = {edge: [orient(point) for point in _route(chain, spans)] for edge, chain in chains.items()}
-    return LayeredLayout(
-        positions={node: orient((fmean(spans[vertex.layer]), vertex.y)) for node, vertex in vertices.items()},
-        routes={(a, b): routes.get((a, b)) or routes[b, a][::-1] for a, b in graph.edges if a != b},
-        size=orient((max(right, 0), max((end for _, end in lanes.values()), default=0))),
-        lanes=lanes,
-    )
+    return spans, max(right, 0)
 
 
 def _remove_cycles(graph: nx.DiGraph[Any]) -> nx.DiGraph[Any]:
@@ -84,6 +105,7 @@ def _remove_cycles(graph: nx.DiGraph[Any]) -> nx.DiGraph[Any]:
 
 
 def _assign_layers(dag: nx.DiGraph[Any]) -> dict[Any, int]:
+    """Return the number of each node's layer, such that every edge points to a later layer."""
     ranks = {node: rank for rank, nodes in enumerate(nx.topological_generations(dag)) for node in nodes}
     for node in reversed(ranks):
         if len(dag.succ[node]) > len(dag.pred[node]):  # Moving the node forward shortens more edges than it lengthens.
@@ -92,6 +114,7 @@ def _assign_layers(dag: nx.DiGraph[Any]) -> dict[Any, int]:
 
 
 def _insert_dummies(source: _Vertex, target: _Vertex) -> list[_Vertex]:
+    """Link two vertices through a dummy vertex in each layer between them, and return the whole chain."""
     chain = [source, *(_Vertex(layer, target.lane) for layer in range(source.layer + 1, target.layer)), target]
     for a, b in pairwise(chain):
         a.successors.append(b)
@@ -105,15 +128,20 @@ def _order_for_sweep(groups: list[list[_Vertex]], sweep: int) -> list[list[_Vert
 
 
 def _reduce_crossings(layers: list[list[_Vertex]]) -> list[list[_Vertex]]:
+    """Sort the layers by their barycenters in several sweeps, and return the order with the fewest crossings."""
     for layer in layers:
         _number_vertices(layer)
-    candidates = [(_count_crossings(layers), [list(layer) for layer in layers])]
+    best_order = [list(layer) for layer in layers]
+    fewest_crossings = _count_crossings(layers)
     for sweep in range(SWEEPS):
         for layer in _order_for_sweep(layers, sweep):
             layer.sort(key=lambda vertex: (vertex.lane, vertex.compute_barycenter(sweep)))
             _number_vertices(layer)
-        candidates.append((_count_crossings(layers), [list(layer) for layer in layers]))
-    return min(candidates, key=lambda candidate: candidate[0])[1]
+        crossings = _count_crossings(layers)
+        if crossings < fewest_crossings:
+            best_order = [list(layer) for layer in layers]
+            fewest_crossings = crossings
+    return best_order
 
 
 def _number_vertices(layer: list[_Vertex]) -> None:
@@ -122,48 +150,87 @@ def _number_vertices(layer: list[_Vertex]) -> None:
 
 
 def _count_crossings(layers: list[list[_Vertex]]) -> int:
-    targets = ([y for vertex in layer for y in sorted(end.y for end in vertex.successors)] for layer in layers)
-    return sum(a > b for ends in targets for a, b in combinations(ends, 2))
+    """Return the number of pairs of edges whose targets are in the opposite order of their sources."""
+    crossings = 0
+    for layer in layers:
+        target_ys: list[float] = []
+        for vertex in layer:
+            target_ys += sorted(target.y for target in vertex.successors)
+        crossings += sum(earlier > later for earlier, later in combinations(target_ys, 2))
+    return crossings
 
 
 def _assign_coordinates(layers: list[list[_Vertex]], gap: float) -> dict[int, Point]:
     """Move each vertex toward its neighbors, and return the extent of each lane."""
-    groups = [list(group) for layer in layers for _, group in groupby(layer, lambda vertex: vertex.lane)]
-    numbers = sorted({group[0].lane for group in groups})
-    heights = [max(sum(v.height + gap for v in group) for group in groups if group[0].lane == n) for n in numbers]
-    lanes = dict(zip(numbers, pairwise(accumulate(heights, initial=0.0)), strict=True))
-    for group in groups:
-        _pack(group, [fmean(lanes[group[0].lane])] * len(group), gap, lanes[group[0].lane])
+    groups: list[list[_Vertex]] = []  # The vertices that share both a layer and a lane.
+    for layer in layers:
+        groups += [list(group) for _, group in groupby(layer, lambda vertex: vertex.lane)]
+    lanes = _stack_lanes(groups, gap)
+    for group in groups:  # Start in the middle of the lane.
+        extent = lanes[group[0].lane]
+        _pack(group, [fmean(extent)] * len(group), gap, extent)
     for sweep in range(SWEEPS):
         for group in _order_for_sweep(groups, sweep):
-            _pack(group, [vertex.compute_barycenter(sweep) for vertex in group], gap, lanes[group[0].lane])
+            targets = [vertex.compute_barycenter(sweep) for vertex in group]
+            _pack(group, targets, gap, lanes[group[0].lane])
     return lanes
+
+
+def _stack_lanes(groups: list[list[_Vertex]], gap: float) -> dict[int, Point]:
+    """Return the top and bottom of each lane, which is as tall as its tallest group of vertices."""
+    heights: dict[int, float] = {}
+    for group in groups:
+        lane = group[0].lane
+        group_height = sum(vertex.height + gap for vertex in group)
+        heights[lane] = max(group_height, heights.get(lane, 0))
+    extents = {}
+    top = 0.0
+    for lane in sorted(heights):
+        extents[lane] = (top, top + heights[lane])
+        top += heights[lane]
+    return extents
 
 
 def _pack(group: list[_Vertex], targets: list[float], gap: float, extent: Point) -> None:
     """Place vertices in order near their targets without overlap (pool adjacent violators algorithm)."""
-    offsets = list(accumulate(((a.height + b.height) / 2 + gap for a, b in pairwise(group)), initial=0.0))
+    # Each y is a base plus the vertex's offset in a tight stack. Nothing overlaps as long as the bases never decrease.
+    distances = [(upper.height + lower.height) / 2 + gap for upper, lower in pairwise(group)]
+    offsets = list(accumulate(distances, initial=0.0))
+
+    # Neighbors whose ideal bases decrease are pooled into a block, and share the mean of those bases.
     blocks: list[list[float]] = []
     for target, offset in zip(targets, offsets, strict=True):
         block = [target - offset]
         while blocks and fmean(blocks[-1]) > fmean(block):
             block += blocks.pop()
         blocks.append(block)
-    low = extent[0] + (group[0].height + gap) / 2
-    high = extent[1] - (group[-1].height + gap) / 2 - offsets[-1]
-    bases = [min(max(fmean(block), low), high) for block in blocks for _ in block]
+
+    top, bottom = extent
+    min_base = top + (group[0].height + gap) / 2
+    max_base = bottom - (group[-1].height + gap) / 2 - offsets[-1]
+    bases: list[float] = []
+    for block in blocks:
+        base = min(max(fmean(block), min_base), max_base)
+        bases += [base] * len(block)
     for vertex, base, offset in zip(group, bases, offsets, strict=True):
         vertex.y = base + offset
 
 
 def _route(chain: list[_Vertex], spans: dict[int, Point]) -> list[Point]:
     """Route an edge straight through each layer and bend it only between layers, so that it crosses no box."""
-    source, target = chain[0], chain[-1]
-    points = [(x, vertex.y) for vertex in chain for x in spans[vertex.layer]]
-    start, end = _locate_port(source, source.successors, chain[1]), _locate_port(target, target.predecessors, chain[-2])
-    points[:2] = [(fmean(spans[source.layer]) + source.width / 2, start), (points[1][0], start)]
-    points[-2:] = [(points[-2][0], end), (fmean(spans[target.layer]) - target.width / 2, end)]
-    return points
+    source, *dummies, target = chain
+    start_x = fmean(spans[source.layer]) + source.width / 2
+    start_y = _locate_port(source, source.successors, neighbor=chain[1])
+    end_x = fmean(spans[target.layer]) - target.width / 2
+    end_y = _locate_port(target, target.predecessors, neighbor=chain[-2])
+    _, source_layer_right = spans[source.layer]
+    target_layer_left, _ = spans[target.layer]
+
+    points = [(start_x, start_y), (source_layer_right, start_y)]
+    for dummy in dummies:
+        left, right = spans[dummy.layer]
+        points += [(left, dummy.y), (right, dummy.y)]
+    return [*points, (target_layer_left, end_y), (end_x, end_y)]
 
 
 def _locate_port(vertex: _Vertex, neighbors: list[_Vertex], neighbor: _Vertex) -> float:

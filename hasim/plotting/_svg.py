@@ -45,7 +45,8 @@ def render_svg(figure: Figure) -> str:
     """Return a figure without raster images as an SVG document without metadata. ``svg.fonttype`` must be "none"."""
     figure.set_dpi(72)  # The unit of the document is the point.
     width, height = figure.bbox.size
-    file, metadata = io.StringIO(), dict.fromkeys(("Creator", "Date", "Format", "Type"))
+    file = io.StringIO()
+    metadata = dict.fromkeys(("Creator", "Date", "Format", "Type"))
     create_renderer: Any = _CachingRenderer
     renderer = create_renderer(width, height, file, metadata=metadata)
     figure.draw(renderer)

@@ -25,11 +25,13 @@ from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_duration
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
+    clamp,
     get_background,
     get_font_size,
     get_pale_fills,
     get_palette,
     get_size,
+    get_size_in_ems,
     measure_text,
     select_fonts,
     shorten_names,
@@ -42,10 +44,12 @@ from hasim.replay.history.actions import HistoryAction, WaitInterval
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import to_local_time
+from hasim.views.labels import join_with_commas
 from hasim.views.states import SERVICE_STATES, StateStyle
 from hasim.views.timeline_blocks import accumulate_downtime
 from hasim.views.timeline_series import (
     ClientSeries,
+    Period,
     format_action,
     format_outage,
     format_reason,
@@ -61,6 +65,7 @@ NAME_GAP_EM: Final = 0.5
 SKIPPED_SIGN: Final = "✕"
 _ACTION_GAP_EM, _MAX_TARGET_EM, _MAX_LAST_TARGET_EM, _SWATCH_EM = 0.9, 7.5, 14, 1.1
 MAX_NAME_EM: Final = 6.5
+_KEY_GAP_EM: Final = 0.8
 _MIN_SECONDS: Final = 20
 _LEAD_IN_FRACTION: Final = 0.06
 _LONG_HISTORY_SECONDS: Final = 7 * UNIT_SECONDS["days"]
@@ -98,11 +103,22 @@ class _ActionLine(NamedTuple):
     forms: Sequence[str]
     color: str | None
 
+    def choose_form(self, width: float) -> str:
+        """Return the longest form that fits into `width`, or ""."""
+        return next((form for form in self.forms if measure_label(form) <= width), "")
+
 
 def resolve_source(source: Replay | Timeline, lang: str | None) -> tuple[Timeline, str]:
     """Return the timeline to plot and the language of its labels."""
     check_name("language", lang or "en", LANGUAGES, "en")  # Fail before a figure is created.
-    return (source, lang or "en") if isinstance(source, Timeline) else (source.replay.timeline(), lang or source.lang)
+    if isinstance(source, Timeline):
+        return source, lang or "en"
+    return source.replay.timeline(), lang or source.lang
+
+
+def locate_action_rows(top: float, count: int) -> list[float]:
+    """Return the y coordinate of the center of each row of action labels below `top`."""
+    return [top + 0.3 + (row + 0.5) * LINE_HEIGHT for row in range(count)]
 
 
 def measure_label(text: str, *, bold: bool = False) -> float:
@@ -127,9 +143,13 @@ class TimeChart:
     """Whether the chart is about several services, so that a verb without its target would be ambiguous."""
 
     def __init__(self, ax: Axes, timeline: Timeline, lang: str, indent: float | None = None) -> None:
-        self.ax, self.timeline, self.lang, self.indent = ax, timeline, lang, indent
-        self.palette, self.background = get_palette(ax), get_background(ax)
-        self.width, self.height = (length / get_font_size() for length in get_size(ax))
+        self.ax = ax
+        self.timeline = timeline
+        self.lang = lang
+        self.indent = indent or 0
+        self.palette = get_palette(ax)
+        self.background = get_background(ax)
+        self.width, self.height = get_size_in_ems(ax)
         self.node_names = shorten_node_names(timeline.nodes)
         self.pale_fills = get_pale_fills(ax)
         self.brief_outage_fill = blend(ax, self.palette.error, 0.4)
@@ -144,18 +164,23 @@ class TimeChart:
 
     def get_linear_scale(self) -> TimeScale:
         """Return the scale that the limits of the Axes define. It ends soon after the session, even if they do not."""
-        (left, right), end = self.ax.get_xlim(), self.timeline.end
-        share = max(0.05, min(1, (end - left) / (right - left) + MAX_PRESENT_EM / self.width))
-        return TimeScale((left, left + share * (right - left)), (0, share * self.width), share * self.width, end, True)
+        left, right = self.ax.get_xlim()
+        end = self.timeline.end
+        session_share = (end - left) / (right - left)
+        used_share = clamp(session_share + MAX_PRESENT_EM / self.width, 0.05, 1)
+        last_time = left + used_share * (right - left)
+        width = used_share * self.width
+        return TimeScale(times=(left, last_time), positions=(0, width), width=width, end=end, is_linear=True)
 
     def is_crowded(self, scale: TimeScale) -> bool:
         """Return whether a long history has so many actions that it must be summarized. Zooming in shows them."""
-        if not scale.is_linear or self.labels_every_action or scale.times[-1] - scale.start < _LONG_HISTORY_SECONDS:
+        start = scale.start
+        end = scale.last_time
+        is_short = end - start < _LONG_HISTORY_SECONDS
+        if not scale.is_linear or self.labels_every_action or is_short:
             return False
-        return (
-            sum(scale.start <= action.time <= scale.times[-1] for action in self.timeline.actions)
-            > _MAX_LABELED_ACTIONS
-        )
+        visible_count = sum(start <= action.time <= end for action in self.timeline.actions)
+        return visible_count > _MAX_LABELED_ACTIONS
 
     def add_bar(
         self,
@@ -172,20 +197,28 @@ class TimeChart:
     ) -> Rect | None:
         """Add the visible part of a bar, at least as a thin line, and return the space for its label.
 
-        The bar has the shape of the `style` of a state.
+        `style` gives the bar the line style and the hatch of a state. The result is None if the bar is not visible.
         """
-        if times[1] < scale.start or times[0] > scale.times[-1]:
+        start, end = times
+        top, bottom = heights
+        if not scale.overlaps(start, end):
             return None
-        left, (top, bottom) = min(scale.locate(times[0]), scale.width - MIN_BAR_EM), heights
-        width = max(scale.locate(times[1]) - left, MIN_BAR_EM)
+        left = min(scale.locate(start), scale.width - MIN_BAR_EM)
+        width = max(scale.locate(end) - left, MIN_BAR_EM)
         rect = Rect(left + width / 2, (top + bottom) / 2, width, bottom - top)
         box = Box(rect, fill, zorder=zorder, gid=gid)
         if style and has_outline:
             box = box._replace(outline=style.get_color(self.palette))
         scene.marks += list_state_marks(box, style) if style else [box]
-        now = scale.locate(scale.end)
-        if scale.is_linear and times[1] == inf and left < now < scale.width:  # See add_present.
-            left, width = (left, now - left) if now - left > scale.width - now else (now, scale.width - now)
+
+        # The line of `add_present` divides a current bar. The label gets the wider part.
+        now_x = scale.locate(scale.end)
+        if scale.is_linear and end == inf and left < now_x < scale.width:
+            width = now_x - left
+            margin_width = scale.width - now_x
+            if margin_width >= width:
+                left = now_x
+                width = margin_width
         return rect._replace(x=left + width / 2, width=width)
 
     def label_bar(
@@ -202,23 +235,26 @@ class TimeChart:
         """Add the first text that fits into a bar, and return whether there was one."""
         if rect is None or rect.width < 0.5:
             return False
-        x = rect.x + {"left": -1, "center": 0, "right": 1}[align] * (rect.width / 2 - PADDING_EM)
+        direction = {"left": -1, "center": 0, "right": 1}[align]
+        x = rect.x + direction * (rect.width / 2 - PADDING_EM)
         fitting = (text for text in texts if measure_label(text, bold=bold) + 1.4 * PADDING_EM <= rect.width)
         return scene.place(Label(x, rect.y, text, color, align, bold=bold, gid=gid) for text in fitting)
 
     # The client
 
     def list_strip_spans(self, client: ClientSeries, label: str) -> Iterator[Span]:
-        """Yield the room for the bars of a strip, and for the `label` of the current one."""
+        """Yield the widths that the bars of a strip need. The current bar must fit `label`."""
         for start, end, _ in client.list_outages():
             seconds = end - max(start, self.timeline.start)
-            yield Span(start, end, 0.5 + 0.55 * log1p(seconds) if end < inf else 0, is_outage=True)
+            width = 0.5 + 0.55 * log1p(seconds) if end < inf else 0  # A longer outage gets a somewhat wider bar.
+            yield Span(start, end, width, is_outage=True)
         periods = client.status.list_periods()
-        yield from (Span(start, end, 0.3) for start, end, _ in periods)
+        for period in periods:
+            yield Span(period.start, period.end, 0.3)
         yield Span(periods[-1].start, inf, measure_label(label) + 2 * PADDING_EM)
 
     def list_duration_spans(self, client: ClientSeries) -> Iterator[Span]:
-        """Yield the room for the length of each finished outage."""
+        """Yield the width that the duration of each finished outage needs before the next one begins."""
         finished = [outage for outage in client.list_outages() if outage.end < inf]
         for outage, following in zip_longest(finished, finished[1:]):
             width = measure_label(format_outage(outage, self.timeline.start, self.lang)) + 0.9
@@ -232,17 +268,20 @@ class TimeChart:
         text = SERVICE_STATES[client.current_state].format_word(self.lang)
         if not client.status.current:
             return [text]
-        service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
-        labels = [f"{service}: {text}"]
+        labels = [f"{self._label_service(client)}: {text}"]
         if not is_named:
             labels.append(text)
         return labels
+
+    def _label_service(self, client: ClientSeries) -> str:
+        return shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
 
     def add_client(
         self, scene: Scene, scale: TimeScale, client: ClientSeries, top: float, rows: int, *, is_named: bool
     ) -> None:
         """Add the strip below `rows` rows of durations. With `is_named`, its label names the service."""
-        heights = top + rows * LINE_HEIGHT, top + rows * LINE_HEIGHT + STRIP_HEIGHT_EM
+        strip_top = top + rows * LINE_HEIGHT
+        heights = (strip_top, strip_top + STRIP_HEIGHT_EM)
         name = translate("plot.client", self.lang)
         scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, name, align="right", gid="name"))
         current = self.add_strip(scene, scale, client, heights, rows)
@@ -254,62 +293,75 @@ class TimeChart:
         self, scene: Scene, scale: TimeScale, client: ClientSeries, heights: tuple[float, float], rows: int
     ) -> Rect | None:
         """Add the bars of a strip and `rows` rows of durations. Return the space for the label of the current bar."""
-        brief = self._find_brief_outages(scale, client)
-        current = None
+        brief_starts = self._find_brief_outages(scale, client)
+        current_rect = None
         for start, end, status in reversed(client.status.list_periods()):
             style = SERVICE_STATES[status or "none"]
-            prefix = "current-" if end == inf else ""
-            fill, zorder = self.pale_fills[style.tone], 2.0
-            if status == "down":
-                fill, zorder = (self.brief_outage_fill, 2.05) if start in brief else (self.palette.error, 2.1)
+            # Thin bars can overlap, so the more serious ones are on top.
+            if status != "down":
+                fill, zorder = self.pale_fills[style.tone], 2.0
+            elif start in brief_starts:
+                fill, zorder = self.brief_outage_fill, 2.05
+            else:
+                fill, zorder = self.palette.error, 2.1
+            is_current = end == inf
+            prefix = "current-" if is_current else ""
             rect = self.add_bar(scene, scale, (start, end), heights, fill, f"{prefix}client:{status}", zorder, style)
-            if end == inf:
-                current = rect
+            if is_current:
+                current_rect = rect
             elif status not in ("", "down") and not self.has_several_services:
                 self.label_bar(scene, rect, [style.format_word(self.lang)], self.palette.muted)
         if rows:
-            above = [heights[0] - (row + 0.5) * LINE_HEIGHT - 0.05 for row in range(rows)]
-            self._label_outages(scene, scale, client, above)
-        return current
+            top, _ = heights
+            row_ys = [top - (row + 0.5) * LINE_HEIGHT - 0.05 for row in range(rows)]
+            self._label_outages(scene, scale, client, row_ys)
+        return current_rect
 
     def _find_brief_outages(self, scale: TimeScale, client: ClientSeries) -> set[float]:
         """Return the starts of the outages that are drawn pale, because seconds and hours are equally thin bars."""
         if not self.is_crowded(scale):
             return set()
-        periods = client.status.list_periods()
-        return {start for start, end, status in periods if status == "down" and end - start < _BRIEF_OUTAGE_SECONDS}
+        return {start for start, end, _ in client.list_outages() if end - start < _BRIEF_OUTAGE_SECONDS}
 
-    def _label_outages(self, scene: Scene, scale: TimeScale, client: ClientSeries, rows: Sequence[float]) -> None:
+    def _label_outages(self, scene: Scene, scale: TimeScale, client: ClientSeries, row_ys: Sequence[float]) -> None:
         """Write the reason for the current outage and the duration of each finished one above the strip."""
-        error = self.palette.error
-        outages = [each for each in client.list_outages() if each.end >= scale.start and each.start <= scale.times[-1]]
-        if outages and outages[-1].end == inf:
+        color = self.palette.error
+        outages = [outage for outage in client.list_outages() if scale.overlaps(outage.start, outage.end)]
+        if outages and outages[-1].end == inf:  # The current outage has no duration yet.
             del outages[-1]
             reason = format_reason(client.reason.current, self.lang)
-            scene.place(Label(scale.width, y, reason, error, "right", gid="reason") for y in rows if reason)
+            if reason:
+                scene.place(Label(scale.width, y, reason, color, "right", gid="reason") for y in row_ys)
+
+        # Not every label may fit, so the latest outages come first or, on a linear axis, the longest.
+        if scale.is_linear:
+            brief_starts = self._find_brief_outages(scale, client)
+            outages = [outage for outage in outages if outage.start not in brief_starts]
+            outages.sort(key=lambda outage: outage.end - outage.start)
         texts = [format_outage(outage, self.timeline.start, self.lang) for outage in outages]
-        numbered = list(enumerate(outages))
-        if scale.is_linear:  # Not every label may fit, so the longest outages come first.
-            brief = self._find_brief_outages(scale, client)
-            numbered = [(index, outage) for index, outage in numbered if outage.start not in brief]
-            numbered.sort(key=lambda item: item[1].end - item[1].start)
-        for index, (start, end, _) in reversed(numbered):
-            left, right, width = scale.locate(start), scale.locate(end), measure_label(texts[index])
-            places = [(left + right - width) / 2, left, right - width]
-            if self.is_crowded(scale):  # Only a centered label tells its bar from the neighbors.
-                del places[1:]
+        for index in reversed(range(len(outages))):
+            xs = self._list_duration_places(scale, outages[index], texts[index])
             if index and not scale.is_linear:  # Leave the room that the scale has reserved for the previous label.
-                reserved = scale.locate(outages[index - 1].start) + measure_label(texts[index - 1]) + 0.5
-                places.sort(key=lambda x: x < reserved)
-            scene.place(
-                (Label(x, y, texts[index], error, "left", gid="duration") for y in rows for x in places), margin=0.25
-            )
+                reserved_until = scale.locate(outages[index - 1].start) + measure_label(texts[index - 1]) + 0.5
+                xs.sort(key=lambda x: x < reserved_until)
+            candidates = (Label(x, y, texts[index], color, "left", gid="duration") for y in row_ys for x in xs)
+            scene.place(candidates, margin=0.25)
+
+    def _list_duration_places(self, scale: TimeScale, outage: Period[str], text: str) -> list[float]:
+        """Return where the label of an outage may begin: centered on its bar, or aligned with either end."""
+        left = scale.locate(outage.start)
+        right = scale.locate(outage.end)
+        width = measure_label(text)
+        centered = (left + right - width) / 2
+        if self.is_crowded(scale):  # Only a centered label tells its bar from the neighbors.
+            return [centered]
+        return [centered, left, right - width]
 
     def format_downtime(self, scale: TimeScale, client: ClientSeries) -> list[KeyEntry]:
         """Return the total downtime of the session as an entry of the key, if there was any."""
         seconds = accumulate_downtime(self.timeline, client).current
         key = "plot.downtime.open" if client.status.current == "down" else "plot.downtime"
-        service = shorten_text(format_service(client.service, self.lang), 6, SMALL_FONT_SCALE)
+        service = self._label_service(client)
         text = translate(key, self.lang, service=service, duration=format_duration(seconds, self.lang))
         entries = [KeyEntry(text, self.palette.error, gid="downtime")] if client.list_outages() else []
         if self._find_brief_outages(scale, client):
@@ -326,18 +378,19 @@ class TimeChart:
         On a linear `scale`, repetitions share a label if they are too close to have their own.
         """
         runs: list[list[HistoryAction]] = []
-        for previous, action in pairwise([HistoryAction(-inf, ""), *actions]):
-            is_same = self.label_verb(previous) == self.label_verb(action)
-            if self.has_several_services or action is actions[-1]:
-                is_same = is_same and previous.targets == action.targets
-            if self.labels_every_action or not is_same:
-                is_shared = False
+        placeholder = HistoryAction(-inf, "")  # It precedes the first action, which therefore starts a run.
+        for previous, action in pairwise([placeholder, *actions]):
+            is_repetition = self.label_verb(previous) == self.label_verb(action)
+            if self.has_several_services or action is actions[-1]:  # These labels must name their targets.
+                is_repetition = is_repetition and previous.targets == action.targets
+            if self.labels_every_action or not is_repetition:
+                shares_label = False
             elif scale and scale.is_linear:
                 distance = scale.locate(action.time) - scale.locate(previous.time)
-                is_shared = distance < measure_label(self.label_verb(action)) + 2 * PADDING_EM
+                shares_label = distance < measure_label(self.label_verb(action)) + 2 * PADDING_EM
             else:
-                is_shared = not any(previous.time <= time < action.time for time in changes)
-            if is_shared or previous.time == action.time:
+                shares_label = not any(previous.time <= time < action.time for time in changes)
+            if shares_label or previous.time == action.time:
                 runs[-1].append(action)
             else:
                 runs.append([action])
@@ -349,28 +402,47 @@ class TimeChart:
         return f"{SKIPPED_SIGN} {verb}" if action.is_skipped else verb
 
     def _label_actions(self, run: Sequence[HistoryAction]) -> _ActionLabel:
-        verbs = [self.label_verb(action) for action in run]
-        counts = [(verb, len(list(same))) for verb, same in groupby(verbs)][-2:]
-        text = translate("list.separator", self.lang).join(verb if n == 1 else f"{verb} ×{n}" for verb, n in counts)
-        if run[-1].is_skipped:
-            return _ActionLabel(run[-1].time, text, (translate("plot.skipped", self.lang),), is_skipped=True)
-        shared = [name for name in run[-1].targets if all(name in each.targets for each in run if each.targets)]
-        shared = [self.node_names.get(name, name) for name in shared]
-        targets = (" ".join(shared[:count]) for count in range(len(shared), 0, -1))
-        return _ActionLabel(run[-1].time, text, tuple(targets), is_skipped=False)
+        """Return one label for consecutive actions, with their last two verbs and the targets that they share."""
+        verbs = []
+        for verb, repetitions in groupby(run, key=self.label_verb):
+            count = len(list(repetitions))
+            verbs.append(verb if count == 1 else f"{verb} ×{count}")
+        text = join_with_commas(verbs[-2:], self.lang)
+        last = run[-1]
+        if last.is_skipped:
+            return _ActionLabel(last.time, text, (translate("plot.skipped", self.lang),), is_skipped=True)
+
+        shared = []
+        for name in last.targets:
+            if all(name in action.targets for action in run if action.targets):
+                shared.append(self.node_names.get(name, name))
+        # Each shorter form drops one more target from the end.
+        forms = [" ".join(shared[:length]) for length in range(len(shared), 0, -1)]
+        return _ActionLabel(last.time, text, tuple(forms), is_skipped=False)
 
     def list_action_spans(
         self, actions: Sequence[HistoryAction], changes: Sequence[float], *, has_clock: bool
     ) -> Iterator[Span]:
-        """Yield the room that the labels of the actions need. Only the last one needs all its targets."""
+        """Yield the width that each action's label needs before the next. Only the last needs all its targets."""
         labels = self._merge_actions(actions, changes)
-        for label, end in zip(labels, [*(label.time for label in labels[1:]), inf], strict=False):
-            widths = [measure_label(label.verb), has_clock * measure_label(self._format_clock(label.time))]
-            targets = label.targets if end == inf else label.targets[-1:]
-            limit = _MAX_LAST_TARGET_EM if end == inf else _MAX_TARGET_EM
-            widths += [width for width in map(measure_label, targets) if width <= limit]
-            yield Span(label.time, end, max(widths) + (_ACTION_GAP_EM if end < inf else 0.5), is_period=False)
-        yield from (Span(early.time, late.time, 0.3, is_period=False) for early, late in pairwise(actions))
+        for label, following in zip_longest(labels, labels[1:]):
+            if following:
+                end = following.time
+                targets = label.targets[-1:]  # Only the shortest form.
+                max_target_width = _MAX_TARGET_EM
+                gap = _ACTION_GAP_EM
+            else:
+                end = inf
+                targets = label.targets
+                max_target_width = _MAX_LAST_TARGET_EM
+                gap = 0.5
+            widths = [measure_label(label.verb)]
+            widths += [width for width in map(measure_label, targets) if width <= max_target_width]
+            if has_clock:
+                widths.append(measure_label(self._format_clock(label.time)))
+            yield Span(label.time, end, max(widths) + gap, is_period=False)
+        for early, late in pairwise(actions):  # Keep the lines of actions that share a label apart.
+            yield Span(early.time, late.time, 0.3, is_period=False)
 
     def _format_clock(self, time: float) -> str:
         clock = to_local_time(self.timeline.origin + time, self.timeline.timezone)
@@ -391,54 +463,75 @@ class TimeChart:
         first row that has room.
         """
         top, bottom = heights
-        visible = [action for action in actions if scale.start <= action.time <= scale.times[-1]]
-        ys = [bottom + 0.3 + (row + 0.5) * LINE_HEIGHT for row in range(rows)]
+        visible = [action for action in actions if scale.shows(action.time)]
+        row_ys = locate_action_rows(bottom, rows)
         if self.is_crowded(scale):
-            self._summarize_actions(scene, scale, visible, bottom, ys)
+            self._summarize_actions(scene, scale, visible, bottom, row_ys)
             return
-        ends = {round(scale.locate(action.time), 2): bottom + 0.3 for action in visible}
+
+        # The lower end of each line by its x. A line that leads to a label is longer.
+        line_ends = {scale.locate_rounded(action.time): bottom + 0.3 for action in visible}
         if visible:
-            ends |= self._add_action_labels(scene, scale, self._merge_actions(visible, changes, scale), ys)
+            labels = self._merge_actions(visible, changes, scale)
+            line_ends |= self._add_action_labels(scene, scale, labels, row_ys)
         elif not scale.is_linear:  # Name the last action, although it lies outside the axis.
             labels = self._merge_actions(actions[-1:], changes, scale)
-            self._add_action_labels(scene, scale, [label._replace(verb=f"… {label.verb}") for label in labels], ys)
-        skipped = {round(scale.locate(action.time), 2) for action in visible if action.is_skipped}
-        scene.marks += [
-            Rule((x, top), (x, end), self.palette.border, is_dashed=x in skipped, zorder=1.8, gid="action")
-            for x, end in ends.items()
-        ]
+            labels = [label._replace(verb=f"… {label.verb}") for label in labels]
+            self._add_action_labels(scene, scale, labels, row_ys)
+
+        skipped_xs = {scale.locate_rounded(action.time) for action in visible if action.is_skipped}
+        for x, end in line_ends.items():
+            line = Rule((x, top), (x, end), self.palette.border, is_dashed=x in skipped_xs, zorder=1.8, gid="action")
+            scene.marks.append(line)
 
     def _add_action_labels(
-        self, scene: Scene, scale: TimeScale, labels: Sequence[_ActionLabel], ys: Sequence[float]
+        self, scene: Scene, scale: TimeScale, labels: Sequence[_ActionLabel], row_ys: Sequence[float]
     ) -> dict[float, float]:
-        """Add the labels that fit in the rows at `ys`. Return the x and lower end of each line that leads to one."""
-        ends = {}
-        limits = [self.width] * len(ys)  # The labels are placed from right to left. Each row is free up to its limit.
+        """Add the labels that fit, from right to left. Return the lower end of the line to each one, by its x."""
+        line_ends = {}
+        free_until = [self.width] * len(row_ys)  # Each row is free from the left edge up to this x.
         for label in reversed(labels):
-            x, is_last = scale.locate(label.time), label is labels[-1]
+            is_last = label is labels[-1]
+            line_x = scale.locate(label.time)
+            left = line_x + PADDING_EM
             verb = shorten_text(label.verb, self.width - 1, SMALL_FONT_SCALE)
-            left = x + PADDING_EM
-            if is_last:
+            if is_last:  # It moves left until it fits.
                 left = min(left, self.width - measure_label(verb) - 0.01)
             elif self.labels_every_action:
-                verb = truncate_text(verb, limits[0] - left, SMALL_FONT_SCALE)
-            texts = [verb]
-            if self.has_several_services and scale.is_linear and label.targets:
-                texts.insert(0, f"{verb} {label.targets[-1]}")
-            free_row = _find_free_row(texts, left, limits)
+                verb = truncate_text(verb, free_until[0] - left, SMALL_FONT_SCALE)
+            label = label._replace(verb=verb)
+
+            free_row = self._find_free_row(scale, label, left, free_until)
             if free_row is None:
                 continue
-            room = limits[free_row] - left
-            lines = self._list_action_lines(scale, label._replace(verb=verb), free_row, len(ys))
+            room = free_until[free_row] - left
+            lines = self._list_action_lines(scale, label, free_row, len(row_ys))
             gid = "last-action" if is_last else "action-label"
             for line in lines:
-                if text := next((form for form in line.forms if measure_label(form) <= room), ""):
-                    scene.add(Label(left, ys[line.row], text, line.color, "left", gid=gid))
+                text = line.choose_form(room)
+                if text:
+                    scene.add(Label(left, row_ys[line.row], text, line.color, "left", gid=gid))
+
+            # The label and its line now block all rows down to its last one.
             last_row = lines[-1].row
-            if left > x:
-                ends[round(x, 2)] = ys[last_row] + 0.4
-            limits[: last_row + 1] = [min(x, left) - 0.25] * (last_row + 1)
-        return ends
+            for row in range(last_row + 1):
+                free_until[row] = min(line_x, left) - 0.25
+            if left > line_x:  # Otherwise, the line would strike through the text.
+                line_ends[round(line_x, 2)] = row_ys[last_row] + 0.4
+        return line_ends
+
+    def _find_free_row(
+        self, scale: TimeScale, label: _ActionLabel, left: float, free_until: Sequence[float]
+    ) -> int | None:
+        """Return the first row with room for a label that begins at `left`, or None if there is none."""
+        texts = [label.verb]
+        if self.has_several_services and scale.is_linear and label.targets:  # Prefer a row that also fits the target.
+            texts.insert(0, f"{label.verb} {label.targets[-1]}")
+        for text in texts:
+            for row, limit in enumerate(free_until):
+                if left + measure_label(text) <= limit:
+                    return row
+        return None
 
     def _list_action_lines(self, scale: TimeScale, label: _ActionLabel, free_row: int, rows: int) -> list[_ActionLine]:
         """Return one line in `free_row` or, on a compressed axis, a line for each of the first three rows."""
@@ -454,22 +547,22 @@ class TimeChart:
         return lines[:rows]
 
     def _summarize_actions(
-        self, scene: Scene, scale: TimeScale, actions: Sequence[HistoryAction], top: float, rows: Sequence[float]
+        self, scene: Scene, scale: TimeScale, actions: Sequence[HistoryAction], top: float, row_ys: Sequence[float]
     ) -> None:
         """Add a tick for each action, and count them by verb. Lines would hide the data, and few labels would fit."""
-        for x in sorted({round(scale.locate(action.time), 2) for action in actions}):
+        for x in sorted({scale.locate_rounded(action.time) for action in actions}):
             scene.marks.append(Rule((x, top), (x, top + PADDING_EM), self.palette.border, gid="action"))
         counts = Counter(self.label_verb(action) for action in actions)
-        text = translate("list.separator", self.lang).join(f"{verb} ×{count}" for verb, count in counts.most_common())
+        text = join_with_commas((f"{verb} ×{count}" for verb, count in counts.most_common()), self.lang)
         text = truncate_text(text, self.width, SMALL_FONT_SCALE)
-        for y in rows[:1]:
-            scene.add(Label(0, y, text, align="left", gid="action-label"))
+        if row_ys:
+            scene.add(Label(0, row_ys[0], text, align="left", gid="action-label"))
 
     def _label_wait(self, wait: WaitInterval) -> tuple[str, str]:
         return translate("plot.wait", self.lang), format_duration(wait.end - wait.start, self.lang)
 
     def list_wait_spans(self, waits: Sequence[WaitInterval], action_spans: Sequence[Span]) -> Iterator[Span]:
-        """Yield the room for the label of each wait, which follows that of the previous action."""
+        """Yield the width that each wait's label needs, alone and together with that of the action before it."""
         for wait in waits:
             width = max(map(measure_label, self._label_wait(wait))) + 2 * PADDING_EM
             yield Span(wait.start, wait.end, width, is_period=False)
@@ -479,50 +572,66 @@ class TimeChart:
 
     def add_waits(self, scene: Scene, scale: TimeScale, waits: Sequence[WaitInterval], top: float, rows: int) -> None:
         """Underline the periods in which the user waited, if the rows of the actions have room for a label."""
-        ys = [top + 0.3 + (row + 0.5) * LINE_HEIGHT for row in range(rows)]
+        row_ys = locate_action_rows(top, rows)
         for wait in waits:
-            left, right = scale.locate(wait.start), scale.locate(wait.end)
-            verb, duration = self._label_wait(wait)
-            layouts = [{y: f"{verb} {duration}"} for y in ys]
-            if rows > 1:
-                layouts.insert(1, {ys[0]: verb, ys[1]: duration})
-            for layout in layouts:
-                style = Label(right - PADDING_EM, 0, "", self.palette.accent, "right", gid="wait")
-                labels = [style._replace(y=y, text=text) for y, text in layout.items()]
-                if all(label.rect.width < right - left and scene.is_free(label, margin=0.2) for label in labels):
+            left = scale.locate(wait.start)
+            right = scale.locate(wait.end)
+            for labels in self._list_wait_layouts(wait, right, row_ys):
+                fits = all(label.rect.width < right - left and scene.is_free(label, margin=0.2) for label in labels)
+                if fits:
                     for label in labels:
                         scene.add(label)
                     scene.marks.append(Rule((left, top + 0.2), (right, top + 0.2), self.palette.accent, gid="wait"))
                     break
 
+    def _list_wait_layouts(self, wait: WaitInterval, right: float, row_ys: Sequence[float]) -> list[list[Label]]:
+        """Return the ways to label a wait, from the best: in the first row, split over two rows, or in a lower row."""
+
+        def create_label(text: str, y: float) -> Label:
+            return Label(right - PADDING_EM, y, text, self.palette.accent, "right", gid="wait")
+
+        verb, duration = self._label_wait(wait)
+        layouts = [[create_label(f"{verb} {duration}", y)] for y in row_ys]
+        if len(row_ys) > 1:
+            layouts.insert(1, [create_label(verb, row_ys[0]), create_label(duration, row_ys[1])])
+        return layouts
+
     def add_present(self, scene: Scene, scale: TimeScale, heights: tuple[float, float]) -> None:
         """End a linear axis at the current time, and label the margin that shows the current state."""
         if not scale.is_linear:
             return
-        self.ax.spines["bottom"].set_bounds(scale.start, max(scale.start, min(scale.end, scale.times[-1])))
-        if scale.start < scale.end < scale.times[-1]:
-            x, (top, bottom), text = scale.locate(scale.end), heights, translate("diagram.step.now", self.lang)
-            scene.marks.append(Rule((x, top), (x, bottom), self.background, 0.15, zorder=2.4, gid="now"))
-            if scale.width - x > 4:
-                scene.marks.append(Label(0.4 * x + 0.6 * scale.width, self.height + 0.4, text, gid="now"))
+        self.ax.spines["bottom"].set_bounds(scale.start, clamp(scale.end, scale.start, scale.last_time))
+        is_present_visible = scale.start < scale.end < scale.last_time
+        if not is_present_visible:
+            return
+        x = scale.locate(scale.end)
+        top, bottom = heights
+        scene.marks.append(Rule((x, top), (x, bottom), self.background, width=0.15, zorder=2.4, gid="now"))
+        margin_width = scale.width - x
+        if margin_width > 4:
+            label_x = 0.4 * x + 0.6 * scale.width  # A little right of the middle of the margin.
+            scene.marks.append(Label(label_x, self.height + 0.4, translate("diagram.step.now", self.lang), gid="now"))
 
     # The key
 
     def wrap_key(self, entries: Sequence[KeyEntry]) -> list[list[KeyEntry]]:
         """Divide the entries of the key into rows."""
         rows: list[list[KeyEntry]] = []
-        width = self.width + (self.indent or 0)
+        row_width = self.width + self.indent
         for entry in entries:
-            entry = entry._replace(text=shorten_text(entry.text, width - 2 * bool(entry.swatch), SMALL_FONT_SCALE))
-            if not rows or sum(other.width + 0.8 for other in rows[-1]) + entry.width > width:
+            max_text_width = row_width - 2 if entry.swatch else row_width
+            entry = entry._replace(text=shorten_text(entry.text, max_text_width, SMALL_FONT_SCALE))
+            fits_in_last_row = rows and sum(other.width + _KEY_GAP_EM for other in rows[-1]) + entry.width <= row_width
+            if not fits_in_last_row:
                 rows.append([])
             rows[-1].append(entry)
         return rows
 
     def add_key(self, scene: Scene, rows: Sequence[Sequence[KeyEntry]], top: float) -> None:
-        """Add rows of the key."""
+        """Add the swatch and the text of each entry of the key, in rows below `top`."""
         for index, row in enumerate(rows):
-            x, y = -(self.indent or 0), top + (index + 0.5) * LINE_HEIGHT
+            x = -self.indent
+            y = top + (index + 0.5) * LINE_HEIGHT
             for entry in row:
                 if entry.swatch == "dashed":
                     scene.marks.append(Rule((x, y), (x + _SWATCH_EM, y), self.palette.error, is_dashed=True, gid="key"))
@@ -531,27 +640,23 @@ class TimeChart:
                 x += entry.width
                 color = entry.color or self.palette.muted
                 scene.add(Label(x - measure_label(entry.text), y, entry.text, color, "left", gid=entry.gid))
-                x += 0.8
-
-
-def _find_free_row(texts: Sequence[str], left: float, limits: Sequence[float]) -> int | None:
-    """Return the first row with room between `left` and its limit for the first of the texts that fits anywhere."""
-    for text in texts:
-        for row, limit in enumerate(limits):
-            if left + measure_label(text) <= limit:
-                return row
-    return None
+                x += _KEY_GAP_EM
 
 
 def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> None:
     """Set up an x axis whose data is in seconds. The `margin` after the current time shows that time, without ticks."""
-    width = get_size(ax)[0] / get_font_size()
-    used = max(0.5, 1 - margin / width)
+    width, _ = get_size_in_ems(ax)
+    session_share = max(0.5, 1 - margin / width)
     left = timeline.start - _LEAD_IN_FRACTION * max(timeline.end - timeline.start, _MIN_SECONDS)
-    limits = left, left + (timeline.end - left) / used, *(() if ax.get_autoscalex_on() else ax.get_xlim())
-    ax.set_xlim(min(limits), max(limits))  # The axis may be shared.
-    label_width = measure_text("000 min0", get_font_size(mpl.rcParams["xtick.labelsize"]) / get_font_size())
-    ax.xaxis.set_major_locator(_SessionLocator(timeline.end, max(2, min(8, int(width / label_width)))))
+    right = left + (timeline.end - left) / session_share
+    limits = [left, right]
+    if not ax.get_autoscalex_on():  # Another plot may share the axis, so keep its range visible.
+        limits += ax.get_xlim()
+    ax.set_xlim(min(limits), max(limits))
+
+    tick_scale = get_font_size(mpl.rcParams["xtick.labelsize"]) / get_font_size()
+    fitting_ticks = int(width / measure_text("000 min0", tick_scale))
+    ax.xaxis.set_major_locator(_SessionLocator(timeline.end, bins=max(2, min(8, fitting_ticks))))
 
     def format_tick(seconds: float, _: object) -> str:
         # Each tick names its unit, because zooming or sharing the axis can change it.
@@ -588,12 +693,15 @@ class ChartUpdater(Artist):
     def __init__(self, ax: Axes, draw_chart: Callable[[], list[Artist]]) -> None:
         super().__init__()
         self.set(in_layout=False, gid="chart-updater")
-        self._ax, self._draw_chart = ax, draw_chart
+        self._ax = ax
+        self._draw_chart = draw_chart
         self._style = {name: value for name, value in dict.items(mpl.rcParams) if name.startswith(("font.", "text."))}
         self._geometry, self._artists = self._get_geometry(), draw_chart()
 
     def _get_geometry(self) -> tuple[float, ...]:
-        return *(round(length, 1) for length in get_size(self._ax)), *self._ax.get_xlim()
+        """Return the size and the x limits of the Axes, on which the layout depends."""
+        width, height = get_size(self._ax)
+        return round(width, 1), round(height, 1), *self._ax.get_xlim()
 
     def draw(self, renderer: RendererBase) -> None:
         """Replace the chart's artists if necessary. The Axes has already listed the old ones, so draw the new ones."""

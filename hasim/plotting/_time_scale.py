@@ -53,13 +53,34 @@ class TimeScale(NamedTuple):
         """The time at the left edge."""
         return self.times[0]
 
+    @property
+    def last_time(self) -> float:
+        """The time at the right edge."""
+        return self.times[-1]
+
+    def shows(self, time: float) -> bool:
+        """Return whether a time is between the edges."""
+        return self.start <= time <= self.last_time
+
+    def overlaps(self, start: float, end: float) -> bool:
+        """Return whether any part of a period is between the edges."""
+        return end >= self.start and start <= self.last_time
+
     def locate(self, time: float) -> float:
         """Return the position of a time, or that of the nearest edge if it is not visible."""
         index = bisect_right(self.times, time)
-        if not 0 < index < len(self.times):
-            return self.width if index else 0
-        (early, late), (left, right) = self.times[index - 1 : index + 1], self.positions[index - 1 : index + 1]
+        if not index:
+            return 0
+        if index == len(self.times):
+            return self.width
+        # Interpolate between the two neighboring times.
+        early, late = self.times[index - 1 : index + 1]
+        left, right = self.positions[index - 1 : index + 1]
         return left + (right - left) * (time - early) / (late - early)
+
+    def locate_rounded(self, time: float) -> float:
+        """Return the position of a time, rounded so that lines at nearly the same time coincide."""
+        return round(self.locate(time), 2)
 
 
 def compress_time(
@@ -77,25 +98,36 @@ def compress_time(
     The labels are squeezed to show an `outage`, given as its start and end, from its cause or at least from its end.
     """
     times = sorted({time for time in (*changes, *actions) if -inf < time <= end})
-    starts = sorted({bisect_left(times, time) for time in actions}, reverse=True)
-    first = len(times)
-    for index in starts:
-        widths = _allocate(times[index:], spans, actions, end) if len(times) - index < 20 * width else [inf]
-        if sum(widths) > width * (_MAX_SQUEEZE if index == starts[0] else 1):
+
+    def fits_from(index: int, squeeze: float = 1) -> bool:
+        """Return whether the labels from ``times[index]`` on need at most `squeeze` times the width."""
+        return sum(_allocate(times[index:], spans, actions, end)) <= width * squeeze
+
+    # Go back one action at a time for as long as everything fits. Only the last action may be squeezed in.
+    action_indexes = sorted({bisect_left(times, time) for time in actions}, reverse=True)
+    count = len(times)
+    first = count  # The index of the first time to show.
+    for index in action_indexes:
+        squeeze = _MAX_SQUEEZE if index == action_indexes[0] else 1
+        has_too_many_changes = count - index >= 20 * width
+        if has_too_many_changes or not fits_from(index, squeeze):
             break
         first = index
-    if first == len(times):  # No action fits, so show as many of the last changes as do, and at least one.
-        for index in reversed(range(len(times))):
-            widths = _allocate(times[index:], spans, actions, end)
-            if sum(widths) > width and first < len(times):
-                break
-            first = index
-    if outage is not None:
-        cause = next((index for index in starts if index < bisect_right(times, outage[0])), first)
-        last_period = max(bisect_left(times, outage[1]) - 1, 0)
-        for index, squeeze in ((cause, _MAX_SQUEEZE), (last_period, _MAX_OUTAGE_SQUEEZE)):
-            if index < first and sum(_allocate(times[index:], spans, actions, end)) <= width * squeeze:
-                first = index
+
+    if first == count:  # No action fits, so show as many of the last changes as do, and at least one.
+        first = max(count - 1, 0)
+        while first > 0 and fits_from(first - 1):
+            first -= 1
+
+    if outage is not None:  # Go back to the action before the outage, or at least to the outage's last period.
+        outage_start, outage_end = outage
+        after_start = bisect_right(times, outage_start)
+        cause = next((index for index in action_indexes if index < after_start), first)
+        if cause < first and fits_from(cause, _MAX_SQUEEZE):
+            first = cause
+        last_period = max(bisect_left(times, outage_end) - 1, 0)
+        if last_period < first and fits_from(last_period, _MAX_OUTAGE_SQUEEZE):
+            first = last_period
     return fit_time(times[first:], spans, actions, end, width)
 
 
@@ -103,32 +135,44 @@ def fit_time(
     times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float, width: float
 ) -> TimeScale:
     """Return a scale that shows all the sorted `times`, even if it must be squeezed. See `compress_time`."""
-    best = _allocate(times, spans, actions, end)
-    needed = sum(best)
-    weights = _weigh(times, spans, actions, end)
-    slack = max(0, width - needed) / sum(weights)
-    widths = [each + slack * weight for each, weight in zip(best, weights, strict=True)]
-    if needed > width:  # The current state matters most, so it is squeezed last.
-        present = min(best[-1], width / 2) if best[1:] else width
-        widths = [*(each * (width - present) / (needed - best[-1]) for each in best[:-1]), present]
-    knots = (times[0] if times else end) - MILLISECOND / 2, *times, end + MILLISECOND / 2
-    return TimeScale(knots, (0, *accumulate(widths)), width, end, is_squeezed=needed > width)
+    min_widths = _allocate(times, spans, actions, end)
+    needed = sum(min_widths)
+    is_squeezed = needed > width
+    if is_squeezed:  # The current state matters most, so it keeps up to half the width. The past shares the rest.
+        *past_widths, min_present_width = min_widths
+        present_width = min(min_present_width, width / 2) if past_widths else width
+        widths = [each * (width - present_width) / (needed - min_present_width) for each in past_widths]
+        widths.append(present_width)
+    else:  # The periods share the spare width according to their weights.
+        weights = _weigh(times, spans, actions, end)
+        spare_per_weight = (width - needed) / sum(weights)
+        widths = [each + spare_per_weight * weight for each, weight in zip(min_widths, weights, strict=True)]
+    positions = (0, *accumulate(widths))
+    return TimeScale(add_edge_times(times, end), positions, width, end, is_squeezed=is_squeezed)
+
+
+def add_edge_times(times: Sequence[float], end: float) -> tuple[float, ...]:
+    """Return sorted times with those of the two edges, which lie just before the first one and just after `end`."""
+    start = times[0] if times else end
+    return start - MILLISECOND / 2, *times, end + MILLISECOND / 2
 
 
 def _weigh(times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float) -> list[float]:
     """Return the weight of the lead-in and of the period after each time. Long periods shrink logarithmically."""
+    # A recovery is an outage that ended before the next action.
     finished = (span for span in spans if span.is_outage and span.end < inf)
     recoveries = [span for span in finished if not any(span.start < time <= span.end for time in actions)]
-    weights, last_action = [1.0], -inf
+    weights = [1.0]
+    last_action = -inf
     for early, late in pairwise([*times, inf]):
         weight = 0.05 + log1p(min(late, end) - early)
         if early in actions:
             last_action = early
         if late == inf or late in actions:  # This is the state that the last action led to.
             weight += 2
-        elif any(span.start <= early < span.end for span in recoveries):
+        elif any(span.start <= early < span.end for span in recoveries):  # A recovery keeps its minimum width.
             weight /= 10_000
-        elif late - last_action < _REACTION_SECONDS:
+        elif late - last_action < _REACTION_SECONDS:  # A reaction stays close to its action.
             weight /= 5
         weights.append(weight)
     return _pad_after_outages(weights, times, spans, actions)
@@ -137,25 +181,40 @@ def _weigh(times: Sequence[float], spans: Sequence[Span], actions: Sequence[floa
 def _pad_after_outages(
     widths: Sequence[float], times: Sequence[float], spans: Sequence[Span], actions: Sequence[float]
 ) -> list[float]:
-    """Widen the period before each action until no earlier outage seems to begin with that action."""
+    """Return the widths, padded so that each outage starts clearly nearer to the previous action than to the next."""
     padded = list(widths)
-    onsets = [bisect_right(times, span.start) for span in spans if span.is_outage]
-    for cause, following in pairwise(bisect_right(times, time) for time in actions):
-        for onset in (onset for onset in onsets if 0 < cause < onset < following):
-            lack = _MIN_DISTANCE_RATIO * sum(padded[cause:onset]) - sum(padded[onset:following])
-            padded[following - 1] += max(0, lack)
+    # The indexes in `widths` of the periods that begin with an outage or an action.
+    outage_indexes = [bisect_right(times, span.start) for span in spans if span.is_outage]
+    action_indexes = [bisect_right(times, time) for time in actions]
+    for previous_action, next_action in pairwise(action_indexes):
+        for outage in outage_indexes:
+            if 0 < previous_action < outage < next_action:
+                distance_before = sum(padded[previous_action:outage])
+                distance_after = sum(padded[outage:next_action])
+                padded[next_action - 1] += max(0, _MIN_DISTANCE_RATIO * distance_before - distance_after)
     return padded
 
 
 def _allocate(times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float) -> list[float]:
-    """Return the least width of the lead-in and of the period after each time."""
-    widths, weights, ranges = [_LEAD_IN_EM] + [_MIN_GAP_EM] * len(times), _weigh(times, spans, actions, end), []
+    """Return the minimum width of the lead-in and of the period after each time, such that all spans fit."""
+    widths = [_LEAD_IN_EM] + [_MIN_GAP_EM] * len(times)
+    weights = _weigh(times, spans, actions, end)
+
+    # Find the slice of `widths` that each visible span covers.
+    demands = []
     for span in spans:
-        first, last = bisect_right(times, span.start), len(widths) if span.end == inf else bisect_right(times, span.end)
-        if first < last and (first or span.is_period):
-            ranges.append((last - first, first, last, span.width))
-    for _, first, last, needed in sorted(ranges):
-        if (lack := needed - sum(widths[first:last])) > 0:
-            share = lack / sum(weights[first:last])
-            widths[first:last] = [widths[index] + share * weights[index] for index in range(first, last)]
+        first = bisect_right(times, span.start)
+        stop = len(widths) if span.end == inf else bisect_right(times, span.end)
+        period_count = stop - first
+        is_start_visible = first > 0
+        if period_count > 0 and (is_start_visible or span.is_period):
+            demands.append((period_count, first, stop, span.width))
+
+    # Widen the shortest slices first, because that also helps the longer ones that contain them.
+    for _, first, stop, needed in sorted(demands):
+        missing = needed - sum(widths[first:stop])
+        if missing > 0:
+            missing_per_weight = missing / sum(weights[first:stop])
+            for index in range(first, stop):
+                widths[index] += missing_per_weight * weights[index]
     return _pad_after_outages(widths, times, spans, actions)

@@ -106,7 +106,8 @@ class PlotAccessor:
         """
         if kind is not None:
             check_name("plot", kind, PLOT_KINDS, self._session.lang)
-            kwargs |= {} if resource is None else {"resource": resource}
+            if resource is not None:  # Not every plot accepts this keyword.
+                kwargs["resource"] = resource
             ax: Axes = getattr(self, kind)(figsize=figsize, title=title, legend=legend, lang=lang, **kwargs)
             return ax
         if kwargs:
@@ -152,7 +153,8 @@ class PlotAccessor:
             The edge of each running instance has the gid ``running:RESOURCE@NODE``.
         """
         view = build_cluster_view(self._session)
-        if (names := self._find_primitives(resource)) is not None:
+        names = self._find_primitives(resource)
+        if names is not None:
             view = replace(view, resources=tuple(item for item in view.resources if item.id in names))
         return self._draw("placement", view, ax, **kwargs)
 
@@ -268,6 +270,7 @@ class PlotAccessor:
         return self._draw("scores", self._session, ax, primitives=self._find_primitives(resource), **kwargs)
 
     def _check_resources(self, resource: _Names) -> list[str] | None:
+        """Return the `resource` argument as a list of names or None. Raise ValueError for an unknown name."""
         if resource is None:
             return None
         names = [resource] if isinstance(resource, str) else list(resource)
@@ -276,6 +279,7 @@ class PlotAccessor:
         return names
 
     def _find_primitives(self, resource: _Names) -> set[str] | None:
+        """Return the names in the `resource` argument together with their members, or None for all resources."""
         names = self._check_resources(resource)
         if names is None:
             return None
@@ -283,23 +287,37 @@ class PlotAccessor:
         return {*names, *(item.id for item in current if not set(names).isdisjoint(item.parents))}
 
     def _select_timeline(self, resource: _Names) -> Timeline:
-        timeline, names = self._session.replay.timeline(), self._find_primitives(resource)
+        timeline = self._session.replay.timeline()
+        names = self._find_primitives(resource)
         return timeline if names is None else select_primitives(timeline, names)
 
     def _draw(self, kind: str, source: object, ax: Axes | None, **kwargs: Any) -> Axes:
+        """Call the plot function of a kind, and apply the keywords that all plots share."""
         from hasim.plotting._axes import finish_axes, get_title, prepare_axes
 
         plot = getattr(import_module(f"hasim.plotting.{kind}"), f"plot_{kind}")
-        properties = {name: value for name in _AXES_PROPERTIES if (value := kwargs.pop(name, None)) is not None}
-        title, grid, fontsize = (kwargs.pop(name, None) for name in ("title", "grid", "fontsize"))
-        lang, seen_from = kwargs.pop("lang", None) or self._session.lang, ""
+        # Take out the common keywords. The remaining ones belong to the plot function.
+        properties = {}
+        for name in _AXES_PROPERTIES:
+            value = kwargs.pop(name, None)
+            if value is not None:
+                properties[name] = value
+        title = kwargs.pop("title", None)
+        grid = kwargs.pop("grid", None)
+        fontsize = kwargs.pop("fontsize", None)
+        figsize = kwargs.pop("figsize", None)
+        lang = kwargs.pop("lang", None) or self._session.lang
+
+        seen_from = ""
         if kind in _VIEWPOINT_KINDS:
             viewpoint = choose_viewpoint(self._session.world, kwargs.get("seen_from"), self._session.lang)
             seen_from = viewpoint.label if viewpoint else ""
-        with prepare_axes(ax, kwargs.pop("figsize", None)) as target:
+        with prepare_axes(ax, figsize) as target:
             result: Axes = plot(source, ax=target, lang=lang, **kwargs)
+
         result.set(**properties)
-        title = append_viewpoint(get_title(result), seen_from, lang) if title is None else title
+        if title is None:
+            title = append_viewpoint(get_title(result), seen_from, lang)
         finish_axes(result, title, str(result.get_label()))
         if grid is not None:
             result.grid(grid)

@@ -17,12 +17,13 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim.i18n import translate
-from hasim.plotting._axes import create_figure, get_font_size, resolve_figsize, select_fonts, wrap_text
+from hasim.plotting._axes import clamp, create_figure, get_font_size, resolve_figsize, select_fonts, wrap_text
 from hasim.plotting._block_chart import BlockChart, measure_names
 from hasim.plotting._block_selection import MIN_LANE_EM, count_failures, count_lanes, select_blocks, select_lanes
-from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Rule, Scene
+from hasim.plotting._lanes import create_threshold_entry
+from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Rect, Rule, Scene
 from hasim.plotting._time_axis import KeyEntry, measure_label
-from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, fit_time
+from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, add_edge_times, fit_time
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
@@ -76,15 +77,34 @@ class _Column(NamedTuple):
     anchor: float
 
 
+def _list_columns(
+    original_actions: Sequence[HistoryAction], action_times: Sequence[tuple[float, float]], side: int
+) -> list[_Column]:
+    """Return the columns of the original (`side` 0) or the alternative (1), given each action's time in both."""
+    pairs = list(dict.fromkeys(action_times))
+    own_times = [pair[side] for pair in pairs]
+    columns = []
+    for index, (original_time, _) in enumerate(pairs):
+        time = own_times[index]
+        later_tie_count = own_times[index + 1 :].count(time)
+        anchor = time - _TIE_SECONDS * later_tie_count
+        verbs = [action.verb for action in original_actions if action.time == original_time]
+        columns += [_Column(time, verb, anchor) for verb in verbs or [""]]
+    return columns
+
+
 def _align_actions(actions: Sequence[HistoryAction], columns: Sequence[_Column]) -> tuple[HistoryAction, ...]:
-    """Move each action to its anchor. Among simultaneous ones the verb decides, as one may have been overridden."""
+    """Return the actions, each with the anchor of its column as its time."""
     aligned = []
+    unused = columns
     for action in actions:
-        simultaneous = [column for column in columns if column.time == action.time]
-        matching = [column for column in simultaneous if column.verb == action.verb] or simultaneous
-        if matching:
-            action = action._replace(time=matching[0].anchor)
-            columns = columns[columns.index(matching[0]) + 1 :]
+        simultaneous = [column for column in unused if column.time == action.time]
+        if simultaneous:
+            # Prefer the same verb, because one of several simultaneous actions may have been overridden.
+            same_verb = (column for column in simultaneous if column.verb == action.verb)
+            chosen = next(same_verb, simultaneous[0])
+            action = action._replace(time=chosen.anchor)
+            unused = unused[unused.index(chosen) + 1 :]
         aligned.append(action)
     return tuple(aligned)
 
@@ -97,21 +117,20 @@ class _AlignedChart(BlockChart):
     def __init__(
         self, ax: Axes, blocks: tuple[ServiceBlock, ...], comparison: ComparisonLike, side: int, indent: float
     ) -> None:
-        timelines = comparison.original.replay.timeline(), comparison.alternative.replay.timeline()
-        super().__init__(ax, timelines[side], comparison.lang, indent, blocks, selected=comparison.primitive)
-        pairs = list(dict.fromkeys(comparison.action_times[-MAX_ACTIONS:]))
-        times = [pair[side] for pair in pairs]
-        columns = []
-        for index, time in enumerate(times):
-            verbs = [action.verb for action in timelines[0].actions if action.time == pairs[index][0]]
-            anchor = time - _TIE_SECONDS * times[index + 1 :].count(time)
-            columns += [_Column(time, verb, anchor) for verb in verbs or [""]]
-        self.anchors = [self.timeline.start - MILLISECOND, *dict.fromkeys(column.anchor for column in columns)]
-        self.start = self.anchors[1] if len(comparison.action_times) > MAX_ACTIONS else -inf
+        original, alternative = _get_timelines(comparison)
+        timeline = alternative if side else original
+        super().__init__(ax, timeline, comparison.lang, indent, blocks, selected=comparison.primitive)
+        self.blocks = blocks  # `_arrange_rows` decides later what fits.
+        self.has_clock = False
+
+        columns = _list_columns(original.actions, comparison.action_times[-MAX_ACTIONS:], side)
+        action_anchors = dict.fromkeys(column.anchor for column in columns)
+        self.anchors = [timeline.start - MILLISECOND, *action_anchors]
+        omits_earlier_actions = len(comparison.action_times) > MAX_ACTIONS
+        self.start = columns[0].anchor if omits_earlier_actions else -inf
         self.actions = _align_actions(crop_actions(self.actions, self.start, inf), columns)
-        self.blocks, self.has_clock = blocks, False
         self.state = self.crop(self.start)
-        self.times = sorted({*self.state.list_times(), *self.anchors[1:]})
+        self.times = sorted({*self.state.list_times(), *action_anchors})
 
     def convert_time(self, time: float, common: Sequence[float]) -> float:
         """Return a time on the clock on which the anchors are at the `common` times."""
@@ -130,7 +149,27 @@ class _AlignedChart(BlockChart):
         for span in self.list_spans(self.state):
             yield span if span.end == inf else span._replace(width=min(span.width, 0.3))
         for action, following in pairwise(self.state.actions):
-            yield Span(action.time, following.time, max(2.9, measure_label(self.label_verb(action)) + 0.6), False)
+            width = max(2.9, measure_label(self.label_verb(action)) + 0.6)
+            yield Span(action.time, following.time, width, is_period=False)
+
+    def list_common_spans(self, common: Sequence[float], *, is_crowded: bool) -> Iterator[Span]:
+        """Yield the spans of the labels on the common clock. A crowded chart has only the essential ones."""
+        spans = self.list_essential_spans() if is_crowded else self.list_spans(self.state)
+        for span in spans:
+            yield span._replace(start=self.convert_time(span.start, common), end=self.convert_time(span.end, common))
+
+    def add_to_scene(self, scene: Scene, scale: TimeScale, highest: Counter[str]) -> None:
+        """Add the marks of the chart, and a note that counts the lanes that a single service has no room for."""
+        marks = self.list_marks(scale, self.crop(self.start), highest)
+        scene.marks += _interrupt_thresholds(marks)
+        omitted = count_lanes(self.all_blocks) - count_lanes(self.blocks)
+        if omitted and not self.has_several_services:
+            text = translate("plot.omitted_lanes", self.lang, number=omitted)
+            scene.add(Label(-self.indent, self.lanes_bottom + 0.45, text, self.palette.muted, "left", gid="omitted"))
+
+
+def _get_timelines(comparison: ComparisonLike) -> tuple[Timeline, Timeline]:
+    return comparison.original.replay.timeline(), comparison.alternative.replay.timeline()
 
 
 def _build_both_sides(timelines: Sequence[Timeline], comparison: ComparisonLike) -> list[tuple[ServiceBlock, ...]]:
@@ -142,7 +181,7 @@ def _build_both_sides(timelines: Sequence[Timeline], comparison: ComparisonLike)
 def _build_compared_blocks(
     timeline: Timeline, services: Sequence[str], comparison: ComparisonLike
 ) -> tuple[ServiceBlock, ...]:
-    """Return the blocks of one session."""
+    """Return the blocks of one session. The strip of the compared resource shows only that resource's outages."""
     blocks = []
     for block in build_blocks(timeline, services, selected=comparison.primitive):
         if comparison.resource and block.includes(comparison.resource):
@@ -153,18 +192,25 @@ def _build_compared_blocks(
 
 
 def _restrict_outages(client: ClientSeries, timeline: Timeline, resource: str) -> ClientSeries:
-    """Return a strip with the outages that the titles count, which are those of `resource` and not of its service."""
-    periods = [(each.start, inf if each.end is None else each.end) for each in timeline.select_outages([resource])]
-    if periods != [(start, end) for start, end, status in client.status.list_periods() if status == "down"]:
-        up_status = "address" if "address" in client.status.values else "served"
-        times = {time for time, _ in client.status.changes} | {time for period in periods for time in period}
-        changes = []
-        for time in sorted(times - {-inf, inf}):
-            is_down = any(start <= time < end for start, end in periods)
-            changes.append((time, "down" if is_down else client.status.get(time) and up_status))
-        status = StepSeries.from_changes(client.status.values[0] and up_status, changes)
-        client = ClientSeries(resource, status, client.reason)
-    return client
+    """Return a strip with the outages of `resource` instead of those of its whole service, to match the titles."""
+    outages = [(each.start, inf if each.end is None else each.end) for each in timeline.select_outages([resource])]
+    service_outages = [(each.start, each.end) for each in client.list_outages()]
+    if outages == service_outages:
+        return client
+
+    # Outside those outages, the resource is up whenever the service is offered.
+    up_status = "address" if "address" in client.status.values else "served"
+    times = {time for time, _ in client.status.changes}
+    times.update(*outages)
+    changes = []
+    for time in sorted(times - {-inf, inf}):
+        if any(start <= time < end for start, end in outages):
+            status = "down"
+        else:
+            status = up_status if client.status.get(time) else ""
+        changes.append((time, status))
+    initial = up_status if client.status.values[0] else ""
+    return ClientSeries(resource, StepSeries.from_changes(initial, changes), client.reason)
 
 
 def plot_comparison(
@@ -175,54 +221,75 @@ def plot_comparison(
     with_notes: bool = True,
 ) -> Figure:
     """Plot both timelines at `size` inches. See `Comparison.plot`."""
-    lang, em, size = comparison.lang, get_font_size() / 72, resolve_figsize(size)
-    width = size[0] / em if size else _DEFAULT_WIDTH_EM
+    em_inches = get_font_size() / 72
+    size = resolve_figsize(size)
+    width = size[0] / em_inches if size else _DEFAULT_WIDTH_EM
     figure = figure or create_figure(size or (1, 1), layout="none")
-    figure.set_figwidth(width * em)
-    timelines = comparison.original.replay.timeline(), comparison.alternative.replay.timeline()
-    blocks = _build_both_sides(timelines, comparison)
-    indent = max(measure_names(each.nodes, own, lang) for each, own in zip(timelines, blocks, strict=True))
-    text_width = width - 2 * _MARGIN_EM
-    ax = figure.add_axes(((_MARGIN_EM + indent) / width, 0, (text_width - indent) / width, 1))
+    figure.set_figwidth(width * em_inches)
+    charts = _create_charts(comparison, figure, width)
+    scales = _align_scales(charts)
+    upper = charts[0]  # The charts share their Axes, indent and palette.
+
+    # The text takes the height that it needs, and the charts and the key get the rest.
+    text_width = _WRAP_SHARE * (width - 2 * _MARGIN_EM)
+    titles = [wrap_text(title, text_width, 1, bold=True) for title in comparison.titles]
+    paragraphs = [comparison.explanation, *comparison.notes] if with_notes else []
+    note_lines = [line for paragraph in paragraphs for line in wrap_text(paragraph, text_width, 1)]
+    text_height = _TEXT_LINE_EM * sum(map(len, [*titles, note_lines]))
+    if note_lines:
+        text_height += 2 * _MARGIN_EM
+    available_height = size[1] / em_inches - text_height if size else None
+    entries = _list_key(charts, scales, len(comparison.action_times))
+    key_rows, gap, charts_height = _arrange_rows(charts, entries, available_height)
+    height = charts_height + text_height
+    figure.set_figheight(height * em_inches)
+
+    # From top to bottom: each title with its chart, the key, and the notes.
+    scene = Scene(width, height)
+    highest = _find_highest_counts(charts, scales)
+    title_colors = (None, upper.palette.accent)
+    y = 0.0
+    for chart, scale, title, color in zip(charts, scales, titles, title_colors, strict=True):
+        title_style = Label(-chart.indent, y, "", color, align="left", scale=1, bold=True, gid="title")
+        chart.height = height
+        chart.place_rows(top=_add_lines(scene, title, title_style))
+        chart.add_to_scene(scene, scale, highest)
+        y = chart.lanes_bottom + chart.action_rows * LINE_HEIGHT + gap
+    upper.add_key(scene, key_rows, y)
+    notes_top = y + len(key_rows) * LINE_HEIGHT + _MARGIN_EM
+    _add_lines(scene, note_lines, Label(-upper.indent, notes_top, "", align="left", scale=1, gid="note"))
+
+    for artist in upper.draw([scene.marks]):
+        artist.set_in_layout(True)  # Notebooks crop the figure to these artists.
+    select_fonts(upper.ax.texts)
+    upper.ax.set_label("\n".join([*_describe_charts(charts, comparison.titles, entries), *paragraphs]))
+    return figure
+
+
+def _create_charts(comparison: ComparisonLike, figure: Figure, width: float) -> list[_AlignedChart]:
+    """Add one Axes to a figure that is `width` wide, and return the charts of both sessions on it."""
+    timelines = _get_timelines(comparison)
+    blocks_by_side = _build_both_sides(timelines, comparison)
+    sides = zip(timelines, blocks_by_side, strict=True)
+    indent = max(measure_names(timeline.nodes, blocks, comparison.lang) for timeline, blocks in sides)
+    axes_left = _MARGIN_EM + indent
+    axes_width = width - 2 * _MARGIN_EM - indent
+    ax = figure.add_axes((axes_left / width, 0, axes_width / width, 1))
     ax.set_axis_off()
-    charts = [_AlignedChart(ax, own, comparison, side, indent) for side, own in enumerate(blocks)]
+    charts = [_AlignedChart(ax, blocks, comparison, side, indent) for side, blocks in enumerate(blocks_by_side)]
+    # If either chart shows fail counts, both do.
     has_counts = any(chart.has_counts for chart in charts)
     for chart in charts:
         chart.has_counts = has_counts
-    scales, palette = _align_scales(charts), charts[0].palette
+    return charts
 
-    titles = [wrap_text(title, _WRAP_SHARE * text_width, 1, bold=True) for title in comparison.titles]
-    paragraphs = [comparison.explanation, *comparison.notes] if with_notes else []
-    notes = [line for paragraph in paragraphs for line in wrap_text(paragraph, _WRAP_SHARE * text_width, 1)]
-    text_height = _TEXT_LINE_EM * sum(map(len, [*titles, notes])) + 2 * _MARGIN_EM * bool(notes)
-    entries = _list_key(charts, scales, len(comparison.action_times))
-    key, gap, height = _arrange_rows(charts, entries, size[1] / em - text_height if size else None)
-    height += text_height
-    figure.set_figheight(height * em)
 
-    scene, y, descriptions = Scene(width, height), 0.0, []
-    highest = _find_highest_counts(charts, scales)
-    for side, (chart, scale) in enumerate(zip(charts, scales, strict=True)):
-        style = Label(-indent, y, "", palette.accent if side else None, "left", 1, bold=True, gid="title")
-        chart.height = height
-        chart.place_rows(_add_lines(scene, titles[side], style))
-        scene.marks += _interrupt_thresholds(chart.list_marks(scale, chart.crop(chart.start), highest))
-        omitted = count_lanes(chart.all_blocks) - count_lanes(chart.blocks)
-        if omitted and not chart.has_several_services:
-            text = translate("plot.omitted_lanes", lang, number=omitted)
-            scene.add(Label(-indent, chart.lanes_bottom + 0.45, text, palette.muted, "left", gid="omitted"))
-        y = chart.lanes_bottom + chart.action_rows * LINE_HEIGHT + gap
-        descriptions += [
-            comparison.titles[side],
-            describe_failcounts(chart.timeline, lang, chart.all_blocks, chart.start),
-        ]
-    charts[0].add_key(scene, key, y)
-    _add_lines(scene, notes, Label(-indent, y + len(key) * LINE_HEIGHT + _MARGIN_EM, "", None, "left", 1, gid="note"))
-    for artist in charts[0].draw([scene.marks]):
-        artist.set_in_layout(True)  # Notebooks crop the figure to these artists.
-    select_fonts(ax.texts)
-    ax.set_label("\n".join([*descriptions, *(entry.text for entry in entries if entry.gid == "recent"), *paragraphs]))
-    return figure
+def _describe_charts(charts: Sequence[_AlignedChart], titles: Sequence[str], key: Sequence[KeyEntry]) -> Iterator[str]:
+    """Yield the lines of the alternative text: each title and chart, and the note about omitted actions."""
+    for title, chart in zip(titles, charts, strict=True):
+        yield title
+        yield describe_failcounts(chart.timeline, chart.lang, chart.all_blocks, chart.start)
+    yield from (entry.text for entry in key if entry.gid == "recent")
 
 
 def _find_highest_counts(charts: Sequence[_AlignedChart], scales: Sequence[TimeScale]) -> Counter[str]:
@@ -241,74 +308,116 @@ def _add_lines(scene: Scene, lines: Sequence[str], style: Label) -> float:
 
 
 def _interrupt_thresholds(marks: Sequence[Mark]) -> Iterator[Mark]:
-    """Leave gaps for the labels, which the lower of two thresholds would otherwise strike through."""
-    labels = sorted(mark.rect._replace(height=0.9) for mark in marks if isinstance(mark, Label))
+    """Yield the marks, with gaps in the threshold lines where they would strike through a label."""
+    label_rects = sorted(mark.rect._replace(height=0.9) for mark in marks if isinstance(mark, Label))
     for mark in marks:
-        if not (isinstance(mark, Rule) and mark.gid.startswith("threshold:")):
+        if isinstance(mark, Rule) and mark.gid.startswith("threshold:"):
+            yield from _split_line(mark, label_rects)
+        else:
             yield mark
-            continue
-        left, y = mark.start
-        gaps = [rect for rect in labels if rect.is_crossed_by(mark.start, mark.end)]
-        for x, width in [*((rect.x, rect.width) for rect in gaps), (mark.end[0], 0)]:
-            if x - width / 2 > left + 0.3:
-                yield mark._replace(start=(left, y), end=(x - width / 2, y))
-            left = x + width / 2
+
+
+def _split_line(line: Rule, obstacles: Sequence[Rect]) -> Iterator[Rule]:
+    """Yield the parts of a horizontal line between the obstacles, which are sorted from left to right."""
+    left, y = line.start
+    right, _ = line.end
+    gaps = [(rect.left, rect.right) for rect in obstacles if rect.is_crossed_by(line.start, line.end)]
+    gaps.append((right, right))  # An empty gap ends the last part.
+    for gap_left, gap_right in gaps:
+        if gap_left > left + 0.3:  # Skip very short parts.
+            yield line._replace(start=(left, y), end=(gap_left, y))
+        left = gap_right
 
 
 def _list_outage_spans(charts: Sequence[_AlignedChart], common: list[float], times: Sequence[float]) -> list[Span]:
     """Return spans on the shared axis that give each recovery a width in proportion to its duration."""
-    longest = max((late - early for chart in charts for early, late in chart.list_recoveries()), default=0)
-    em_per_second = min(_MAX_OUTAGE_EM, 0.45 * charts[0].width / len(common)) / max(longest, 10)
+    durations = [end - start for chart in charts for start, end in chart.list_recoveries()]
+    max_width = min(_MAX_OUTAGE_EM, 0.45 * charts[0].width / len(common))
+    em_per_second = max_width / max([10, *durations])  # Only an outage of 10 seconds or more gets the full width.
     spans = []
     for chart in charts:
-        for recovery in chart.list_recoveries():
-            first, last = (chart.convert_time(time, common) for time in recovery)
-            parts = pairwise(time for time in times if first <= time <= last)
-            spans += [Span(early, late, (late - early) * em_per_second) for early, late in parts]
+        for start, end in chart.list_recoveries():
+            common_start = chart.convert_time(start, common)
+            common_end = chart.convert_time(end, common)
+            times_within = [time for time in times if common_start <= time <= common_end]
+            spans += [Span(early, late, (late - early) * em_per_second) for early, late in pairwise(times_within)]
     return spans
+
+
+def _build_common_clock(charts: Sequence[_AlignedChart]) -> tuple[list[float], float]:
+    """Return the times of the anchors and the end on a clock whose periods are as long as in the slower session."""
+    durations_by_chart = []
+    for chart in charts:
+        boundaries = [*chart.anchors, chart.timeline.end]
+        durations_by_chart.append([late - early for early, late in pairwise(boundaries)])
+    longer_durations: Iterator[float] = map(max, *durations_by_chart)
+    *starts, end = [round(time, 3) for time in accumulate(longer_durations, initial=0)]
+    # One more millisecond in each period keeps the anchors distinct.
+    anchors = [round(time + index * MILLISECOND, 3) for index, time in enumerate(starts)]
+    return anchors, end + len(anchors) * MILLISECOND
 
 
 def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
     """Return the scale of each chart, on which corresponding anchors have the same position."""
-    periods = [[late - early for early, late in pairwise([*chart.anchors, chart.timeline.end])] for chart in charts]
-    *common, end = (round(time, 3) for time in accumulate(map(max, *periods), initial=0))
-    common = [round(time + index * MILLISECOND, 3) for index, time in enumerate(common)]  # Keep them distinct.
-    end, width = end + len(common) * MILLISECOND, charts[0].width
+    width = charts[0].width
+    common, end = _build_common_clock(charts)
+    action_times = [-inf, *common[1:]]  # The first anchor is the start of the session.
     times = sorted({chart.convert_time(time, common) for chart in charts for time in chart.times})
-    outages = _list_outage_spans(charts, common, times)
+    outage_spans = _list_outage_spans(charts, common, times)
+
+    # Fit one scale to all labels of both charts or, if that fails, to the essential ones.
     for is_crowded in (False, True):
-        spans = list(outages)
+        spans = list(outage_spans)
         for chart in charts:
-            own = list(chart.list_essential_spans() if is_crowded else chart.list_spans(chart.state))
-            spans += [
-                span._replace(start=chart.convert_time(span.start, common), end=chart.convert_time(span.end, common))
-                for span in own
-            ]
-        shared = fit_time(times, spans, [-inf, *common[1:]], end, width)
+            spans += chart.list_common_spans(common, is_crowded=is_crowded)
+        shared = fit_time(times, spans, action_times, end, width)
         if not shared.is_squeezed:
             break
+
+    # Convert that scale back to the clock of each session.
     scales = []
     for chart in charts:
         now = chart.timeline.end
-        knots = min(chart.times, default=now) - MILLISECOND / 2, *chart.times, now + MILLISECOND / 2
-        positions = 0, *(shared.locate(chart.convert_time(time, common)) for time in chart.times), width
-        scales.append(TimeScale(knots, positions, width, now, is_squeezed=is_crowded))
+        own_times = add_edge_times(chart.times, now)
+        positions = [shared.locate(chart.convert_time(time, common)) for time in chart.times]
+        scales.append(TimeScale(own_times, (0, *positions, width), width, now, is_squeezed=is_crowded))
     return scales
 
 
 def _list_key(charts: Sequence[_AlignedChart], scales: Sequence[TimeScale], action_count: int) -> list[KeyEntry]:
     """Return the key of both charts, starting with what a small figure must not omit."""
     lang = charts[0].lang
-    entries = [each for chart, scale in zip(charts, scales, strict=True) for each in chart.list_key(scale, chart.state)]
-    thresholds = dict.fromkeys(lane.threshold.current for chart in charts for lane in chart.blocks[0].lanes[:1])
-    text = translate("plot.threshold", lang, threshold=" → ".join(str(each or "∞") for each in thresholds))
-    threshold = KeyEntry(text, "dashed" if any(thresholds) else "", gid="threshold")
-    entries = [threshold if entry.gid == "threshold" else entry for entry in entries]
+    entries: list[KeyEntry] = []
+    for chart, scale in zip(charts, scales, strict=True):
+        entries += chart.list_key(scale, chart.state)
+
+    # One entry, such as "3 → 1", replaces the thresholds of both charts.
+    first_lanes = [chart.blocks[0].lanes[0] for chart in charts if chart.blocks[0].lanes]
+    thresholds = dict.fromkeys(lane.threshold.current for lane in first_lanes)
+    combined = create_threshold_entry(thresholds, " → ", lang)
+    entries = [combined if entry.gid == "threshold" else entry for entry in entries]
+
+    # The sign for skipped actions comes first, then the colors, and then the other notes.
     entries.sort(key=lambda entry: (entry.gid != "skipped", not entry.swatch))
     if action_count > MAX_ACTIONS:
         text = translate("plot.recent_actions", lang, shown=MAX_ACTIONS, total=action_count)
         entries.insert(0, KeyEntry(text, color=charts[0].palette.text, gid="recent"))
     return list(dict.fromkeys(entries))
+
+
+def _list_layouts(
+    key_rows: int, min_key_rows: int, *, has_several_services: bool
+) -> list[tuple[float, int, int, int, float]]:
+    """Return the layouts to try, from the most detailed to the most compact."""
+    best_lane_height = _THIN_LANE_EM if has_several_services else _ROOMY_LANE_EM
+    min_duration_rows = 0 if has_several_services else 1
+    return [
+        # The minimum lane height, the rows of durations, actions and the key, and the gap below each chart.
+        (best_lane_height, 1, 2, key_rows, 0.5),
+        (_THIN_LANE_EM, min_duration_rows, 1, key_rows, 0.4),
+        (MIN_LANE_EM, min_duration_rows, 1, 1, 0.1),
+        (MIN_LANE_EM, min_duration_rows, 1, min_key_rows, 0.05),
+    ]
 
 
 def _arrange_rows(
@@ -319,34 +428,34 @@ def _arrange_rows(
     Return the rows of the key, the gap below each chart, and the total height without titles.
     """
     key = charts[0].wrap_key(entries)
-    least_key_rows = int(any(entry.gid in ("recent", "skipped") for entry in entries))
+    has_required_note = any(entry.gid in ("recent", "skipped") for entry in entries)
+    min_key_rows = 1 if has_required_note else 0
     has_several_services = charts[0].has_several_services
-    least_duration_rows = 0 if has_several_services else 1
-    layouts = [
-        (_THIN_LANE_EM if has_several_services else _ROOMY_LANE_EM, 1, 2, len(key), 0.5),
-        (_THIN_LANE_EM, least_duration_rows, 1, len(key), 0.4),
-        (MIN_LANE_EM, least_duration_rows, 1, 1, 0.1),
-        (MIN_LANE_EM, least_duration_rows, 1, least_key_rows, 0.05),
-    ]
-    for least, duration_rows, action_rows, key_rows, gap in layouts:
+    layouts = _list_layouts(len(key), min_key_rows, has_several_services=has_several_services)
+    for min_lane_height, duration_rows, action_rows, key_rows, gap in layouts:
         for chart in charts:
-            chart.duration_rows, chart.action_rows = duration_rows, action_rows
-        labels = len(charts) * (action_rows * LINE_HEIGHT + gap) + key_rows * LINE_HEIGHT
-        if height is None or _measure_lane(charts, height - labels) >= least:
+            chart.duration_rows = duration_rows
+            chart.action_rows = action_rows
+        labels_height = len(charts) * (action_rows * LINE_HEIGHT + gap) + key_rows * LINE_HEIGHT
+        if height is None or _measure_lane(charts, height - labels_height) >= min_lane_height:
             break
-    else:
+    else:  # Not even the most compact layout fits, so drop lanes and blocks.
         assert height is not None
-        notes = _reduce_blocks(charts, height - labels)
-        if notes:
-            labels += (1 - key_rows) * LINE_HEIGHT
-            key, key_rows = charts[0].wrap_key([*_reduce_blocks(charts, height - labels), *entries]), 1
+        notes = _reduce_blocks(charts, height - labels_height)
+        if notes:  # They need one row of the key, which may leave room for still fewer lanes.
+            labels_height += (1 - key_rows) * LINE_HEIGHT
+            key_rows = 1
+            notes = _reduce_blocks(charts, height - labels_height)
+            key = charts[0].wrap_key([*notes, *entries])
 
-    lane_height = _THIN_LANE_EM if has_several_services else _DEFAULT_LANE_EM
-    if height is not None:
-        lane_height = min(max(_measure_lane(charts, height - labels), MIN_LANE_EM), _MAX_LANE_EM)
-    total = labels
+    if height is None:
+        lane_height = _THIN_LANE_EM if has_several_services else _DEFAULT_LANE_EM
+    else:
+        lane_height = clamp(_measure_lane(charts, height - labels_height), MIN_LANE_EM, _MAX_LANE_EM)
+    total = labels_height
     for chart in charts:
-        chart.lane_height, chart.is_roomy = lane_height, lane_height >= _ROOMY_LANE_EM and not has_several_services
+        chart.lane_height = lane_height
+        chart.is_roomy = lane_height >= _ROOMY_LANE_EM and not has_several_services
         total += chart.measure_strips() + count_lanes(chart.blocks) * lane_height
     return key[:key_rows], gap, max(height or 0, total)
 
@@ -365,5 +474,6 @@ def _reduce_blocks(charts: Sequence[_AlignedChart], room: float) -> list[KeyEntr
         else:
             capacity = int((room / 2 - chart.measure_strips()) / MIN_LANE_EM)
             chart.blocks = (select_lanes(chart.all_blocks[0], max(capacity, 2)),)
-    fullest = max(charts, key=lambda chart: count_failures(chart.all_blocks) - count_failures(chart.blocks))
-    return [note for note in fullest.list_omissions(fullest.blocks) if note.color]
+    most_reduced = max(charts, key=lambda chart: count_failures(chart.all_blocks) - count_failures(chart.blocks))
+    notes = most_reduced.list_omissions(most_reduced.blocks)
+    return [note for note in notes if note.color]  # The note about omitted nodes has no color.

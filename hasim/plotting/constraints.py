@@ -44,6 +44,11 @@ class _Hyperedge(NamedTuple):
     targets: list[str]
     data: dict[str, Any]
 
+    @property
+    def ends(self) -> list[str]:
+        """The sources, followed by the targets."""
+        return self.sources + self.targets
+
 
 def plot_constraints(
     source: SchedulerSource,
@@ -74,86 +79,119 @@ def suggest_size(source: SchedulerSource, *, lang: str | None = None) -> tuple[f
 
 
 def _list_top_level(graph: nx.MultiDiGraph[str]) -> list[str]:
+    """Return the resources that are not part of a group, clone or bundle."""
     return [key for key, data in graph.nodes.items() if "parent" in data and data["parent"] is None]
 
 
 def _find_root(graph: nx.MultiDiGraph[str], key: str) -> str:
+    """Return the top-level resource that contains a vertex, or else the vertex itself."""
     parent = graph.nodes[key].get("parent")
     return _find_root(graph, parent) if parent else key
 
 
 def _list_unconstrained(graph: nx.MultiDiGraph[str], edges: list[_Hyperedge]) -> list[str]:
-    constrained = {_find_root(graph, key) for edge in edges for key in (*edge.sources, *edge.targets)}
+    """Return the top-level resources that no constraint refers to."""
+    constrained = {_find_root(graph, key) for edge in edges for key in edge.ends}
     return [key for key in _list_top_level(graph) if key not in constrained]
 
 
 def _group_edges(graph: nx.MultiDiGraph[str]) -> list[_Hyperedge]:
+    """Merge the edges that have the same attributes: first those of each source, then those with the same targets."""
     groups: dict[object, _Hyperedge] = {}
-    for source, attributes in graph.nodes.items():
-        rules = attributes.get("unmatched_rules", ())
-        outgoing: dict[tuple[tuple[str, Any], ...], list[str]] = {tuple(rule.items()): [] for rule in rules}
+    for source, vertex in graph.nodes.items():
+        targets_by_attributes: dict[tuple[tuple[str, Any], ...], list[str]] = {}
+        for rule in vertex.get("unmatched_rules", ()):
+            targets_by_attributes[tuple(rule.items())] = []
         for _, target, data in graph.out_edges(source, data=True):
-            if data["implicit"]:
-                continue  # A group is drawn as one box.
-            outgoing.setdefault(tuple(data.items()), []).append(target)
-        for items, targets in outgoing.items():
-            groups.setdefault((items, *targets), _Hyperedge([], targets, dict(items))).sources.append(source)
+            if not data["implicit"]:  # A group is drawn as one box, without its implicit constraints.
+                targets_by_attributes.setdefault(tuple(data.items()), []).append(target)
+
+        for attributes, targets in targets_by_attributes.items():
+            empty = _Hyperedge(sources=[], targets=targets, data=dict(attributes))
+            group = groups.setdefault((attributes, *targets), empty)
+            group.sources.append(source)
     return list(groups.values())
 
 
 def _fit(graph: nx.MultiDiGraph[str], max_size: tuple[float, float], lang: str, *, legend: bool = True) -> GraphDiagram:
+    """Return the fullest diagram that is legible at `max_size`. Details are dropped first, and then constraints."""
     edges = _group_edges(graph)
     unconstrained = _list_unconstrained(graph, edges)
 
     def arrange(limit: int, *, compact: bool) -> GraphDiagram:
-        shown = edges[:limit]
-        kinds = {edge.data["kind"] for edge in shown if legend and not compact}
-        arrows = [translate(f"constraints.legend.{kind}", lang) for kind in STYLES if kind in kinds]
-        notes = arrows if edges else [translate("constraints.none", lang)]
-        if hidden := {edge.data["id"] for edge in edges[limit:]}:
-            notes.append(translate("constraints.omitted", lang, count=len(hidden)))
-        isolated = [] if compact or len(unconstrained) > MAX_NAMES else unconstrained
-        if unconstrained and not isolated:
-            notes.append(
-                translate("constraints.unconstrained", lang, resources=abbreviate_list(unconstrained, 4, lang))
-            )
-        return _diagram.arrange_graph(_build_boxes(graph, shown, isolated, lang, compact=compact), notes, max_size)
+        """Lay out the first `limit` constraints."""
+        notes = _list_notes(edges, limit, lang, legend=legend and not compact)
+        isolated = unconstrained
+        if unconstrained and (compact or len(unconstrained) > MAX_NAMES):  # A note replaces their boxes.
+            isolated = []
+            names = abbreviate_list(unconstrained, 4, lang)
+            notes.append(translate("constraints.unconstrained", lang, resources=names))
+        boxes = _build_boxes(graph, edges[:limit], isolated, lang, compact=compact)
+        return _diagram.arrange_graph(boxes, notes, max_size)
 
     limits = _diagram.generate_limits(min(len(edges), MAX_CONSTRAINTS))
-    return _diagram.select_diagram((arrange(n, compact=compact) for n in limits for compact in (False, True)), max_size)
+    candidates = (arrange(limit, compact=compact) for limit in limits for compact in (False, True))
+    return _diagram.select_diagram(candidates, max_size)
+
+
+def _list_notes(edges: list[_Hyperedge], limit: int, lang: str, *, legend: bool) -> list[str]:
+    """Return the notes that explain the arrows of the first `limit` constraints, and count the others."""
+    if not edges:
+        return [translate("constraints.none", lang)]
+    shown_kinds = {edge.data["kind"] for edge in edges[:limit]}
+    notes = [translate(f"constraints.legend.{kind}", lang) for kind in STYLES if legend and kind in shown_kinds]
+    hidden_ids = {edge.data["id"] for edge in edges[limit:]}
+    if hidden_ids:
+        notes.append(translate("constraints.omitted", lang, count=len(hidden_ids)))
+    return notes
 
 
 def _build_boxes(
     graph: nx.MultiDiGraph[str], edges: list[_Hyperedge], isolated: list[str], lang: str, *, compact: bool
 ) -> nx.DiGraph[Any]:
+    """Return the graph to draw, in which each constraint is a box between those of its sources and targets."""
     boxes: nx.DiGraph[Any] = nx.DiGraph()
-    roots = [_find_root(graph, key) for edge in edges for key in (*edge.sources, *edge.targets)]
+    roots = [_find_root(graph, key) for edge in edges for key in edge.ends]
     for key in dict.fromkeys([*roots, *isolated]):
-        data = graph.nodes[key]
-        lines = [BoxLine(data["name"], heading=True)]
-        if not compact:
-            lines += [
-                BoxLine(translate(f"constraints.kind.{data['kind']}", lang), "muted"),
-                *_list_members(graph, key, lang),
-            ]
-        if "state" in data:
-            lines.append(BoxLine(translate(f"constraints.ticket.{data['state']}", lang)))
-        color = {"node": "accent", "ticket": "series5"}.get(data["kind"], "muted")
-        add_box(boxes, key, lines, color, fill=0.16, rounding=0.35 if "parent" in data else 0)
+        _add_vertex_box(boxes, graph, key, lang, compact=compact)
     for index, edge in enumerate(edges):
-        color, linestyle = STYLES[edge.data["kind"]]
-        if (edge.data.get("score") or 0) < 0:
-            color = "error"
-        lines = list(_label_constraint(graph, edge, color, lang, compact=compact))
-        add_box(boxes, index, lines, color, linestyle=linestyle, rounding=0.9)
-        # The primary usually starts first, so laying out a colocation backward avoids a cycle with the ordering.
-        reverse = edge.data["kind"] == "colocation"
-        before, after = (edge.targets, edge.sources) if reverse else (edge.sources, edge.targets)
-        style = {"color": color, "linestyle": linestyle, "reverse": reverse}
-        boxes.add_edges_from([(_find_root(graph, key), index) for key in before], arrow=reverse, **style)
-        boxes.add_edges_from([(index, _find_root(graph, key)) for key in after], arrow=not reverse, **style)
+        _add_constraint_box(boxes, graph, index, edge, lang, compact=compact)
     _merge_cluster_nodes(graph, boxes, lang)
     return boxes
+
+
+def _add_vertex_box(boxes: nx.DiGraph[Any], graph: nx.MultiDiGraph[str], key: str, lang: str, *, compact: bool) -> None:
+    """Add the box of a top-level resource, a cluster node or a ticket."""
+    data = graph.nodes[key]
+    lines = [BoxLine(data["name"], heading=True)]
+    if not compact:
+        lines.append(BoxLine(translate(f"constraints.kind.{data['kind']}", lang), "muted"))
+        lines += _list_members(graph, key, lang)
+    if "state" in data:
+        lines.append(BoxLine(translate(f"constraints.ticket.{data['state']}", lang)))
+    color = {"node": "accent", "ticket": "series5"}.get(data["kind"], "muted")
+    is_resource = "parent" in data
+    add_box(boxes, key, lines, color, fill=0.16, rounding=0.35 if is_resource else 0)
+
+
+def _add_constraint_box(
+    boxes: nx.DiGraph[Any], graph: nx.MultiDiGraph[str], index: int, edge: _Hyperedge, lang: str, *, compact: bool
+) -> None:
+    """Add the box of a constraint under the key `index`, with lines from its sources and arrows to its targets."""
+    color, linestyle = STYLES[edge.data["kind"]]
+    score = edge.data.get("score") or 0
+    if score < 0:
+        color = "error"
+    lines = _label_constraint(graph, edge, color, lang, compact=compact)
+    add_box(boxes, index, lines, color, linestyle=linestyle, rounding=0.9)
+    # The primary usually starts first, so laying out a colocation backward avoids a cycle with the ordering.
+    reverse = edge.data["kind"] == "colocation"
+    before, after = (edge.targets, edge.sources) if reverse else (edge.sources, edge.targets)
+    style = {"color": color, "linestyle": linestyle, "reverse": reverse}
+    for key in before:
+        boxes.add_edge(_find_root(graph, key), index, arrow=reverse, **style)
+    for key in after:
+        boxes.add_edge(index, _find_root(graph, key), arrow=not reverse, **style)
 
 
 def _merge_cluster_nodes(graph: nx.MultiDiGraph[str], boxes: nx.DiGraph[Any], lang: str) -> None:
@@ -161,7 +199,8 @@ def _merge_cluster_nodes(graph: nx.MultiDiGraph[str], boxes: nx.DiGraph[Any], la
     groups: dict[frozenset[int], list[str]] = {}
     for key, data in graph.nodes.items():
         if data["kind"] == "node" and key in boxes:
-            groups.setdefault(frozenset(boxes.pred[key]), []).append(key)
+            constraints = frozenset(boxes.pred[key])
+            groups.setdefault(constraints, []).append(key)
     for keys in groups.values():
         if len(keys) >= MAX_NAMES:
             names = wrap_text(", ".join(graph.nodes[key]["name"] for key in keys), max_lines=6)
@@ -171,6 +210,7 @@ def _merge_cluster_nodes(graph: nx.MultiDiGraph[str], boxes: nx.DiGraph[Any], la
 
 
 def _list_members(graph: nx.MultiDiGraph[str], key: str, lang: str) -> Iterator[BoxLine]:
+    """Yield a line for each descendant of a resource. The members of a group are numbered."""
     children = graph.nodes[key].get("children", [])
     for position, child in enumerate(children[:MAX_NAMES], 1):
         yield BoxLine(f"{position}. {child}" if graph.nodes[key]["kind"] == "group" else child)
@@ -182,13 +222,18 @@ def _list_members(graph: nx.MultiDiGraph[str], key: str, lang: str) -> Iterator[
 def _label_constraint(
     graph: nx.MultiDiGraph[str], edge: _Hyperedge, color: str, lang: str, *, compact: bool
 ) -> Iterator[BoxLine]:
+    """Yield the lines in the box of a constraint: its kind and strength, its options, and its id."""
     kind = translate(f"constraints.kind.{edge.data['kind']}", lang)
     yield BoxLine(f"{kind} {_format_strength(edge.data)}".strip(), color)
     details = _list_options(edge.data)
-    if any(graph.nodes[key].get("parent") for key in (*edge.sources, *edge.targets)):
-        sides = [edge.sources, edge.targets] if edge.data["kind"] in ("order", "colocation") else [edge.sources]
-        details.insert(0, " → ".join(", ".join(side) for side in sides))
-    yield from (BoxLine(line) for detail in details for line in wrap_text(detail, max_lines=4))
+    names_member = any(graph.nodes[key].get("parent") for key in edge.ends)
+    if names_member:  # The arrows only reach the box of the whole group or clone.
+        resources = ", ".join(edge.sources)
+        if edge.data["kind"] in ("order", "colocation"):
+            resources += " → " + ", ".join(edge.targets)
+        details.insert(0, resources)
+    for detail in details:
+        yield from map(BoxLine, wrap_text(detail, max_lines=4))
     if not edge.targets:
         yield BoxLine(translate("constraints.unmatched", lang), "warning")
     if not compact:
@@ -196,10 +241,12 @@ def _label_constraint(
 
 
 def _format_strength(data: dict[str, Any]) -> str:
+    """Return the score of a constraint, the kind of an ordering, or ""."""
     return str(data.get("order_kind", "")) if data.get("score") is None else format_score(data["score"])
 
 
 def _list_options(data: dict[str, Any]) -> list[str]:
+    """Return the rule of a constraint, and the options that differ from their defaults."""
     options = [f"rule {data['rule']}"] if data.get("rule") else []
     if data["kind"] == "order" and {data["first_action"], data["then_action"]} != {"start"}:
         options.append(f"{data['first_action']} → {data['then_action']}")
@@ -210,19 +257,23 @@ def _list_options(data: dict[str, Any]) -> list[str]:
 
 
 def _describe(graph: nx.MultiDiGraph[str], lang: str) -> str:
+    """Return the alternative text, with a sentence for each constraint."""
     edges = _group_edges(graph)
     sentences = [] if edges else [translate("constraints.none", lang)]
     for sources, targets, data in edges:
         details = [_format_strength(data), *_list_options(data)]
         if data["kind"] == "ticket":
-            details.append(translate(f"constraints.ticket.{graph.nodes[targets[0]]['state']}", lang))
+            ticket = graph.nodes[targets[0]]
+            details.append(translate(f"constraints.ticket.{ticket['state']}", lang))
         fields = {
             "id": data["id"],
             "sources": format_list(sources, lang),
             "targets": format_list([graph.nodes[key]["name"] for key in targets], lang),
             "details": ", ".join(filter(None, details)),
         }
-        sentences.append(translate(f"constraints.alt.{data['kind'] if targets else 'unmatched'}", lang, **fields))
-    if unconstrained := _list_unconstrained(graph, edges):
+        kind = data["kind"] if targets else "unmatched"
+        sentences.append(translate(f"constraints.alt.{kind}", lang, **fields))
+    unconstrained = _list_unconstrained(graph, edges)
+    if unconstrained:
         sentences.append(translate("constraints.unconstrained", lang, resources=format_list(unconstrained, lang)))
     return " ".join(sentences)

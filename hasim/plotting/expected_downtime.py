@@ -12,6 +12,7 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure, SubFigure
 from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
+from matplotlib.text import Text
 
 from hasim.analysis.failure_model import EventKind
 from hasim.analysis.resting_states import OutageCause
@@ -26,6 +27,7 @@ from hasim.views.expected_downtime import (
     format_rounded,
     name_cause,
 )
+from hasim.views.labels import join_with_commas
 
 _WIDTH_INCHES: Final = 8.0
 _ROW_INCHES: Final = 0.42
@@ -81,11 +83,14 @@ def plot_expected_downtime(
     panel = figure.add_subfigure(figure.add_gridspec(1, 1)[0], facecolor="none")
     total_ax, share_ax = panel.subplots(1, 2, sharey=True, width_ratios=(3, 2))
 
-    _label_rows(total_ax, rows, width / 4)
+    _label_rows(total_ax, rows, max_width=width / 4)
     _draw_totals(total_ax, rows, duration, _choose_nines(rows, duration), 0.45 * width, lang)
-    _add_legend(panel, _draw_shares(share_ax, rows, lang), width, "outside lower center")
+    cause_styles = _draw_shares(share_ax, rows, lang)
+    _add_legend(panel, cause_styles, width, "outside lower center")
 
-    palette, small = _axes.get_palette(total_ax), _axes.get_font_size("small")
+    # The warnings go above the plots, and the assumptions below them.
+    palette = _axes.get_palette(total_ax)
+    small = _axes.get_font_size("small")
     if text.warnings:
         lines = _wrap(text.warnings, width, size, lang)
         _axes.select_fonts([figure.suptitle("\n".join(lines), fontsize=size, color=palette.warning)])
@@ -105,20 +110,26 @@ def plot_compact(rows: Sequence[DowntimeRow], duration: float, title: str, lang:
     """
     size = _axes.get_font_size()
     width, height = 72 * figure.get_size_inches()
-    total_ax, share_ax = figure.add_axes((0, 0, 1, 1)), figure.add_axes((0, 0, 1, 1))
+    total_ax = figure.add_axes((0, 0, 1, 1))
+    share_ax = figure.add_axes((0, 0, 1, 1))
     label_width = _label_rows(total_ax, rows, width / 5)
     share_ax.set(yticks=[], ylim=total_ax.get_ylim())
-    legend_lines = _add_legend(figure, _draw_shares(share_ax, rows, lang), width, "lower center")
+    cause_styles = _draw_shares(share_ax, rows, lang)
+    legend_lines = _add_legend(figure, cause_styles, width, "lower center")
 
-    left, middle = label_width + size, 0.74 * width
-    bottom, top = (3.6 + 1.4 * max(legend_lines, 1)) * size, height - 1.8 * size
-    for ax, start, end in ((total_ax, left, middle), (share_ax, middle + size, width - 2 * size)):
-        ax.set_position((start / width, bottom / height, (end - start) / width, (top - bottom) / height))
+    # Position the two Axes, now that the sizes of the labels and the legend are known. Lengths are in points.
+    left = label_width + size
+    middle = 0.74 * width
+    bottom = (3.6 + 1.4 * max(legend_lines, 1)) * size
+    top = height - 1.8 * size
+    total_ax.set_position(_axes.convert_bounds(figure, left, bottom, middle, top))
+    share_ax.set_position(_axes.convert_bounds(figure, middle + size, bottom, width - 2 * size, top))
+
     fewest_nines, most_nines = _COMPACT_NINES
-    needed = _choose_nines(rows, duration)
-    fewest_nines = min(fewest_nines, needed[0])
+    fewest_needed, most_needed = _choose_nines(rows, duration)
+    fewest_nines = min(fewest_nines, fewest_needed)
     if all(row.solution.is_reliable for row in rows):  # A lower bound can be zero.
-        most_nines = max(most_nines, needed[1])
+        most_nines = max(most_nines, most_needed)
     _draw_totals(total_ax, rows, duration, (fewest_nines, most_nines), 0.8 * (middle - left), lang)
     alt_text = _describe_rows(rows, duration, title, lang)
     _finish(total_ax, share_ax, _axes.shorten_text(title, middle - left, size), alt_text, lang)
@@ -138,6 +149,7 @@ def _describe_rows(rows: Sequence[DowntimeRow], duration: float, title: str, lan
 
 
 def _finish(total_ax: Axes, share_ax: Axes, title: str, alt_text: str, lang: str) -> None:
+    """Set the titles and the alternative text, and remove the needless ticks and spines."""
     _axes.finish_axes(total_ax, title, alt_text)
     _axes.finish_axes(share_ax, translate("plot.downtime.causes", lang), "")
     for ax in (total_ax, share_ax):
@@ -155,7 +167,23 @@ def _choose_nines(rows: Sequence[DowntimeRow], duration: float) -> tuple[int, in
     shortest = max(min(row.solution.low for row in rows), duration / 10**8)
     longest = max(shortest, *(row.solution.high for row in rows))
     most_nines = max(ceil(log10(duration / shortest) + 0.1), 1)
-    return max(min(floor(log10(duration / longest)), most_nines - 2), 0), most_nines
+    fewest_nines = min(floor(log10(duration / longest)), most_nines - 2)  # The scale spans at least two nines.
+    return max(fewest_nines, 0), most_nines
+
+
+def _set_nines_axis(ax: Axes, duration: float, nines: tuple[int, int], width: float, lang: str) -> float:
+    """Set up a logarithmic x axis with ticks at whole nines, and return the downtime at its first tick."""
+    fewest_nines, most_nines = nines
+    left = duration / 10**most_nines
+    right = duration / 10**fewest_nines
+    tick_count = most_nines - fewest_nines + 1
+    stride = ceil(tick_count * _TICK_POINTS / width)  # Skip ticks if their labels would overlap.
+    ticks = [duration / 10**count for count in range(most_nines, fewest_nines - 1, -stride)]
+    ax.set_xscale("log")
+    ax.minorticks_off()
+    ax.set_xticks(ticks, [_format_tick(seconds, duration, lang) for seconds in ticks], fontsize="small")
+    ax.set_xlim(left / 1.3, right * (right / left) ** 0.2)  # The figures need room on the right.
+    return left
 
 
 def _draw_totals(
@@ -163,14 +191,7 @@ def _draw_totals(
 ) -> None:
     """Draw a dot, or a range for an incomplete result, on a scale of `nines` that is about `width` points wide."""
     palette = _axes.get_palette(ax)
-    fewest_nines, most_nines = nines
-    left, right = duration / 10**most_nines, duration / 10**fewest_nines
-    stride = ceil((most_nines - fewest_nines + 1) * _TICK_POINTS / width)
-    ticks = [duration / 10**count for count in range(most_nines, fewest_nines - 1, -stride)]
-    ax.set_xscale("log")
-    ax.minorticks_off()
-    ax.set_xticks(ticks, [_format_tick(seconds, duration, lang) for seconds in ticks], fontsize="small")
-    ax.set_xlim(left / 1.3, right * (right / left) ** 0.2)  # The figures need room on the right.
+    left = _set_nines_axis(ax, duration, nines, width, lang)
     ax.grid(axis="x", color=palette.divider, linewidth=0.5)
 
     for position, row in enumerate(rows):
@@ -193,9 +214,10 @@ def _format_tick(seconds: float, duration: float, lang: str) -> str:
 
 def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, dict[str, Any]]:
     """Draw the causes of each result as a bar, if they are known, and return their styles by name."""
-    palette, order = _axes.get_palette(ax), list(OutageCause)
+    palette = _axes.get_palette(ax)
+    order = list(OutageCause)
     styles: dict[str, dict[str, Any]] = {}
-    uses: Counter[str] = Counter()
+    color_counts: Counter[str] = Counter()  # Causes of the same color get different hatches.
     for position, row in enumerate(rows):
         if not row.solution.is_reliable:
             text = translate("plot.downtime.incomplete", lang)
@@ -209,8 +231,8 @@ def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, 
             name = name_cause(cause, row.chain.services, lang)
             if name not in styles:
                 color = next((key for key, causes in _COLORS.items() if cause.cause in causes), "border")
-                hatch = _HATCHES[uses[color] % len(_HATCHES)]
-                uses[color] += 1
+                hatch = _HATCHES[color_counts[color] % len(_HATCHES)]
+                color_counts[color] += 1
                 background = _axes.get_background(ax)
                 styles[name] = {"facecolor": getattr(palette, color), "hatch": hatch, "edgecolor": background}
             ax.barh(position, share, _BAR_HEIGHT, left=left, **styles[name])
@@ -241,49 +263,64 @@ def _add_legend(
 def plot_chain(graph: nx.MultiDiGraph[int], title: str, lang: str, ax: Axes | None) -> Axes:
     """Draw the likeliest states of a chain, merging those with the same numbers of nodes and the same cause."""
     merged = _merge_states(graph)
-    columns = Counter(data["faults"] for _, data in merged.nodes(data=True))
-    height = 0.8 + _STATE_INCHES * max(*columns.values(), 2)
+    # There is one column for each number of faults.
+    column_sizes = Counter(data["faults"] for _, data in merged.nodes(data=True))
+    column_count = len(column_sizes)
+    row_count = max(*column_sizes.values(), 2)
+    height = 0.8 + _STATE_INCHES * row_count
     ax = _axes.create_axes((_WIDTH_INCHES, height)) if ax is None else _axes.check_axes(ax)
+    axes_width, _ = _axes.get_size(ax)
+    text_width = min(160, 0.85 * axes_width / column_count)
+
     palette = _axes.get_palette(ax)
-    text_width = min(160, 0.85 * _axes.get_size(ax)[0] / len(columns))
     positions = nx.multipartite_layout(merged, subset_key="faults")
-    boxes, descriptions = {}, []
+    boxes = {}
+    descriptions = []
     for state, (x, y) in positions.items():
         lines = _describe_state(merged.nodes[state], lang)
         color = palette.error if merged.nodes[state]["cause"] else palette.ok
         style = {"boxstyle": "round,pad=0.5", "facecolor": _axes.blend(ax, color, 0.12), "edgecolor": color}
         wrapped = (part for line in lines for part in _axes.wrap_text(line, text_width, _axes.get_font_size()))
         boxes[state] = ax.text(x, -y, "\n".join(wrapped), ha="center", va="center", bbox=style)
-        descriptions.append(translate("list.separator", lang).join(lines))
+        descriptions.append(join_with_commas(lines, lang))
+    _draw_transitions(ax, merged, boxes, lang)
 
-    line_styles: dict[bool, dict[str, Any]] = {
-        True: {"color": palette.error, "linestyle": "-"},
-        False: {"color": palette.muted, "linestyle": "--"},
-    }
-    for source, target, data in merged.edges(data=True):
-        ends = {"patchA": boxes[source].get_bbox_patch(), "patchB": boxes[target].get_bbox_patch()}
-        arrow = {"arrowstyle": "-|>", "connectionstyle": "arc3,rad=0.1", **ends, **line_styles[data["is_failure"]]}
-        ax.annotate("", boxes[target].get_position(), boxes[source].get_position(), arrowprops=arrow, zorder=1)
-    names = {True: translate("plot.downtime.failure", lang), False: translate("plot.downtime.repair", lang)}
-    handles = [Line2D([], [], label=names[key], **style) for key, style in line_styles.items()]
-    ax.legend(handles=handles, loc="lower left", frameon=False)
-
+    # Leave half a column and half a row around the outermost states.
     ax.update_datalim([(x, -y) for x, y in positions.values()])
-    ax.margins(x=0.5 / max(len(columns) - 1, 1), y=0.5 / max(*(count - 1 for count in columns.values()), 1))
+    ax.margins(x=0.5 / max(column_count - 1, 1), y=0.5 / (row_count - 1))
     ax.autoscale_view()
     ax.set_axis_off()
     return _axes.finish_axes(ax, title, "; ".join([title, *descriptions]))
 
 
+def _draw_transitions(ax: Axes, chain: nx.DiGraph[Any], boxes: Mapping[Any, Text], lang: str) -> None:
+    """Draw an arrow for each failure and repair between the boxes of the states, and a legend."""
+    palette = _axes.get_palette(ax)
+    failure_style: dict[str, Any] = {"color": palette.error, "linestyle": "-"}
+    repair_style: dict[str, Any] = {"color": palette.muted, "linestyle": "--"}
+    for source, target, data in chain.edges(data=True):
+        style = failure_style if data["is_failure"] else repair_style
+        ends = {"patchA": boxes[source].get_bbox_patch(), "patchB": boxes[target].get_bbox_patch()}
+        arrow = {"arrowstyle": "-|>", "connectionstyle": "arc3,rad=0.1", **ends, **style}
+        ax.annotate("", boxes[target].get_position(), boxes[source].get_position(), arrowprops=arrow, zorder=1)
+    failure = Line2D([], [], label=translate("plot.downtime.failure", lang), **failure_style)
+    repair = Line2D([], [], label=translate("plot.downtime.repair", lang), **repair_style)
+    ax.legend(handles=[failure, repair], loc="lower left", frameon=False)
+
+
 def _merge_states(graph: nx.MultiDiGraph[int]) -> nx.DiGraph[Any]:
-    keys = {state: (data["nodes_up"], data["isolated"], data["cause"]) for state, data in graph.nodes(data=True)}
+    """Merge the states with the same numbers of nodes and the same cause, and keep those that last longest."""
+    keys = {}
     seconds: Counter[Any] = Counter()
-    for state, key in keys.items():
-        seconds[key] += graph.nodes[state]["seconds"]
+    for state, data in graph.nodes(data=True):
+        keys[state] = (data["nodes_up"], data["isolated"], data["cause"])
+        seconds[keys[state]] += data["seconds"]
+
     merged: nx.DiGraph[Any] = nx.DiGraph()
     for key, total in seconds.most_common(_MAX_CHAIN_STATES):
         nodes_up, isolated, cause = key
-        faults = graph.nodes[0]["nodes_up"] - nodes_up + isolated
+        nodes_down = graph.nodes[0]["nodes_up"] - nodes_up  # State 0 is the initial one.
+        faults = nodes_down + isolated
         merged.add_node(key, nodes_up=nodes_up, isolated=isolated, cause=cause, seconds=total, faults=faults)
     for source, target, data in graph.edges(data=True):
         if keys[source] != keys[target] and keys[source] in merged and keys[target] in merged:
@@ -293,6 +330,7 @@ def _merge_states(graph: nx.MultiDiGraph[int]) -> nx.DiGraph[Any]:
 
 
 def _describe_state(state: Mapping[str, Any], lang: str) -> list[str]:
+    """Return the lines in the box of a state: its nodes, whether the service is up, and the time spent in it."""
     nodes = translate("plot.downtime.nodes_up", lang, count=state["nodes_up"])
     if state["isolated"]:
         nodes = translate("plot.downtime.isolated", lang, nodes=nodes, number=state["isolated"])

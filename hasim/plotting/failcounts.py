@@ -16,7 +16,7 @@ from hasim.plotting._axes import (
     create_axes,
     finish_axes,
     get_font_size,
-    get_size,
+    get_size_in_ems,
     measure_text,
     shorten_text,
 )
@@ -68,12 +68,14 @@ def plot_failcounts(
     timeline, lang = resolve_source(source, lang)
     blocks = build_blocks(timeline, resources)
     axes = create_axes(suggest_size(timeline, blocks)) if ax is None else check_axes(ax)
-    set_time_axis(axes, timeline, lang, BlockChart(axes, timeline, lang, indent, blocks).measure_present())
+    present_width = BlockChart(axes, timeline, lang, indent, blocks).measure_present()
+    set_time_axis(axes, timeline, lang, margin=present_width)
 
     def draw_chart() -> list[Artist]:
         chart = BlockChart(axes, timeline, lang, indent, blocks, legend=legend)
-        chart.has_counts = True  # This plot was asked for by name.
-        scale, state = chart.get_linear_scale(), chart.crop()
+        chart.has_counts = True  # Show the fail counts even if all are zero, because they are the subject of this plot.
+        scale = chart.get_linear_scale()
+        state = chart.crop()
         chart.arrange_rows(scale, [state])
         return chart.draw([chart.list_marks(scale, state, chart.find_highest_counts(scale))])
 
@@ -110,36 +112,60 @@ def plot_recent_failcounts(
     the width that the title leaves free, as a multiple of the font size. `blocks` are from `build_recent_blocks`.
     """
     timeline = session.replay.timeline(actions=RECENT_ACTIONS + 1)
-    views: Sequence[ClusterView | None] = [moment.view for moment in moments] or [None]
     ax.set_axis_off()
     chart = BlockChart(ax, timeline, lang, indent, blocks, selected=selected)
-    scales = [chart.compress_latest()]
-    alt_text = describe_failcounts(timeline, lang, blocks, scales[0].start)
+    latest_scale = chart.compress_latest()
+    alt_text = describe_failcounts(timeline, lang, blocks, latest_scale.start)
+
     earliest = min((moment.time / 1000 for moment in moments), default=inf)
-    if len(timeline.actions) > RECENT_ACTIONS and earliest < scales[0].start:
+    needs_whole_history = len(timeline.actions) > RECENT_ACTIONS and earliest < latest_scale.start
+    if needs_whole_history:
         timeline = session.replay.timeline()
         blocks = build_blocks(timeline, selected=selected, since=_find_recent_start(timeline, earliest))
         chart = BlockChart(ax, timeline, lang, indent, blocks, selected=selected)
-    times = chart.locate_moments(moments) or [timeline.end]
+    pages = _draw_pages(chart, latest_scale, moments)
+    _add_title(ax, _name_subject(blocks), alt_text, lang, indent, controls, has_counts=chart.has_counts)
+    return pages
+
+
+def _paginate(
+    chart: BlockChart, latest_scale: TimeScale, times: Sequence[float]
+) -> tuple[list[TimeScale], dict[int, list[int]]]:
+    """Return the scales of the pages from the present backward, and the indexes of the `times` by page number."""
+    scales = [latest_scale]
     while min(times) < scales[-1].start and chart.has_earlier(scales[-1]):
-        scales.append(chart.compress(scales[-1].start - MILLISECOND / 2))
-    numbers = [sum(time < scale.start for scale in scales[:-1]) for time in times]
-    marks: list[list[Mark]] = [[] for _ in views]
+        scales.append(chart.compress(end=scales[-1].start - MILLISECOND / 2))
+    indexes_by_page: dict[int, list[int]] = {}
+    for index, time in enumerate(times):
+        # The number of a page is the count of later pages. The oldest one also takes all earlier times.
+        number = sum(time < scale.start for scale in scales[:-1])
+        indexes_by_page.setdefault(number, []).append(index)
+    return scales, indexes_by_page
+
+
+def _draw_pages(chart: BlockChart, latest_scale: TimeScale, moments: Sequence[Moment]) -> list[Page]:
+    """Draw each moment on the page that contains it, or else only the present. Return the pages that are used."""
+    times = chart.locate_moments(moments) or [chart.timeline.end]
+    views: Sequence[ClusterView | None] = [moment.view for moment in moments] or [None]
+    scales, indexes_by_page = _paginate(chart, latest_scale, times)
+    marks_by_moment: list[list[Mark]] = [[] for _ in times]
     pages = []
-    for number in sorted(set(numbers)):
+    for number, indexes in sorted(indexes_by_page.items()):
         scale = scales[number]
-        indexes = [index for index, each in enumerate(numbers) if each == number]
+        later_scale = scales[number - 1] if number else None
         states = [chart.crop(scale.start, times[index], views[index]) for index in indexes]
-        chart.arrange_rows(scale, set(states))
-        links = chart.list_links(scale, scales[number - 1] if number else None, is_clickable=bool(moments))
+        distinct_states = set(states)  # Many moments look the same, and are laid out only once.
+        chart.arrange_rows(scale, distinct_states)
+
+        links = chart.list_links(scale, later_scale, is_clickable=bool(moments))
         highest = chart.find_highest_counts(scale)  # The heights of the counts must not change during a step.
-        distinct = {state: chart.list_marks(scale, state, highest) + links for state in set(states)}
+        marks_by_state = {state: chart.list_marks(scale, state, highest) + links for state in distinct_states}
         for index, state in zip(indexes, states, strict=True):
-            marks[index] = distinct[state] + chart.list_cursor(scale, times[index])
+            marks_by_moment[index] = marks_by_state[state] + chart.list_cursor(scale, times[index])
+
         top, bottom = chart.get_extent()
         pages.append(Page(scale, indexes, top / chart.height, bottom / chart.height, chart.list_outages(scale)))
-    chart.draw(marks)
-    _add_title(ax, _name_subject(blocks), alt_text, lang, indent, controls, has_counts=chart.has_counts)
+    chart.draw(marks_by_moment)
     return pages
 
 
@@ -154,14 +180,18 @@ def _name_subject(blocks: Sequence[ServiceBlock]) -> str:
 def _add_title(
     ax: Axes, resource: str, alt_text: str, lang: str, indent: float, controls: float = 0, *, has_counts: bool = True
 ) -> Axes:
-    title, em = translate("plot.failcounts.title" if has_counts else "plot.timeline.title", lang), get_font_size()
-    width, size = get_size(ax)[0] / em, get_font_size(mpl.rcParams["axes.titlesize"]) / em
-    indent *= mpl.rcParams["axes.titlelocation"] == "left"
+    """Set the alternative text, and a title that names the resource and leaves the width `controls` free."""
+    title = translate("plot.failcounts.title" if has_counts else "plot.timeline.title", lang)
+    width, _ = get_size_in_ems(ax)
+    size = get_font_size(mpl.rcParams["axes.titlesize"]) / get_font_size()
+    if mpl.rcParams["axes.titlelocation"] != "left":  # Only a title on the left starts above the names.
+        indent = 0
     if resource:
-        if has_counts and measure_text(f"{title}: {resource}", size) > width + indent - controls:
+        room = width + indent - controls
+        if has_counts and measure_text(f"{title}: {resource}", size) > room:
             title = translate("plot.failcounts.short_title", lang)
-        room = width + indent - controls - measure_text(f"{title}: ", size)
-        title += f": {shorten_text(resource, max(room, 4), size)}"
+        name_room = max(room - measure_text(f"{title}: ", size), 4)
+        title += f": {shorten_text(resource, name_room, size)}"
     if indent:
         ax.set_title(title, x=-indent / width, y=1)
     return finish_axes(ax, title, alt_text)

@@ -13,6 +13,7 @@ from hasim.i18n import translate
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     check_axes,
+    clamp,
     create_axes,
     finish_axes,
     shorten_names,
@@ -56,8 +57,8 @@ class _Row(NamedTuple):
 
 def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
     """Return a suitable figure size in inches."""
-    rows = len(resolve_source(source, None)[0].primitives)
-    return 6.4, 2.5 + 0.26 * min(max(rows, 1), 30)
+    timeline, _ = resolve_source(source, None)
+    return 6.4, 2.5 + 0.26 * clamp(len(timeline.primitives), 1, 30)
 
 
 def plot_history(
@@ -71,8 +72,10 @@ def plot_history(
     if not rows:
         return show_message(axes, title, translate("plot.history.empty", lang))
     names = shorten_node_names(timeline.nodes)
-    present = max(measure_label(_list_labels(row.series.current, names, lang)[0]) + 1 for row in rows)
-    set_time_axis(axes, timeline, lang, max(_MIN_PRESENT_EM, min(present, MAX_PRESENT_EM)))
+    # The margin after the present fits the longest label of a current bar.
+    current_labels = [_list_labels(row.series.current, names, lang)[0] for row in rows]
+    present_width = max(map(measure_label, current_labels)) + 1
+    set_time_axis(axes, timeline, lang, margin=clamp(present_width, _MIN_PRESENT_EM, MAX_PRESENT_EM))
 
     def draw_chart() -> list[Artist]:
         chart = _HistoryChart(axes, timeline, lang)
@@ -86,34 +89,41 @@ class _HistoryChart(TimeChart):
     """The layout of the history: the strip for the client above one row per primitive."""
 
     def list_marks(self, rows: list[_Row], *, legend: bool) -> list[Mark]:
-        """Return the marks."""
-        scene, scale = Scene(self.width, self.height), self.get_linear_scale()
+        """Return the marks of the key, the strip, the rows and the actions. A small Axes gets fewer details."""
+        scene = Scene(self.width, self.height)
+        scale = self.get_linear_scale()
         client = build_client_series(self.timeline)
         min_rows_height = _MIN_ROW_EM * min(len(rows), 3)
         is_small = self.height < 9 + min_rows_height
-        has_strip = self.height > 5 + min_rows_height and any(status for _, status in client.status.changes)
-        key = self.wrap_key(self.format_downtime(scale, client) if legend and not is_small else [])
-        self.add_key(scene, key, 0)
-        top = first = len(key) * LINE_HEIGHT + 0.1
+        has_strip = self.height > 5 + min_rows_height and any(client.status.values)
+
+        entries = self.format_downtime(scale, client) if legend and not is_small else []
+        key_rows = self.wrap_key(entries)
+        self.add_key(scene, key_rows, top=0)
+        key_bottom = len(key_rows) * LINE_HEIGHT + 0.1
+        lines_top = key_bottom  # Where the vertical lines of the actions begin.
+        rows_top = key_bottom
         if has_strip:
-            label_rows = 1 if is_small else 2
-            self.add_client(scene, scale, client, top, label_rows, is_named=False)
-            first = top + label_rows * LINE_HEIGHT
-            top = first + STRIP_HEIGHT_EM + 0.3
+            duration_rows = 1 if is_small else 2
+            self.add_client(scene, scale, client, key_bottom, duration_rows, is_named=False)
+            lines_top = key_bottom + duration_rows * LINE_HEIGHT
+            rows_top = lines_top + STRIP_HEIGHT_EM + 0.3
+
         if is_small or self.is_crowded(scale):
             max_action_rows = 1
         else:
             max_action_rows = 3 if self.height > 14 else 2
         action_rows = min(len(self.timeline.actions), max_action_rows)
         bottom = self.height - action_rows * LINE_HEIGHT - 0.4
-        self._add_rows(scene, scale, rows, top, bottom)
-        self.add_present(scene, scale, (first, bottom))
-        self.add_actions(scene, scale, self.timeline.actions, (), (first, bottom), action_rows)
+        self._add_rows(scene, scale, rows, rows_top, bottom)
+        self.add_present(scene, scale, (lines_top, bottom))
+        self.add_actions(scene, scale, self.timeline.actions, changes=(), heights=(lines_top, bottom), rows=action_rows)
         return scene.marks
 
     def _add_rows(self, scene: Scene, scale: TimeScale, rows: list[_Row], top: float, bottom: float) -> None:
         """Add the rows that fit between `top` and `bottom`, and a note that counts the others."""
-        shown = _select_rows(rows, self.timeline, max(2, int((bottom - top) / _MIN_ROW_EM)))
+        capacity = max(2, int((bottom - top) / _MIN_ROW_EM))
+        shown = _select_rows(rows, self.timeline, capacity)
         hidden = len(rows) - sum(len(row.names) for row in shown)
         line_count = len(shown) + 1 if hidden else len(shown)
         pitch = (bottom - top) / line_count
@@ -133,12 +143,19 @@ class _HistoryChart(TimeChart):
         name = row.names[0]
         for start, end, segment in row.series.list_periods():
             state = self._classify(name, segment)
-            style, is_duplicate = RESOURCE_STATES[state], state == "duplicate"
-            fill = self.palette.error if is_duplicate else self.pale_fills[style.tone]
-            gid, zorder = (f"placement:{name}", 2.1 if is_duplicate else 2) if segment.nodes else ("stopped", 1)
+            style = RESOURCE_STATES[state]
+            if state == "duplicate":
+                fill = self.palette.error
+                text_color = self.background
+                zorder = 2.1
+            else:
+                fill = self.pale_fills[style.tone]
+                text_color = None
+                zorder = 2 if segment.nodes else 1
+            gid = f"placement:{name}" if segment.nodes else "stopped"
             rect = self.add_bar(scene, scale, (start, end), heights, fill, gid, zorder, style, has_outline=True)
-            labels, color = _list_labels(segment, self.node_names, self.lang), self.background if is_duplicate else None
-            self.label_bar(scene, rect, labels, color, gid=f"current:{name}" if end == inf else "label")
+            labels = _list_labels(segment, self.node_names, self.lang)
+            self.label_bar(scene, rect, labels, text_color, gid=f"current:{name}" if end == inf else "label")
 
     def _classify(self, name: str, segment: PlacementSegment) -> str:
         """Return the key of a bar's state in `RESOURCE_STATES`."""
@@ -148,29 +165,41 @@ class _HistoryChart(TimeChart):
 
 
 def _select_rows(rows: list[_Row], timeline: Timeline, capacity: int) -> list[_Row]:
+    """Return at most `capacity` rows, by merging those with the same history and then dropping the least important."""
     if len(rows) <= capacity:
         return rows
     shared: dict[StepSeries[PlacementSegment], list[str]] = defaultdict(list)
     for row in rows:
         shared[row.series] += row.names
     rows = [_Row(names, series) for series, names in shared.items()]
+    if len(rows) <= capacity:
+        return rows
+
     failed = {row.resource for row in timeline.fail_counts if row.fail_count}
     last_action = max((action.time for action in timeline.actions), default=inf)
 
     def rank(row: _Row) -> tuple[float, ...]:
-        changed = row.series.changes[-1][0]
-        return changed < last_action, row.names[0] in timeline.cloned, failed.isdisjoint(row.names), -changed
+        """Return a sort key that is smaller for a more important row."""
+        last_change, _ = row.series.changes[-1]
+        is_unaffected = last_change < last_action
+        is_clone = row.names[0] in timeline.cloned
+        has_never_failed = failed.isdisjoint(row.names)
+        return is_unaffected, is_clone, has_never_failed, -last_change
 
-    kept = rows if len(rows) <= capacity else sorted(rows, key=rank)[: capacity - 1]
+    kept = sorted(rows, key=rank)[: capacity - 1]  # One line is left for the note about the others.
     return [row for row in rows if row in kept]
 
 
 def _list_labels(segment: PlacementSegment, names: dict[str, str], lang: str) -> tuple[str, ...]:
     """Return the labels of a bar, from long to short."""
-    nodes, promoted = ([names[node] for node in each] for each in segment)
+    nodes = [names[node] for node in segment.nodes]
+    promoted = [names[node] for node in segment.promoted]
     if promoted:
-        text = translate("plot.history.promoted", lang, nodes=" + ".join(promoted))
-        return ", ".join([text, *(node for node in nodes if node not in promoted)]), text, f"★ {' + '.join(promoted)}"
+        promoted_names = " + ".join(promoted)
+        promoted_label = translate("plot.history.promoted", lang, nodes=promoted_names)
+        unpromoted = [node for node in nodes if node not in promoted]
+        full_label = ", ".join([promoted_label, *unpromoted])
+        return full_label, promoted_label, f"★ {promoted_names}"
     if len(nodes) > 1:
         return ", ".join(nodes), translate("plot.history.nodes", lang, count=len(nodes))
     return tuple(nodes) or (RESOURCE_STATES["stopped"].format_word(lang),)

@@ -14,7 +14,7 @@ from matplotlib.figure import Figure
 
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES
-from hasim.plotting._axes import DescribedFigure, create_figure, get_font_size, get_size, select_fonts
+from hasim.plotting._axes import DescribedFigure, convert_bounds, create_figure, get_font_size, get_size, select_fonts
 from hasim.plotting._block_chart import measure_height, measure_names
 from hasim.plotting.failcounts import Page, build_recent_blocks, plot_failcounts, plot_recent_failcounts
 from hasim.plotting.placement import measure_graph, plot_placement
@@ -47,13 +47,17 @@ def plot_overview(
     """
     lang = lang or session.lang
     check_name("language", lang, LANGUAGES, "en")  # Fail before a figure is created.
-    ticks = get_font_size(mpl.rcParams["xtick.labelsize"]) + 9
-    axis = ticks + get_font_size(mpl.rcParams["axes.labelsize"]) + 3
+    ticks_height = get_font_size(mpl.rcParams["xtick.labelsize"]) + 9
+    axis_height = ticks_height + get_font_size(mpl.rcParams["axes.labelsize"]) + 3
     blocks = build_blocks(session.replay.timeline(), resources)
-    figure, (left, right), indent = _arrange(session, blocks, figure, (width, height), title, "", axis, lang)
-    plot_placement(build_cluster_view(session), ax=left, lang=lang, legend=legend)
-    plot_failcounts(session, ax=right, lang=lang, legend=legend, resources=resources, indent=indent)
-    right.xaxis.set_label_coords(0.5, -ticks / get_size(right)[1])
+    figure, axes, indent = _arrange(
+        session, blocks, figure, (width, height), title, only="", axis_height=axis_height, lang=lang
+    )
+    graph_ax, timeline_ax = axes
+    plot_placement(build_cluster_view(session), ax=graph_ax, lang=lang, legend=legend)
+    plot_failcounts(session, ax=timeline_ax, lang=lang, legend=legend, resources=resources, indent=indent)
+    _, timeline_height = get_size(timeline_ax)
+    timeline_ax.xaxis.set_label_coords(0.5, -ticks_height / timeline_height)
     return figure
 
 
@@ -73,7 +77,7 @@ def plot_recent(
     see `hasim.plotting._marks`. `only` selects either "placement" or "failcounts".
     """
     blocks = build_recent_blocks(session, selected)
-    _, axes, indent = _arrange(session, blocks, figure, size, None, only, 0, lang)
+    _, axes, indent = _arrange(session, blocks, figure, size, title=None, only=only, axis_height=0, lang=lang)
     if only != "failcounts":
         views = [each.view for each in moments]
         plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=views, selected=selected)
@@ -92,44 +96,82 @@ def _arrange(
     size: tuple[float | None, float | None],
     title: str | None,
     only: str,
-    axis: float,
+    axis_height: float,
     lang: str,
 ) -> tuple[Figure, list[Axes], float]:
-    """Return the figure, its Axes, and the indent of the timeline. `axis` is the height of its labels in points."""
-    em, nodes, (width, height) = get_font_size(), tuple(session.world.machines), size
-    header = get_font_size(mpl.rcParams["axes.titlesize"]) + float(mpl.rcParams["axes.titlepad"]) + 2
-    graph_width, graph_height = measure_graph(build_cluster_view(session))
-    banner, padding, indent = 1.3 * header if title else 0, _PADDING_EM * em, measure_names(nodes, blocks, lang)
-    timeline_height = measure_height(blocks) * em + 2 * axis
-    if not axis:  # The figure below a cell must not push the lesson away.
+    """Size the figure and add its Axes. Return the figure, the Axes, and the indent of the timeline.
+
+    `size` is in inches, and a missing length fits the cluster. `axis_height`, the room for the labels of the time
+    axis, is in points, as are the lengths below.
+    """
+    em = get_font_size()
+    padding = _PADDING_EM * em
+    header_height = get_font_size(mpl.rcParams["axes.titlesize"]) + float(mpl.rcParams["axes.titlepad"]) + 2
+    title_height = 1.3 * header_height if title else 0
+    graph_width_em, graph_height_em = measure_graph(build_cluster_view(session))
+    indent = measure_names(tuple(session.world.machines), blocks, lang)
+    timeline_height = measure_height(blocks) * em + 2 * axis_height
+    if not axis_height:  # The figure below a cell must not push the lesson away.
         timeline_height = min(timeline_height, _MAX_TIMELINE_HEIGHT_EM * em)
-    share = graph_width / (graph_width + _TIMELINE_WIDTH_EM) if not width else _GRAPH_SHARE
-    width = 72 * width if width else (graph_width + _TIMELINE_WIDTH_EM) * em
-    is_narrow = width < _NARROW_WIDTH_POINTS
-    is_stacked = height and (72 * height > width or (is_narrow and 72 * height >= _MIN_STACKED_HEIGHT_POINTS))
-    height = 72 * height - banner if height else max((graph_height + 1) * em, timeline_height) + header
-    figure = figure or create_figure((width / 72, (height + banner) / 72), layout="none")
+
+    width_inches, height_inches = size
+    width, graph_width = _divide_width(width_inches, graph_width_em, em)
+    if height_inches:
+        height = 72 * height_inches - title_height
+    else:
+        height = max((graph_height_em + 1) * em, timeline_height) + header_height
+    figsize = (width / 72, (height + title_height) / 72)
+    figure = figure or create_figure(figsize, layout="none")
+    figure.set_size_inches(figsize)
     if isinstance(figure, DescribedFigure):
         figure.overview_of = session.world
-    figure.set_size_inches(width / 72, (height + banner) / 72)
     if title:
-        select_fonts([figure.suptitle(title, y=1 - padding / (height + banner))])
-    split = min(max(share * width, _MIN_GRAPH_WIDTH_EM * em), 0.5 * width)
-    x, y = (0, 0) if only else (0, height / 2) if is_stacked else (split, 0)
+        select_fonts([figure.suptitle(title, y=1 - padding / (height + title_height))])
+
+    # A single plot fills the figure. Two plots divide either its height or its width.
+    graph_right = width
+    graph_bottom = 0.0
+    timeline_left = 0.0
+    timeline_top = height
+    if not only:
+        if height_inches and _should_stack(width, 72 * height_inches):
+            graph_bottom = timeline_top = height / 2
+        else:
+            graph_right = timeline_left = graph_width
     axes = []
     if only != "failcounts":
-        axes.append(_prepare_axes(figure, 0, padding, y + padding, (x or width) - padding, height - header))
+        top = height - header_height
+        axes.append(_prepare_axes(figure, 0, padding, graph_bottom + padding, graph_right - padding, top))
     if only != "placement":
-        top = (y or height) - header
-        bottom = max(axis + 1, top - 1.3 * timeline_height) if axis else 1
-        axes.append(_prepare_axes(figure, len(axes), x + padding + indent * em, bottom, width - padding, top))
+        left = timeline_left + padding + indent * em
+        top = timeline_top - header_height
+        bottom = max(axis_height + 1, top - 1.3 * timeline_height) if axis_height else 1
+        axes.append(_prepare_axes(figure, len(axes), left, bottom, width - padding, top))
     return figure, axes, indent
 
 
+def _divide_width(width_inches: float | None, graph_width_em: float, em: float) -> tuple[float, float]:
+    """Return the width of the figure, and the part of it that the graph gets beside the timeline, in points."""
+    if width_inches:
+        width = 72 * width_inches
+        graph_share = _GRAPH_SHARE
+    else:
+        width_em = graph_width_em + _TIMELINE_WIDTH_EM
+        width = width_em * em
+        graph_share = graph_width_em / width_em
+    graph_width = max(graph_share * width, _MIN_GRAPH_WIDTH_EM * em)
+    return width, min(graph_width, 0.5 * width)
+
+
+def _should_stack(width: float, height: float) -> bool:
+    """Return whether the graph goes above the timeline in a figure of this size in points."""
+    is_narrow = width < _NARROW_WIDTH_POINTS
+    return height > width or (is_narrow and height >= _MIN_STACKED_HEIGHT_POINTS)
+
+
 def _prepare_axes(figure: Figure, index: int, left: float, bottom: float, right: float, top: float) -> Axes:
-    """Add Axes whose edges are given in points, or empty those of an earlier overview."""
-    width, height = 72 * figure.get_size_inches()
-    bounds = (left / width, bottom / height, (right - left) / width, (top - bottom) / height)
+    """Return the figure's Axes number `index`, new or emptied, with its edges at the given points."""
+    bounds = convert_bounds(figure, left, bottom, right, top)
     if index == len(figure.axes):
         return figure.add_axes(bounds)
     ax = figure.axes[index]

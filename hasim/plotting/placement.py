@@ -40,16 +40,20 @@ _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT = 0.5, 2.4, 160
 
 def measure_graph(view: ClusterView) -> tuple[float, float]:
     """Return the size that the graph needs, in multiples of the font size."""
-    node = max((measure_text(item.name, 1, bold=True) for item in view.nodes), default=0)
-    resource = max((measure_text(item.id, 1) for item in view.resources), default=0)
+    node_width = max((measure_text(node.name, 1, bold=True) for node in view.nodes), default=0)
+    resource_width = max((measure_text(resource.id, 1) for resource in view.resources), default=0)
+    width = 2 * node_width + resource_width + 15  # There may be a node on each side, and the edges need room.
     rows = len(view.resources)
-    height = max(14, min(3.9 * rows, 13 + 1.4 * rows), 4.2 * len(view.nodes) + FOOTER_HEIGHT)
-    return min(MAX_WIDTH, 2 * node + resource + 15), min(height, _MAX_HEIGHT)
+    resources_height = min(3.9 * rows, 13 + 1.4 * rows)  # Many rows are closer together than a few.
+    nodes_height = 4.2 * len(view.nodes) + FOOTER_HEIGHT
+    height = max(14, resources_height, nodes_height)
+    return min(MAX_WIDTH, width), min(height, _MAX_HEIGHT)
 
 
 def suggest_size(source: ViewSource) -> tuple[float, float]:
     """Return a figure size in inches at which the plot and its title fit at the current font size."""
-    (width, height), em = measure_graph(build_cluster_view(source)), get_font_size() / 72
+    width, height = measure_graph(build_cluster_view(source))
+    em = get_font_size() / 72
     return (max(width, 28) + 2 * _MARGIN) * em, (height + _MARGIN + _TITLE_HEIGHT) * em
 
 
@@ -99,14 +103,16 @@ def plot_placement(
     >>> plot_placement(cluster).get_label()
     'a is powered off; b is online (DC); web runs on b.'
     """
-    view, lang = build_cluster_view(source), lang or get_language(source)
+    view = build_cluster_view(source)
+    lang = lang or get_language(source)
     title = translate("placement.title", lang)
     ax = add_fixed_axes(create_figure(suggest_size(view), layout="none")) if ax is None else check_axes(ax)
     if not view.nodes:
         return show_message(ax, title, translate("placement.no_nodes", lang))
     ax.set_axis_off()
     graphs, indices = _build_graphs(moments or [view])
-    layout = GraphLayout(ax, [graphs[indices[-1]], *graphs], lang, legend=legend)  # The result decides the order.
+    final_graph = graphs[indices[-1]]  # It comes first, so that it decides the order of the vertices.
+    layout = GraphLayout(ax, [final_graph, *graphs], lang, legend=legend)
     ax.set_xlim(0, layout.width)
     ax.set_ylim(layout.height, 0)
     marks = [Drawing(layout, graph, selected).marks for graph in graphs]
@@ -116,11 +122,17 @@ def plot_placement(
 
 def _build_graphs(views: Sequence[ClusterView]) -> tuple[list[PlacementGraph], list[int]]:
     """Return the distinct graphs, and the index of each view's graph. Many events leave the graph unchanged."""
-    graphs: dict[str, PlacementGraph] = {}
-    keys: dict[int, str] = {}
-    for identity, view in {id(view): view for view in views}.items():
+    # Views are not hashable, so they are keyed by ID. Graphs compare by identity, so they are keyed by their text.
+    views_by_id = {id(view): view for view in views}
+    graphs: list[PlacementGraph] = []
+    index_by_contents: dict[str, int] = {}
+    index_by_view_id = {}
+    for view_id, view in views_by_id.items():
         graph = build_placement_graph(view, constraints=True)
         nx.set_node_attributes(graph, label_sides(view), "side")
-        keys[identity] = repr((graph.nodes(data=True), graph.edges(data=True)))
-        graphs.setdefault(keys[identity], graph)
-    return list(graphs.values()), [list(graphs).index(keys[id(view)]) for view in views]
+        contents = repr((graph.nodes(data=True), graph.edges(data=True)))
+        if contents not in index_by_contents:
+            index_by_contents[contents] = len(graphs)
+            graphs.append(graph)
+        index_by_view_id[view_id] = index_by_contents[contents]
+    return graphs, [index_by_view_id[id(view)] for view in views]

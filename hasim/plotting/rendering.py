@@ -107,11 +107,21 @@ def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGH
         from matplotlib import style
         from matplotlib.figure import Figure
 
-        settings: dict[str, Any] = {"font.size": 9, "axes.titlesize": 10, "svg.hashsalt": "hasim"}
-        settings |= {"axes.titlelocation": "left", "axes.titlepad": 4}
-        settings |= dict.fromkeys(("figure.facecolor", "axes.facecolor"), palette.background)
-        settings |= dict.fromkeys(("text.color", "axes.labelcolor", "xtick.color", "ytick.color"), palette.text)
-        with style.context(["default", settings | {"axes.edgecolor": palette.border}]):
+        settings: dict[str, Any] = {
+            "font.size": 9,
+            "axes.titlesize": 10,
+            "svg.hashsalt": "hasim",
+            "axes.titlelocation": "left",
+            "axes.titlepad": 4,
+            "figure.facecolor": palette.background,
+            "axes.facecolor": palette.background,
+            "text.color": palette.text,
+            "axes.labelcolor": palette.text,
+            "xtick.color": palette.text,
+            "ytick.color": palette.text,
+            "axes.edgecolor": palette.border,
+        }
+        with style.context(["default", settings]):
             yield Figure(figsize=size)
 
 
@@ -128,7 +138,8 @@ def encode_figure(
     from hasim.plotting._axes import get_alt_text
 
     width, height = (round(CSS_DPI * inches) for inches in figure.get_size_inches())
-    alt_text, file = get_alt_text(figure), io.BytesIO()
+    alt_text = get_alt_text(figure)
+    file = io.BytesIO()
     if file_format == "svg":
         figure.savefig(file, format="svg", metadata={"Date": None, "Title": alt_text})
         return RenderedPlot(file.getvalue(), "image/svg+xml", alt_text, width, height)
@@ -136,13 +147,14 @@ def encode_figure(
     canvas: Any = FigureCanvasAgg(figure)
     pixels, size = canvas.print_to_buffer()
     image = Image.frombytes("RGBA", size, pixels).convert("RGB")
-    (image.quantize(method=Image.Quantize.FASTOCTREE) if compact else image).save(
-        file, format="png", compress_level=6 if compact else 1
-    )
+    if compact:
+        image = image.quantize(method=Image.Quantize.FASTOCTREE)
+    image.save(file, format="png", compress_level=6 if compact else 1)
     return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height)
 
 
 def _locate_time_axis(figure: Figure, page: Page) -> TimeAxis:
+    """Return where a page of the timeline lies in the image. y points up in matplotlib, and down in the result."""
     left, bottom, right, top = map(float, figure.axes[-1].get_position().extents)
     return {
         "moments": page.moments,
@@ -154,6 +166,11 @@ def _locate_time_axis(figure: Figure, page: Page) -> TimeAxis:
         "bottom": 1 - top + page.bottom * (top - bottom),
         "outages": page.outages,
     }
+
+
+def _convert_to_inches(size_px: tuple[float, float]) -> tuple[float, float]:
+    width, height = size_px
+    return width / CSS_DPI, height / CSS_DPI
 
 
 def render_moments(
@@ -179,15 +196,17 @@ def render_moments(
         from hasim.plotting.overview import plot_recent
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
-        inches, key = (size[0] / CSS_DPI, size[1] / CSS_DPI), (palette, lang, only)
-        figure = _LAST_FIGURE.pop(key, blank)
+        inches = _convert_to_inches(size)
+        cache_key = (palette, lang, only)
+        figure = _LAST_FIGURE.pop(cache_key, blank)
         figure.set_dpi(72)  # A reused figure has the resolution of SVG, and a new one must round in the same way.
         pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only)
         figure.set_frameon(False)
         svg = render_svg(figure)
         _LAST_FIGURE.clear()
-        _LAST_FIGURE[key] = figure
-        alt_text, axes = get_alt_text(figure), [_locate_time_axis(figure, page) for page in pages]
+        _LAST_FIGURE[cache_key] = figure
+        alt_text = get_alt_text(figure)
+        axes = [_locate_time_axis(figure, page) for page in pages]
     return _prepare_inline(svg), alt_text, axes
 
 
@@ -199,14 +218,13 @@ def render_comparison(comparison: ComparisonLike, size_px: tuple[float, float], 
     with RENDER_LOCK:
         from hasim.plotting.comparison import plot_comparison
 
-    inches = size_px[0] / CSS_DPI, size_px[1] / CSS_DPI
-    plot = partial(plot_comparison, comparison, inches, with_notes=False)
+    plot = partial(plot_comparison, comparison, _convert_to_inches(size_px), with_notes=False)
     return render_inline(plot, size_px, palette)
 
 
 def render_inline(plot: Callable[..., object], size_px: tuple[float, float], palette: Palette) -> str:
     """Call `plot` with an empty `figure` of `size_px` CSS pixels, and return an SVG element with alternative text."""
-    with open_figure((size_px[0] / CSS_DPI, size_px[1] / CSS_DPI), palette) as figure:
+    with open_figure(_convert_to_inches(size_px), palette) as figure:
         from matplotlib import rcParams
 
         from hasim.plotting._axes import get_alt_text
@@ -220,6 +238,7 @@ def render_inline(plot: Callable[..., object], size_px: tuple[float, float], pal
 
 
 def _prepare_inline(svg: str) -> str:
+    """Turn an SVG document into an element for a page, with ``data-gid`` and ``data-moments`` instead of IDs."""
     # In a page, the style sheet would apply to all elements, and the IDs would not be unique.
     svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", svg, flags=re.DOTALL)
     return re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
@@ -239,8 +258,8 @@ def render_overview(
     with open_figure(palette=palette) as figure:
         from hasim.plotting.overview import plot_recent
 
-        width, height = (pixels / CSS_DPI for pixels in size or (CELL_WIDTH_PIXELS, 0))
-        plot_recent(session, figure, (width, height), lang, selected=selected)
+        inches = _convert_to_inches(size or (CELL_WIDTH_PIXELS, 0))  # A height of 0 fits the cluster.
+        plot_recent(session, figure, inches, lang, selected=selected)
         return encode_figure(figure, file_format, pixel_ratio, compact=size is None)
 
 

@@ -18,6 +18,7 @@ from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
     check_axes,
+    clamp,
     create_axes,
     get_palette,
     measure_text,
@@ -55,7 +56,8 @@ def plot_scores(
     lang = lang or get_language(source)
     matrix = build_score_matrix(source, seen_from)
     if matrix and primitives is not None:
-        matrix = replace(matrix, rows=tuple(row for row in matrix.rows if not row.primitives.isdisjoint(primitives)))
+        rows = tuple(row for row in matrix.rows if row.primitives.intersection(primitives))
+        matrix = replace(matrix, rows=rows)
     ax = create_axes(_compute_size(matrix, lang)) if ax is None else check_axes(ax)
     title = translate("scores.title", lang)
     if matrix is None or not matrix.rows:
@@ -87,43 +89,73 @@ def _format_name(row: ScoreRow, lang: str) -> str:
 
 
 def _format_chosen(row: ScoreRow, lang: str) -> str:
-    more = f" +{len(row.chosen) - 1}" if row.chosen[1:] else ""
-    return row.chosen[0] + more if row.chosen else translate("scores.unassigned", lang)
+    """Return the first chosen node and the number of others, as in "node1 +2"."""
+    if not row.chosen:
+        return translate("scores.unassigned", lang)
+    first, *others = row.chosen
+    return f"{first} +{len(others)}" if others else first
 
 
 def _fit(
     matrix: ScoreMatrix, max_size: tuple[float, float], lang: str, focus: Collection[str] = (), *, legend: bool = True
 ) -> _ScoreGrid:
+    """Return the largest grid that is legible at `max_size`. It prefers the rows in `focus`, and then promotions."""
     ranked = sorted(matrix.rows, key=lambda row: (row.primitives.isdisjoint(focus), not row.is_promotion))
+    max_width, _ = max_size
+    max_rows = min(len(matrix.rows), MAX_RESOURCES)
+    candidates = (_arrange_grid(matrix, ranked[:count], max_width, lang, legend) for count in range(max_rows, 0, -1))
+    return _diagram.select_diagram(candidates, max_size)
 
-    def arrange(limit: int) -> _ScoreGrid:
-        rows = [row for row in matrix.rows if row in ranked[:limit]]
-        values = [_format_score(score) for row in rows for score in row.scores.values()]
-        left = _measure_column([_format_name(row, lang) for row in rows])
-        cell = _measure_column([*matrix.nodes, *values, "00000"])
-        right = _measure_column([translate("scores.assigned", lang), *(_format_chosen(row, lang) for row in rows)])
-        available = max_size[0] / _diagram.get_min_scale() - left - 0.5
-        if len(matrix.nodes) * cell <= available < len(matrix.nodes) * cell + right:
-            right = 0  # The outlines show the same as the last column.
-        columns = max(1, min(MAX_NODES, int((available - right) / cell)))
-        assigned = [node for row in rows for node in row.chosen]
-        by_priority = list(dict.fromkeys([*assigned, *sorted(matrix.nodes, key=natural_key)]))
-        nodes = sorted(by_priority[:columns], key=natural_key)
-        cell = max(cell, min(8, (min(max_size[0] - 1, 42) - left - right) / max(1, len(nodes))))
-        topics = {"legend": True, "legend.implied": any(row.implied for row in rows), "source": bool(matrix.dc)}
-        notes = [translate(f"scores.{key}", lang, node=matrix.dc) for key, shown in topics.items() if shown and legend]
-        omitted = {"resources": len(matrix.rows) - limit, "nodes": len(matrix.nodes) - len(nodes)}
-        notes += [translate(f"scores.omitted.{kind}", lang, count=count) for kind, count in omitted.items() if count]
-        body = (left + cell * len(nodes) + right, ROW_HEIGHT * (limit + 1))
-        return _ScoreGrid(body, [" ".join(notes)], rows, nodes, left, cell)
 
-    return _diagram.select_diagram(map(arrange, range(min(len(matrix.rows), MAX_RESOURCES), 0, -1)), max_size)
+def _arrange_grid(matrix: ScoreMatrix, kept: list[ScoreRow], max_width: float, lang: str, legend: bool) -> _ScoreGrid:
+    """Lay out the `kept` rows: their names, a cell for each node that fits, and the chosen nodes."""
+    rows = [row for row in matrix.rows if row in kept]
+    scores = [_format_score(score) for row in rows for score in row.scores.values()]
+    chosen = [_format_chosen(row, lang) for row in rows]
+    name_width = _measure_column([_format_name(row, lang) for row in rows])
+    cell_width = _measure_column([*matrix.nodes, *scores, "00000"])
+    chosen_width = _measure_column([translate("scores.assigned", lang), *chosen])
+
+    # Drop the last column if all nodes then fit, because the outlines show the same.
+    available = max_width / _diagram.get_min_scale() - name_width - 0.5
+    all_cells_width = len(matrix.nodes) * cell_width
+    if all_cells_width <= available < all_cells_width + chosen_width:
+        chosen_width = 0
+    nodes = _select_nodes(matrix, rows, capacity=int((available - chosen_width) / cell_width))
+
+    # Widen the cells if there is room to spare.
+    room_for_cells = min(max_width - 1, 42) - name_width - chosen_width
+    cell_width = clamp(room_for_cells / max(1, len(nodes)), cell_width, 8)
+    width = name_width + cell_width * len(nodes) + chosen_width
+    height = ROW_HEIGHT * (len(kept) + 1)
+
+    notes = _list_legend(rows, matrix.dc, lang) if legend else []
+    omitted = {"resources": len(matrix.rows) - len(kept), "nodes": len(matrix.nodes) - len(nodes)}
+    notes += [translate(f"scores.omitted.{kind}", lang, count=count) for kind, count in omitted.items() if count]
+    return _ScoreGrid((width, height), [" ".join(notes)], rows, nodes, name_width, cell_width)
+
+
+def _select_nodes(matrix: ScoreMatrix, rows: list[ScoreRow], capacity: int) -> list[str]:
+    """Return the nodes that fit, in natural order. The chosen nodes of the rows are preferred."""
+    count = max(1, min(MAX_NODES, capacity))
+    chosen = [node for row in rows for node in row.chosen]
+    by_priority = list(dict.fromkeys([*chosen, *sorted(matrix.nodes, key=natural_key)]))
+    return sorted(by_priority[:count], key=natural_key)
+
+
+def _list_legend(rows: list[ScoreRow], dc: str, lang: str) -> list[str]:
+    """Return the sentences that explain the grid and name the source of its scores."""
+    applies = {"legend": True, "legend.implied": any(row.implied for row in rows), "source": dc}
+    return [translate(f"scores.{topic}", lang, node=dc) for topic in applies if applies[topic]]
 
 
 def _draw_labels(ax: Axes, grid: _ScoreGrid, lang: str) -> None:
+    """Draw the header, and the name and the chosen nodes of each row."""
+    grid_width, _ = grid.body
+
     def draw(x: float, row: int, text: str, align: str, color: str = "text") -> None:
         line = BoxLine(shorten_text(text, LABEL_WIDTH, SMALL_FONT_SCALE), color)
-        if x < grid.body[0]:
+        if x < grid_width:  # The last column may have been dropped.
             draw_text(ax, x, ROW_HEIGHT * (row + 0.5), line, align)
 
     right = grid.label_width + grid.cell_width * len(grid.nodes) + 0.6
@@ -132,10 +164,9 @@ def _draw_labels(ax: Axes, grid: _ScoreGrid, lang: str) -> None:
     draw(right, 0, translate("scores.assigned", lang), "left", "muted")
     for index, row in enumerate(grid.rows, 1):
         draw(0, index, _format_name(row, lang), "left")
-        # A spare clone instance is not a problem.
         if row.chosen:
             color = "text"
-        elif ":" in row.resource:
+        elif ":" in row.resource:  # A spare clone instance is not a problem.
             color = "muted"
         else:
             color = "error"
@@ -143,22 +174,29 @@ def _draw_labels(ax: Axes, grid: _ScoreGrid, lang: str) -> None:
 
 
 def _draw_cells(ax: Axes, grid: _ScoreGrid) -> None:
+    """Draw each score in a cell whose color shows its sign and size, and outline the chosen nodes."""
     palette = get_palette(ax)
-    largest = max((abs(s) for row in grid.rows for s in row.scores.values() if abs(s) < INFINITY), default=1)
+    magnitudes = [abs(score) for row in grid.rows for score in row.scores.values()]
+    largest_finite = max((magnitude for magnitude in magnitudes if magnitude < INFINITY), default=1)
     for index, row in enumerate(grid.rows, 1):
         for column, node in enumerate(grid.nodes):
             score = row.scores.get(node)
-            color, opacity = palette.muted, 0.03 if score is None else 0.14
             if score and node not in row.implied:
                 color = palette.accent if score > 0 else palette.error
-                opacity = 0.34 if abs(score) >= INFINITY else 0.1 + 0.14 * abs(score) / largest
-            x, y = grid.label_width + grid.cell_width * column, ROW_HEIGHT * index
+                opacity = 0.34 if abs(score) >= INFINITY else 0.1 + 0.14 * abs(score) / largest_finite
+            else:
+                color = palette.muted
+                opacity = 0.03 if score is None else 0.14
+            x = grid.label_width + grid.cell_width * column
+            y = ROW_HEIGHT * index
             cell = Rectangle((x + 0.12, y + 0.12), grid.cell_width - 0.24, ROW_HEIGHT - 0.24, in_layout=False)
             cell.set(facecolor=blend(ax, color, opacity), linewidth=0)
             if node in row.chosen:
                 cell.set(edgecolor=palette.ok, linewidth=1.8, zorder=2)
             ax.add_artist(cell)
-            text = f"({_format_score(score)})" if node in row.implied else _format_score(score)
+            text = _format_score(score)
+            if node in row.implied:
+                text = f"({text})"
             draw_text(ax, x + grid.cell_width / 2, ROW_HEIGHT * (index + 0.5), BoxLine(text))
 
 
@@ -167,12 +205,13 @@ def _format_score(score: int | None) -> str:
 
 
 def _describe(matrix: ScoreMatrix, lang: str) -> str:
+    """Return the alternative text, with a sentence for each row."""
     sentences = []
     for row in matrix.rows:
         by_node = [(node, format_score(row.scores[node])) for node in matrix.nodes if node in row.scores]
         scores = [translate("scores.alt.score", lang, node=node, score=score) for node, score in by_node]
         key = "scores.alt.assigned" if row.chosen else "scores.alt.unassigned"
         details = format_list(scores, lang) or translate("scores.alt.no_candidates", lang)
-        nodes = format_list(list(row.chosen), lang)
+        nodes = format_list(row.chosen, lang)
         sentences.append(translate(key, lang, resource=_format_name(row, lang), node=nodes, scores=details))
     return " ".join(sentences)
