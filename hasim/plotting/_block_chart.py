@@ -32,7 +32,7 @@ from hasim.plotting._block_selection import (
 from hasim.plotting._lanes import LANE_GAP_EM, LaneChart
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene
 from hasim.plotting._outage_details import list_outage_details
-from hasim.plotting._time_axis import (
+from hasim.plotting._time_chart import (
     MAX_NAME_EM,
     MAX_PRESENT_EM,
     NAME_GAP_EM,

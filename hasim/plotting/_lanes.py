@@ -23,7 +23,7 @@ from hasim.plotting._axes import (
     shorten_names,
 )
 from hasim.plotting._marks import Box, Label, Rect, Rule, Scene
-from hasim.plotting._time_axis import (
+from hasim.plotting._time_chart import (
     MAX_NAME_EM,
     NAME_GAP_EM,
     PADDING_EM,

@@ -22,7 +22,7 @@ from hasim.plotting._block_chart import BlockChart, measure_names
 from hasim.plotting._block_selection import MIN_LANE_EM, count_failures, count_lanes, select_blocks, select_lanes
 from hasim.plotting._lanes import create_threshold_entry
 from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Rect, Rule, Scene
-from hasim.plotting._time_axis import KeyEntry, measure_label
+from hasim.plotting._time_chart import KeyEntry, measure_label
 from hasim.plotting._time_scale import MILLISECOND, Span, TimeScale, add_edge_times, fit_time
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline

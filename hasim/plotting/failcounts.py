@@ -22,11 +22,8 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._block_chart import BlockChart, measure_height
 from hasim.plotting._marks import Mark
-from hasim.plotting._time_axis import (
-    ChartUpdater,
-    resolve_source,
-    set_time_axis,
-)
+from hasim.plotting._time_axis import ChartUpdater, set_time_axis
+from hasim.plotting._time_chart import resolve_source
 from hasim.plotting._time_scale import MILLISECOND, TimeScale
 from hasim.plotting.rendering import OutageDetails
 from hasim.replay.history.timeline import Timeline

@@ -21,15 +21,14 @@ from hasim.plotting._axes import (
     show_message,
 )
 from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Scene
-from hasim.plotting._time_axis import (
+from hasim.plotting._time_axis import ChartUpdater, set_time_axis
+from hasim.plotting._time_chart import (
     MAX_PRESENT_EM,
     NAME_GAP_EM,
     STRIP_HEIGHT_EM,
-    ChartUpdater,
     TimeChart,
     measure_label,
     resolve_source,
-    set_time_axis,
     shorten_node_names,
 )
 from hasim.plotting._time_scale import TimeScale
