@@ -63,7 +63,10 @@ def is_typo(typed: str, word: str) -> bool:
 
 @cache
 def _list_patterns() -> list[tuple[str, list[list[str]]]]:
-    """Return the topic and the alternatives for each word of every pattern, longest pattern first."""
+    """Return the topic and the alternatives for each word of every pattern, longest pattern first.
+
+    For example, "pcs host|cluster auth" gives ``("authentication", [["pcs"], ["host", "cluster"], ["auth"]])``.
+    """
     patterns = []
     for topic, table in load_toml("changing_commands").items():
         for text in table["commands"]:
@@ -85,6 +88,7 @@ def parse_line(line: str) -> tuple[CommandChange, ...]:
     """Return the change of each pipeline, or nothing if a failure could come from a command that only reads."""
     found = []
     for pipeline in list_pipelines(line):
+        # The last command other than an output filter counts, such as passwd in "echo x | passwd --stdin u | tail".
         commands = [words for words in pipeline if words[0] not in _FILTERS]
         change = _parse_command(commands[-1]) if commands else None
         if change is None:
@@ -95,6 +99,7 @@ def parse_line(line: str) -> tuple[CommandChange, ...]:
 
 def _parse_command(words: Sequence[str]) -> CommandChange | None:
     """Return the change that a simple command is meant to make, or None if it matches no pattern."""
+    # "CIB_file=copy.xml crm ..." and "pcs -f copy.xml ..." edit a file instead of the live CIB.
     edits_file = words[0].startswith("CIB_file=") or list(words[:2]) == ["pcs", "-f"]
     # Skip sudo and the assignments of environment variables.
     while words and (words[0] == "sudo" or "=" in words[0]):
@@ -113,7 +118,11 @@ def _parse_command(words: Sequence[str]) -> CommandChange | None:
 
 
 def _drop_options(words: Sequence[str]) -> list[str]:
-    """Return the words without options, except for those in patterns. Of ``name=value``, only the name is kept."""
+    """Return the words without options, except for those in patterns. Of ``name=value``, only the name is kept.
+
+    For example, ``pcs -f copy.xml property set a=1`` becomes ``pcs property set a``, and
+    ``firewall-cmd --permanent --add-port=80/tcp`` becomes ``firewall-cmd --add-port 80/tcp``.
+    """
     kept = []
     previous = ""
     for word in words:
@@ -135,7 +144,7 @@ def _match_patterns(words: Sequence[str], *, edits_file: bool) -> CommandChange 
         for topic, pattern in _list_patterns():
             verbs = _match_verbs(words, pattern, allowed_typos)
             if verbs is not None:
-                # A wildcard stands for an operand between the verbs.
+                # A wildcard stands for an operand between the verbs, as in "pcs constraint location * prefers".
                 operands = [word for word, verb in zip(words, verbs, strict=False) if verb == "*"]
                 operands += words[len(verbs) :]
                 return CommandChange(topic, tuple(verbs), tuple(operands), edits_file)
@@ -143,7 +152,11 @@ def _match_patterns(words: Sequence[str], *, edits_file: bool) -> CommandChange 
 
 
 def _match_verbs(words: Sequence[str], pattern: list[list[str]], typo_count: int) -> list[str] | None:
-    """Return the verbs of a pattern if the words start with them, with exactly `typo_count` typos, or else None."""
+    """Return the verbs of a pattern if the words start with them, with exactly `typo_count` typos, or else None.
+
+    A pattern lists the choices for each word, and "*" matches any word. With one typo, ``systemctl strat httpd``
+    matches ``[["systemctl"], ["start", "stop"]]`` and gives ``["systemctl", "start"]``.
+    """
     if len(words) < len(pattern):
         return None
     verbs = []

@@ -86,7 +86,10 @@ def _find_last_failed_start(episode: Episode, outcome: Outcome) -> str:
 
 
 def _name_quorum_rule(ring: CorosyncState, policy: str) -> str:
-    """Return the message key of the rule that gives a partition quorum, or of what happens without it."""
+    """Return the message key of the rule that gives a partition quorum, or of what happens without it.
+
+    `ring` is the Corosync state of a member, with its vote counts. `policy` is the value of ``no-quorum-policy``.
+    """
     is_tie = 2 * ring.total == ring.expected and ring.conf.auto_tie_breaker
     if ring.quorate:
         if ring.two_node and ring.total == 1:
@@ -112,6 +115,7 @@ def _find_deciding_delay(
     winner: records.FenceRequestRecord, loser: records.FenceRequestRecord
 ) -> tuple[str, int] | None:
     """Return the option that delayed the loser of a fence race most, and its extra ms. None if no delay decided."""
+    # Each counter maps an option to its delay in ms, such as {"pcmk_delay_base": 5000}.
     winner_delays = Counter(dict(winner.delays))
     loser_delays = Counter(dict(loser.delays))
     winner_wait_ms = winner_delays.total()
@@ -159,7 +163,7 @@ class DeciderFinder(ReactionWriter):
         if blocks_all_nodes or not others:
             return [main_clause]
         second = others[0]
-        has_votes = second.key == "no-quorum-votes"  # The brief wording would omit them.
+        has_votes = second.key == "no-quorum-votes"  # The brief wording would omit the vote counts.
         text = second.describe(self.lang, brief=not has_votes)
         return [main_clause, self._describe_cause(second)._replace(text=text)]
 
@@ -190,6 +194,7 @@ class DeciderFinder(ReactionWriter):
                 return [obstacle]
         if outcome.kind == "started" and self._is_clone(outcome):
             return [self._build_clause("clone", resource=outcome.resource)]
+        # If a previous node was fenced between the plan and the outcome, the takeover had to wait for that.
         previous_hosts = find_previous_hosts(episode, outcome)
         for fencing in episode.fencings:
             was_awaited = fencing.node in previous_hosts and outcome.decision.time <= fencing.time <= outcome.time
@@ -219,7 +224,7 @@ class DeciderFinder(ReactionWriter):
         """Explain the plan for the resource of an outcome or, in a clone, for the instance on its node."""
         name = outcome.resource
         for row in outcome.decision.actions:
-            is_instance = row.resource.startswith(f"{outcome.resource}:")
+            is_instance = row.resource.startswith(f"{outcome.resource}:")  # Such as "ping:0".
             if is_instance and outcome.node in (row.origin, row.destination):
                 name = row.resource
                 break
@@ -252,17 +257,21 @@ class DeciderFinder(ReactionWriter):
             node_reasons = [self._build_clause("tried", resource=outcome.resource, node=failed_node)]
         elif cause:
             node_reasons = [self._describe_cause(cause, is_past=True)]
-        # A takeover from a node that has left the partition.
+
+        # A takeover from a node that has left the partition, or a lack of quorum, needs explaining first.
         for host in hosts:
             if is_outside_partition(outcome.decision.cib, host):
                 return self._list_takeover_deciders(episode, outcome, host, node_reasons)
         if not self._unpack(outcome.decision).quorate:
             return self._describe_past_quorum(outcome)
+
         if not node_reasons and past.cause_keys & _NODE_STATES:
+            # The other nodes were unavailable, for example offline or in standby.
             return [self._build_clause("only_node", node=outcome.node)]
+        # A cause with links applies only through a dependency on another resource.
         was_driven_off_directly = cause and not cause.links and outcome.origin in cause.nodes
         if was_driven_off_directly and self._lacked_stickiness(outcome):
-            node_reasons.append(self._build_clause("no_stickiness", "resource-stickiness"))
+            node_reasons.append(self._build_clause("no_stickiness", setting="resource-stickiness"))
         return node_reasons
 
     def _describe_former_obstacle(self, episode: Episode, outcome: Outcome) -> Clause | None:
@@ -274,14 +283,16 @@ class DeciderFinder(ReactionWriter):
             return None
         if cib.by_id(outcome.resource) is None:
             return None  # The resource did not exist yet.
+
+        # Explain the state before the trigger, in which the obstacle still existed.
         now = int(episode.before.now)
         zone = get_timezone(self.world.timezone)
         before_trigger = explain_resource(cib, now, outcome.resource, lang=self.lang, zone=zone)
         for cause in before_trigger.causes:
             if outcome.node in cause.nodes and cause.key in (*categories.FAILURE_BAN, "cli-ban"):
                 obstacle = self._describe_cause(replace(cause, nodes=(outcome.node,)))
-                return self._build_clause("former_obstacle", obstacle.setting, obstacle=obstacle.text)
-            if cause.key == "target-role" and cause.links:
+                return self._build_clause("former_obstacle", setting=obstacle.setting, obstacle=obstacle.text)
+            if cause.key == "target-role" and cause.links:  # A resource that it depends on was disabled.
                 dependency = cause.links[0]
                 return Clause(dependency.describe(self.lang), elements=(dependency.id,))
         return None
@@ -317,9 +328,9 @@ class DeciderFinder(ReactionWriter):
         has_threshold = threshold < INFINITY
         key = "recovered" if has_threshold else "recovered.no_threshold"
         fields = {"seconds": f"{failures[-1].interval / 1000:g}", "failures": fail_count, "limit": threshold}
-        clauses = [self._build_clause(key, "migration-threshold", **fields)]
+        clauses = [self._build_clause(key, setting="migration-threshold", **fields)]
         if has_threshold and self._has_fail_count_expired(outcome):
-            clauses.append(self._build_clause("recovered.expired", "failure-timeout"))
+            clauses.append(self._build_clause("recovered.expired", setting="failure-timeout"))
         return clauses
 
     def _has_fail_count_expired(self, outcome: Outcome) -> bool:
@@ -342,9 +353,9 @@ class DeciderFinder(ReactionWriter):
         reason = describe_fencing_reason(fencing, self.world, self.lang)
         is_requested = _has_fence_request(episode.triggers)
         key = "takeover.fenced" if reason and not is_requested else "takeover.confirmed"
-        return self._build_clause(key, self._name_setting(fencing), node=fencing.node, reason=reason)
+        return self._build_clause(key, setting=self._name_setting(fencing), node=fencing.node, reason=reason)
 
-    def _list_fenced_operations(self, fencing: Fencing) -> list[str]:
+    def _list_failures_behind(self, fencing: Fencing) -> list[str]:
         """Return the names of the failed operations for which the scheduler had a node fenced."""
         if not fencing.decision:
             return []
@@ -357,7 +368,7 @@ class DeciderFinder(ReactionWriter):
     def _name_setting(self, fencing: Fencing) -> str:
         """Return the option that called for a fencing."""
         # A failed stop needs no on-fail setting: it leads to fencing whenever fencing is enabled.
-        is_policy = any(operation != "stop" for operation in self._list_fenced_operations(fencing))
+        is_policy = any(operation != "stop" for operation in self._list_failures_behind(fencing))
         return "on-fail" if is_policy else "stonith-enabled"
 
     def _describe_race(self, episode: Episode, fencing: Fencing) -> Clause | None:
@@ -365,15 +376,15 @@ class DeciderFinder(ReactionWriter):
 
         Either both requests succeeded, or a delay held the loser back, or the winner was merely first.
         """
-        winner = fencing.request
-        loser = fencing.rival
+        winner = fencing.request  # The request that got the node fenced.
+        loser = fencing.rival  # The fenced node's own request to fence the winner.
         if winner is None or winner.asker == fencing.node:
             return None  # No other node asked for this fencing.
         names = {"node": fencing.node, "other": winner.asker}
         completed = [(each.request.asker, each.node) for each in episode.fencings if each.request]
         has_fenced_back = (fencing.node, winner.asker) in completed
         if has_fenced_back:
-            return self._build_clause("fenced.both", "no-quorum-policy", **names)
+            return self._build_clause("fenced.both", setting="no-quorum-policy", **names)
         if loser is None:
             return None  # The fenced node made no request, so there was no race.
         delay = _find_deciding_delay(winner, loser)
@@ -392,7 +403,7 @@ class DeciderFinder(ReactionWriter):
         The clauses are about quorum, followed by `node_reasons` for the new node or else by disabled fencing.
         """
         options = self._unpack(outcome.decision).options
-        ring = outcome.decision.ring
+        ring = outcome.decision.ring  # Corosync's vote counts at the time of the decision.
         clauses = []
         if ring is not None:
             # Quorum needs explaining if the lost node lives on, or if the rest has no plain majority.
@@ -402,7 +413,9 @@ class DeciderFinder(ReactionWriter):
             if (is_partitioned or not has_majority) and not is_quorum_irrelevant:
                 clauses += self._describe_past_quorum(outcome)
         if not node_reasons and not options.fencing_enabled:
-            unfenced = self._build_clause("takeover.unfenced", "stonith-enabled", resource=outcome.resource, node=lost)
+            unfenced = self._build_clause(
+                "takeover.unfenced", setting="stonith-enabled", resource=outcome.resource, node=lost
+            )
             clauses.append(unfenced)
         return clauses + node_reasons
 
@@ -420,17 +433,19 @@ class DeciderFinder(ReactionWriter):
         race = self._describe_race(episode, fencing)
         if race:
             return [race]
+
+        # A node that falls silent, as after a power loss, is noticed when Corosync's token times out.
         stack = episode.before.stacks.get(node)
-        ring = stack.corosync if stack is not None else None
+        corosync = stack.corosync if stack is not None else None
         follows_silence = triggers and all(trigger.kind.startswith(_SILENCES) for trigger in triggers)
         # A node that fences itself for lack of quorum has not been silent.
         was_lost = fencing.decision is not None and is_outside_partition(fencing.decision.cib, node)
-        if ring is not None and follows_silence and was_lost:
-            silence = self._build_clause("fenced.silent", node=node, seconds=f"{ring.conf.token / 1000:g}")
-            return [silence, self._build_clause("fenced.necessary", "stonith-enabled", node=node)]
+        if corosync is not None and follows_silence and was_lost:
+            silence = self._build_clause("fenced.silent", node=node, seconds=f"{corosync.conf.token / 1000:g}")
+            return [silence, self._build_clause("fenced.necessary", setting="stonith-enabled", node=node)]
         reason = describe_fencing_reason(fencing, self.world, self.lang)
         if reason:
-            return [self._build_clause("fenced.reason", self._name_setting(fencing), node=node, reason=reason)]
+            return [self._build_clause("fenced.reason", setting=self._name_setting(fencing), node=node, reason=reason)]
         return []
 
     def describe_quorum(self, node: str) -> list[Clause]:
@@ -452,4 +467,4 @@ class DeciderFinder(ReactionWriter):
         rule = _name_quorum_rule(ring, cluster.options.no_quorum_policy)
         setting = "" if ring.quorate else "no-quorum-policy"
         votes = {"total": ring.total, "expected": ring.expected, "needed": ring.quorum}
-        return [self._build_clause(f"{prefix}.{rule}", setting, node=node, **votes)]
+        return [self._build_clause(f"{prefix}.{rule}", setting=setting, node=node, **votes)]

@@ -99,12 +99,17 @@ def diagnose_cluster(
     explanations = _lead_with_symptom(findings)
     if explanations:
         explanations[0] = _mention_machines(explanations[0], world, records)
+
+    # Test the explanations and their remedies on copies of the world.
     verifier = Verifier(world, records, lang, viewpoint.node if viewpoint else None)
     return [verifier.verify(item, explanations) for item in explanations]
 
 
 def _lead_with_symptom(findings: Sequence[Finding]) -> list[Explanation]:
-    """Return the explanations. If the first is a refused repair of the outage, move the outage's symptoms to it."""
+    """Return the explanations. If the first is a refused repair of the outage, move the outage's symptoms to it.
+
+    The diagnosis then still starts with what the website's client sees. `findings` must be sorted by rank.
+    """
     explanations = [finding.explanation for finding in findings]
     if not findings or findings[0].rank is not Rank.REFUSED_REMEDY:
         return explanations
@@ -140,7 +145,7 @@ def _has_booted_without_pacemaker(world: World, records: Sequence[EventRecord], 
 
 def _detect_findings(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> list[Finding]:
     """Run the detectors. Of two findings about the same thing, that of the earlier detector says more and is kept."""
-    if is_starting(context.world, context.viewpoint):  # The status means nothing yet.
+    if is_starting(context.world, context.viewpoint):  # No node has joined a DC yet, so there is no status.
         return [Finding(Rank.MISSING_NODE, item) for item in explain_problems(context)]
     outage = explain_outage(context)
     kept = [Finding(Rank.OUTAGE, outage)] if outage else []
@@ -160,6 +165,7 @@ def _is_duplicate(context: Context, finding: Finding, known: Finding) -> bool:
     """Return whether a known finding already says what another one would."""
     new = finding.explanation
     old = known.explanation
+    # A finding's rank is also its kind, and each kind has its own test.
     if finding.rank in (Rank.MISTAKE, Rank.LEFTOVER_MOVE, Rank.HAZARD):
         return _covers_mistake(old, new)
     is_outage_known = known.rank is Rank.OUTAGE
@@ -168,7 +174,7 @@ def _is_duplicate(context: Context, finding: Finding, known: Finding) -> bool:
         return is_same_resource or (is_outage_known and _reports_error_of(old, new.primitive))
     if not is_outage_known or finding.rank is Rank.LOST_PREFERENCE:
         return False
-    # An outage covers the other members of its group or clone.
+    # What remains is a present problem. The outage covers it if both are in the same top-level resource.
     top_by_id = {leaf.configured_id: leaf.top for leaf in context.cluster.leaves()}
     return old.primitive in top_by_id and top_by_id.get(new.primitive) is top_by_id[old.primitive]
 
@@ -190,22 +196,24 @@ def _reports_error_of(outage: Explanation, primitive: str) -> bool:
 
 def _detect_problems(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> Iterator[Finding]:
     """Yield the resources and nodes that are not in their expected state."""
-    outsiders = _find_outsiders(context, commands)
+    never_joined = _find_never_joined(context, commands)
     loop = find_fencing_loop(context)
-    looping = set(loop.nodes) if loop else set()
-    problems = _explain_all_problems(context, outsiders | looping)
+    repeatedly_fenced = set(loop.nodes) if loop else set()
+    problems = _explain_all_problems(context, never_joined | repeatedly_fenced)
     devices = {device.id for device in read_devices(context.cib, int(context.world.now))}
     failed = _list_failed(context)
+
     for problem in problems:
+        # A requested state, such as target-role=Stopped, must not hide a failure.
         if problem.is_requested and problem.primitive in failed:
             problem = _mention_failure(problem)
         is_device = problem.primitive in devices
         if is_device and _is_caused_by_nodes(problem):
             continue
-        is_missing_node = problem.situation == "missing" or problem.subject in outsiders
+        is_missing_node = problem.situation == "missing" or problem.subject in never_joined
         if has_refusals and is_missing_node:
             rank = Rank.MISSING_NODE  # It may be why the commands were refused.
-        elif problem.subject in looping:
+        elif problem.subject in repeatedly_fenced:
             rank = Rank.FENCING_LOOP
         else:
             rank = _rank_problem(problem, is_device=is_device)
@@ -222,7 +230,7 @@ def _explain_all_problems(context: Context, extra_nodes: set[str]) -> list[Expla
     return reported + [explain_in_context(context, name) for name in unreported]
 
 
-def _find_outsiders(context: Context, commands: Sequence[PastCommand]) -> set[str]:
+def _find_never_joined(context: Context, commands: Sequence[PastCommand]) -> set[str]:
     """Return the machines that have never joined the cluster."""
     absent = (node for node in context.world.nodes if context.cluster.node(node) is None)
     # A machine that has run Pacemaker before was removed from the cluster on purpose.
@@ -232,6 +240,7 @@ def _find_outsiders(context: Context, commands: Sequence[PastCommand]) -> set[st
 def _rank_problem(problem: Explanation, *, is_device: bool) -> Rank:
     """Return the rank of a resource's or node's problem. `is_device` is True for a fence device."""
     if problem.is_requested:
+        # The resource is down, and stays down only because the cluster does not manage it.
         is_held = problem.situation == "stopped" and problem.cause_keys <= categories.UNMANAGED
         return Rank.DOWN_AND_UNMANAGED if is_held else Rank.REQUESTED_STATE
     if "recovers-repeatedly" in problem.cause_keys:
@@ -302,7 +311,7 @@ def _detect_mistakes(context: Context) -> Iterator[Finding]:
     for error in (*taken_addresses, *find_config_errors(context.decision), *find_unknown_parameters(cluster)):
         if not error.is_certain and error.message not in TYPO_ERRORS:
             continue
-        # An invalid score counts as 0, which overrides a default.
+        # Pacemaker ignores a wrong option, except that an invalid score counts as 0 and so overrides a default.
         is_ignored = error.key.startswith("option:") and error.message != "check.error.score"
         situation = "ignored-option" if is_ignored else "config-error"
         remedies = partial(error.list_remedies, context.lang)
@@ -315,7 +324,10 @@ def _detect_mistakes(context: Context) -> Iterator[Finding]:
 
 
 def _explain_lost_move(leftover: Explanation, context: Context) -> Explanation:
-    """Start the finding about a move's constraint with the reason why the resource runs elsewhere, if it does."""
+    """Start the finding about a move's constraint with the reason why the resource runs elsewhere, if it does.
+
+    The subject of `leftover` is the id of the constraint, such as "cli-prefer-web". A ban is returned unchanged.
+    """
     constraint = context.cib.by_id(leftover.subject)
     if constraint is None or not leftover.subject.startswith(PREFERENCE_PREFIX):
         return leftover
@@ -411,7 +423,10 @@ def _select_findings(findings: Sequence[Finding], *ranks: Rank) -> list[Explanat
 
 
 def _is_secondary(command: PastCommand, refusal: Explanation, problem: Explanation) -> bool:
-    """Return whether a problem has another cause than a refused command."""
+    """Return whether a problem has another cause than a refused command.
+
+    It does if the resource went down later for an unrelated reason, or had already failed or stopped before.
+    """
     # A resource that is down is an outage too, even if no website depends on it.
     went_down = problem.is_problem and is_running(command.before, problem.primitive)
     if went_down and not _concerns_cause(refusal, problem):
@@ -431,7 +446,11 @@ def _ends_outage(refusal: Explanation, world: World) -> bool:
 
 
 def _concerns_cause(refusal: Explanation, problem: Explanation) -> bool:
-    """Return whether a command was meant to set up something that a problem blames as missing or misconfigured."""
+    """Return whether a command was meant to set up something that a problem blames as missing or misconfigured.
+
+    For example, a command that names the resource "vip" was refused, and the problem is a missing constraint with
+    "vip". The subject of a refusal is its command line.
+    """
     causes = select_causes(problem.causes, *categories.LACKS_SETUP)
     blamed: list[str] = []
     for cause in causes:
@@ -454,11 +473,12 @@ def _keeps_node_out(refusal: Explanation, missing: Sequence[Explanation]) -> boo
     main_causes = [item.causes[0] for item in missing if item.causes]
     # An obstacle is anything other than a setup that has not been done yet.
     is_obstructed = any(cause.key not in categories.NOT_SET_UP for cause in main_causes)
-    topic = refusal.fields["topic"]
-    # A refused start of the cluster services is only a result if there is an obstacle.
+    topic = refusal.fields["topic"]  # The kind of command, as listed in changing_commands.toml.
+
+    # With an obstacle, a failed "systemctl start pacemaker" is a result of it rather than the cause.
     if topic == "unit" and CLUSTER_SERVICES.search(refusal.subject):
         return not is_obstructed
-    # Every node needs these steps.
+    # Every node needs preparations, such as installing packages and opening the firewall.
     if topic in PREPARATIONS:
         return True
     if topic not in ("authentication", "setup") or is_obstructed:

@@ -76,6 +76,7 @@ def describe_fence_race(world: World, lang: str) -> list[str]:
 def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
     """Return the static delay (ms) before `node` fences `target`, or None if it is random or no race is possible."""
     devices = select_racing_devices(sim, node, target)
+    # Each range is from pcmk_delay_base to pcmk_delay_max. A narrow one cannot reliably separate the requests.
     ranges = [device.get_delay_range(target) for device in devices]
     is_random = any(longest - base > REQUEST_SPREAD_MS for base, longest in ranges)
     if not devices or is_random:
@@ -85,7 +86,11 @@ def _compute_delay(sim: Simulation, node: str, target: str) -> int | None:
 
 
 def select_racing_devices(sim: Simulation, node: str, target: str) -> Sequence[FenceDevice]:
-    """Return the first usable topology level with a device prone to a race. Without levels, each device is one."""
+    """Return the devices with which `node` would fence `target` in a race, or [] if no race is possible.
+
+    They form the first level of the fencing topology that `node` can use and that has a device prone to a race.
+    Without a topology, each device counts as a level.
+    """
     capable = {device.id: device for device in list_capable_devices(sim, node, target)}
     levels = list(read_topology(sim, node, target).values()) or [(name,) for name in capable]
     for level in levels:

@@ -39,13 +39,14 @@ _OPERATIONS: Final = {
 
 def verify_plan(explanation: Explanation, context: Context) -> Explanation:
     """Continue a copy of the simulation. If the announced action does not happen, say so and name any obstacle."""
-    plan = PLANS[explanation.situation]
+    plan = PLANS[explanation.situation]  # Such as "start" or "promote".
     lang = context.lang
-    trial = run_trial(context.world, [])
+    trial = run_trial(context.world, steps=[])
     missed_nodes = [node for node in explanation.targets if not _has_happened(plan, explanation.primitive, node, trial)]
     if not missed_nodes:
         return explanation
-    # Reword the explanation around the action that did not happen and its first obstacle.
+
+    # Reword the explanation as "The cluster plans to ACTION, but cannot: OBSTACLE."
     fields = {"subject": explanation.subject, "nodes": missed_nodes}
     action = Statement(ACTUAL_STATE, f"plan.{plan}", fields).describe(lang)
     obstacle = next(_describe_obstacles(explanation.primitive, context, trial), "")
@@ -56,7 +57,7 @@ def verify_plan(explanation: Explanation, context: Context) -> Explanation:
     situation = "stalled" if obstacle else "stalled.unknown"
     stalled = replace(explanation, situation=situation, fields={"action": action, "obstacle": obstacle})
     motive = Statement(ACTUAL_STATE, "plan.reason", {"reason": reason}) if reason else None
-    # The notes would only say why the other nodes were not chosen, and often repeat the obstacle.
+    # Drop the notes, which only say why the other nodes were not chosen, and often repeat the obstacle.
     kept = tuple(item for item in stalled.statements if item.key != "explanation.also")
     return add_statements(replace(stalled, statements=kept), motive)
 
@@ -71,7 +72,7 @@ def _has_happened(plan: str, name: str, node: str, trial: Trial) -> bool:
     # Fencing ends a resource without any operation.
     world = trial.world
     viewpoint = find_viewpoint(trial.world)
-    if viewpoint is None:
+    if viewpoint is None:  # No node runs the cluster any longer.
         return True
     status = read_cib_status(viewpoint.cib, int(world.now), world.timezone)
     return node not in status.resources.get(name, ())
@@ -96,6 +97,7 @@ def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[s
             # The obstacle is another resource's, so say first that this one waits for it.
             dependency = ResourceDependency("waits", name, leaf.name).describe(lang)
             yield join_clauses([dependency, obstacle], lang)
+    # A managed primitive also has to wait if its group or clone is unmanaged.
     if own_leaves:
         for cause in search.find_unmanaged_parent(own_leaves[0]):
             yield cause.describe(lang)
@@ -117,7 +119,7 @@ def _describe_obstacle(
 def _list_awaited(actions: list[Action]) -> list[Action]:
     """Return the required actions and everything that they wait for, nearest first."""
     awaited = [action for action in actions if action.required]
-    for action in awaited:  # The list grows.
+    for action in awaited:  # A breadth-first search: the loop also visits the actions that it appends.
         for edge in action.before:
             if edge.action.required and edge.action not in awaited:
                 awaited.append(edge.action)

@@ -72,6 +72,7 @@ def find_colocation_root(leaf: Primitive) -> Primitive:
     """Follow mandatory colocations to the primitive that was placed first, such as a group's first member."""
     chain = [leaf]
     while True:
+        # These are the colocations that place the last primitive with another resource, which is called the primary.
         colocations = [item for item in list_this_with(chain[-1]) if item.mandatory and item.score > 0]
         primaries = [next(colocation.primary.leaves(), None) for colocation in colocations]
         unvisited = [primary for primary in primaries if primary and primary not in chain]
@@ -83,18 +84,21 @@ def find_colocation_root(leaf: Primitive) -> Primitive:
 def add_past_mistakes(explanation: Explanation, context: Context) -> Explanation:
     """Add the mistake that caused a resource's last restart or move, if that mistake still exists."""
     outcome = find_last_placement(context.outcomes, explanation.primitive, explanation.nodes)
+    # Only a restart, or a present warning about the configuration, suggests that a mistake was involved.
     if outcome is None or not (outcome.kind == "restarted" or explanation.warnings):
         return explanation
+
+    # Explain the resource as it was when the scheduler made that decision.
     cib = outcome.decision.cib
-    decided = to_epoch(context.world, outcome.decision.time)
-    past = explain_resource(cib, decided, outcome.resource, lang=context.lang, zone=context.zone)
+    decided_at = to_epoch(context.world, outcome.decision.time)
+    past = explain_resource(cib, decided_at, outcome.resource, lang=context.lang, zone=context.zone)
     # It was active on several nodes then, which an enabled systemd unit may explain.
     if "multiple-active" in past.cause_keys and not explanation.hidden_cause:
-        past_cluster = unpack_cached(cib, decided, context.world.timezone)
+        past_cluster = unpack_cached(cib, decided_at, context.world.timezone)
         leaf = resolve_primitives(past_cluster, past.primitive)[0]
         explanation = add_statements(explanation, find_enabled_unit(context.world, leaf, context.lang))
     for mistake in select_statements(past, MISTAKE):
-        is_still_present = mistake in explanation.statements  # It may be only a warning now.
+        is_still_present = mistake in explanation.statements  # This also matches if it is only a warning now.
         if is_still_present and not explanation.mistake:
             explanation = add_statements(explanation, mistake)
     return explanation
@@ -128,8 +132,8 @@ def add_restart(explanation: Explanation, context: Context) -> Explanation:
     verbs = {row.verb for row in latest.actions if row.resource == explanation.subject}
     if verbs.isdisjoint(("Restart", "Stop")):
         return explanation
-    decided = to_epoch(context.world, latest.time)
-    past = explain_resource(latest.cib, decided, explanation.subject, lang=context.lang, zone=context.zone)
+    decided_at = to_epoch(context.world, latest.time)
+    past = explain_resource(latest.cib, decided_at, explanation.subject, lang=context.lang, zone=context.zone)
     # A plain stop is only explained if it ended one of several copies.
     if "Stop" in verbs:
         causes = select_causes(past.causes, "multiple-active")
@@ -153,7 +157,7 @@ def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:
         has_failed_to_stop = last is not None and last.operation == "stop" and last.rc
         if not has_failed_to_stop:
             continue
-        fencing = _find_last_fencing(context, node)
+        fencing = _describe_last_fencing(context, node)
         if fencing.get("reason"):
             yield Statement(ACTUAL_STATE, "actual_state.fenced.instance", {"node": node, **fencing})
 
@@ -161,7 +165,7 @@ def find_fenced_instances(context: Context, name: str) -> Iterator[Statement]:
 def find_past_fencing(context: Context, node: str, *, is_unclean: bool) -> Iterator[Statement]:
     """State the time and reason of a node's last fencing, and why Pacemaker exited on it."""
     # On an unclean node, an earlier fencing would be mistaken for the one that is due.
-    fencing = {} if is_unclean else _find_last_fencing(context, node)
+    fencing = {} if is_unclean else _describe_last_fencing(context, node)
     if fencing:
         key = "actual_state.fenced" if fencing["reason"] else "actual_state.fenced.no_reason"
         yield Statement(ACTUAL_STATE, key, {"subject": node, **fencing})
@@ -173,9 +177,10 @@ def _explain_exit_after_fencing(context: Context, node: str) -> Iterator[Stateme
     machine = context.world.machines[node]
     targeting_node = (record for record in context.records if getattr(record, "target", "") == node)
     last_times = {record.kind: record.time for record in targeting_node}
+    # "fenced-alive" records that a node has learned of its own fencing, and "fencing" records the request.
     was_notified = last_times.get("fenced-alive", machine.booted) > machine.booted
-    has_exited = machine.on and context.world.stacks[node].launcher is None
-    if not was_notified or not has_exited:
+    has_pacemaker_exited = machine.on and context.world.stacks[node].launcher is None
+    if not was_notified or not has_pacemaker_exited:
         return
     if machine.storage_fenced:
         kind = "storage"  # The device only cut off the shared storage.
@@ -195,12 +200,12 @@ def describe_fencing_reason(fencing: Fencing, world: World, lang: str) -> str:
     """Return the scheduler's reason for a fencing as a clause, or "" if the scheduler did not request it."""
     if fencing.decision is None:
         return ""
-    decided = to_epoch(world, fencing.decision.time)
+    decided_at = to_epoch(world, fencing.decision.time)
     zone = get_timezone(world.timezone)
-    return explain_fencing(fencing.decision.cib, decided, fencing.node, lang, zone=zone)
+    return explain_fencing(fencing.decision.cib, decided_at, fencing.node, lang, zone=zone)
 
 
-def _find_last_fencing(context: Context, node: str) -> dict[str, str]:
+def _describe_last_fencing(context: Context, node: str) -> dict[str, str]:
     """Return the fields "when" and "reason" of a node's last fencing, if any. An unknown reason is empty."""
     fencing = context.fencings.get(node)
     if fencing is None:

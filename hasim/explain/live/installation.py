@@ -20,9 +20,10 @@ def suggest_installation(world: World, node: str, text: str) -> tuple[RemedyChan
     """Return the changes that install a package that `node` lacks, if `text` names one of its units or programs."""
     machine = world.machines[node]
     words = set(re.findall(r"[\w-]+", text))
+    # Also try the distribution's own names, such as apache2 for httpd.
     words |= {get_package_name(machine.os, word) for word in words}
     missing = [each for each in get_catalog(world.dialect, machine.os) if each.name not in machine.packages]
-    # A client program can have the name of its server's unit.
+    # Look for units first, because a client program can have the name of its server's unit.
     for pattern in ("/{}.service", "bin/{}"):
         endings = tuple(pattern.format(word) for word in words)
         for package in missing:
@@ -39,7 +40,7 @@ def _install_everywhere(world: World, package: Package) -> tuple[RemedyChange, .
         if not machine.on or package.name in machine.packages:
             continue
         command = f"{machine.os.installer} install -y {package.name}"
-        if package.started:  # Only the cluster may start the service.
+        if package.started:  # The installation starts these units, but only the cluster may start them.
             command += f" && systemctl disable --now {shlex.join(package.started)}"
         fields = {"node": node, "package": package.name}
         steps.append(changes.advise("install.package", fields, keep_cib, command))

@@ -45,7 +45,9 @@ def find_outage(world: World, viewpoint: Viewpoint) -> tuple[Primitive, Primitiv
     server = _find_first(web_servers, website.servers)
     if address is None or server is None:
         return None
-    # If the probe has no verdict while a resource is down, request the page from the configured address.
+
+    # The probe may return None for a website that has never worked. If its address or server is down, that is an
+    # outage too, so request the page directly.
     response = http_client.probe_website(sim)
     are_both_running = running.get(server.configured_id) and running.get(address.configured_id)
     if response is None and not are_both_running:
@@ -71,21 +73,25 @@ def explain_outage(context: Context) -> Explanation | None:
     address, server, response = outage
     nodes = format_list(list(response.servers), context.lang)
     symptoms = _list_symptoms(context, response, nodes)
-    kind, fields = _inspect_server(context.world, response, context.lang)
+    server_fault, fields = _inspect_server(context.world, response, context.lang)
+
     for leaf in _list_suspects(context, address, server, response):
         explanation = explain_in_context(context, leaf.configured_id)
-        if leaf is address and explanation.is_requested:
+        if leaf is address and explanation.is_requested:  # For example, a user has stopped it.
             explanation = _prefer_broken_server(context, explanation, server)
         has_fault = select_statements(explanation, MISTAKE, HIDDEN_CAUSE, ACTUAL_STATE)
         if explanation.situation in RUNNING_SITUATIONS and not has_fault:
             continue
         if explanation.situation == "running" and explanation.hidden_cause and not explanation.actual_state:
             explanation = replace(explanation, situation="running.brief")  # Its placement is not to blame.
-        if kind == "silent":
+        if server_fault == "silent":  # The server accepts connections, but does not answer.
             symptoms.append(Statement(SYMPTOM, "situation.outage.silent", {"nodes": nodes}))
         return add_statements(explanation, *symptoms)
+
     # No resource is to blame, so the server's answer is all that can be told.
-    explanation = Explanation(server.configured_id, f"outage.{kind}", {"nodes": nodes, **fields}, lang=context.lang)
+    explanation = Explanation(
+        server.configured_id, f"outage.{server_fault}", {"nodes": nodes, **fields}, lang=context.lang
+    )
     return add_statements(explanation, *symptoms)
 
 
@@ -107,8 +113,8 @@ def _list_symptoms(context: Context, response: http_client.ClientResponse, nodes
     symptoms = [Statement(SYMPTOM, f"symptom.{kind}", {"address": response.address, "nodes": nodes})]
     if response.seen == http_client.DOUBLE and context.cluster.options.no_quorum_policy == "ignore":
         for node in response.servers:
-            ring = context.world.stacks[node].corosync
-            if ring and not ring.quorate:
+            corosync = context.world.stacks[node].corosync
+            if corosync and not corosync.quorate:
                 symptoms.append(Statement(SYMPTOM, "symptom.quorum-ignored", {"node": node}))
                 break
     return symptoms
@@ -118,7 +124,7 @@ def _list_suspects(
     context: Context, address: Primitive, server: Primitive, response: http_client.ClientResponse
 ) -> list[Primitive]:
     """Return the resources that may be to blame for a response, most likely first."""
-    if response.seen == http_client.ERROR:
+    if response.seen == http_client.ERROR:  # An error page shows that both the address and the server are up.
         return []
     if not response.servers:  # No machine answers.
         return [address, server]
@@ -173,7 +179,7 @@ def _list_sockets(machine: Machine) -> list[str]:
     """Return the addresses and ports on which a machine's web servers listen, such as ``*:8080``."""
     sockets = set()
     for process in machine.processes.by_pid.values():
-        if "server" in process.data:
+        if "server" in process.data:  # This entry holds a server's configuration.
             for address, port in process.data["server"].listen:
                 sockets.add(f"{address or '*'}:{port}")
     return sorted(sockets)

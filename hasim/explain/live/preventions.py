@@ -110,7 +110,7 @@ def prevent_fence_race(world: World) -> Iterator[Prevention]:
     race = find_fence_race(world)
     if race:
         first, second = race
-        device = select_racing_devices(Simulation(world), second, first)[0]
+        device = select_racing_devices(Simulation(world), node=second, target=first)[0]
         yield prevent_with(changes.delay_fencing(device.id, *choose_fence_delay(world, first, second)))
 
 
@@ -128,6 +128,8 @@ def _add_quorum_device(world: World) -> World | None:
     """
     if len(read_statuses(world)) < len(world.nodes):
         return None
+
+    # In each corosync.conf, replace everything from the quorum section onward.
     confs = {}
     for name in world.nodes:
         before_quorum, _, _ = world.machines[name].files.read(PATH).partition("quorum {")
@@ -137,6 +139,8 @@ def _add_quorum_device(world: World) -> World | None:
         sandbox.run(world.nodes[0], f"crm_attribute -n stonith-watchdog-timeout -v {2 * QDEVICE_WATCHDOG_SECONDS}")
         for name in world.nodes:
             sandbox.run(name, f"echo SBD_WATCHDOG_TIMEOUT={QDEVICE_WATCHDOG_SECONDS} >> {SBD_PATH}")
+
+    # Restart the whole cluster with the new configuration.
     installers = {name: world.machines[name].os.installer for name in world.nodes}
     install = [{"at": name, "run": f"{installers[name]} install -y {QDEVICE}"} for name in world.nodes]
     stop = [{"at": name, "run": "systemctl stop pacemaker corosync"} for name in world.nodes]

@@ -89,9 +89,11 @@ class ReactionExplainer(DeciderFinder):
         It gives the reason that the scheduler had at the time, unless that no longer explains why the resource stays.
         """
         running = find_running(self.world).get(present.primitive, [])
-        request = self._find_ineffective_move(present)
-        if request:
-            return self.explain_stay(present, request)
+        ineffective_move = self._find_ineffective_move(present)
+        if ineffective_move:
+            return self.explain_stay(present, ineffective_move)
+
+        # Find the start, move, or other outcome that led to the present placement.
         placement = self._find_placement(present.primitive, running)
         if placement is None:
             return None
@@ -102,15 +104,17 @@ class ReactionExplainer(DeciderFinder):
         has_undetected_problem = present.actual_state or present.hidden_cause or present.symptom
         if has_undetected_problem and outcome.kind != "stopped":
             return None  # That problem matters more than the placement.
+
+        # Give the reasons at that time, and replace them if they are out of date.
         clauses = self._list_deciders(episode, outcome)
-        changed_id = self._find_changed_constraint(outcome, clauses)
+        changed_constraint = self._find_changed_constraint(outcome, clauses)
         if is_clone:
-            return None if changed_id else self._describe_outcome(episode, outcome, clauses)
+            return None if changed_constraint else self._describe_outcome(episode, outcome, clauses)
         later_reasons = self._list_later_reasons(present, episode, outcome)
         if later_reasons:
             clauses = self._update_reasons(outcome, clauses, later_reasons)
-        elif changed_id:
-            clauses = [self._build_clause("outdated", id=changed_id, resource=outcome.resource)]
+        elif changed_constraint:
+            clauses = [self._build_clause("outdated", id=changed_constraint, resource=outcome.resource)]
         return self._describe_outcome(episode, outcome, clauses)
 
     def _update_reasons(self, outcome: Outcome, original: Sequence[Clause], later: Sequence[Clause]) -> list[Clause]:
@@ -119,7 +123,7 @@ class ReactionExplainer(DeciderFinder):
         # A failure that drove the resource away still explains the move after it has been cleaned up.
         failures = [clause for clause in original if clause.setting == "migration-threshold" and outcome.origin]
         reason = main.brief if failures else main.text
-        stay = self._build_clause("stays", main.setting, node=outcome.node, reason=reason)
+        stay = self._build_clause("stays", setting=main.setting, node=outcome.node, reason=reason)
         return [*failures[:1], stay, *others]
 
     def _find_ineffective_move(self, present: Explanation) -> Effect | None:
@@ -128,9 +132,10 @@ class ReactionExplainer(DeciderFinder):
         if cib is None or not self.episodes or present.actual_state or present.symptom:
             return None
         episode = self.episodes[-1]
-        if episode.outcomes or not episode.triggers:
+        if episode.outcomes or not episode.triggers:  # The cluster did react, or nothing was requested.
             return None
         trigger = episode.triggers[-1]
+        # A move request names one resource and one node, which is the destination.
         if trigger.kind != "move_requested" or trigger.nodes[0] in present.nodes:
             return None
         moved = cib.by_id(trigger.resources[0])  # This may be a group that contains the primitive.
@@ -141,6 +146,7 @@ class ReactionExplainer(DeciderFinder):
         """Explain why a trigger has not moved a running resource."""
         node = present.nodes[0]
         removes_node = trigger.kind.startswith((*NODE_LOSSES, "node.standby.on"))
+        # With "fault.unreachable", a node only loses a host such as the gateway, so the scores still decide.
         if removes_node and trigger.kind != "fault.unreachable":
             # The scores do not matter. The resource only needs its node, and that node needs quorum.
             key = "unaffected"
@@ -150,7 +156,8 @@ class ReactionExplainer(DeciderFinder):
             key = "stayed"
             clauses = self.list_reasons_to_stay(present, target)
         event = self._translate(key, resource=present.subject, node=node, trigger=describe_trigger(trigger, self.lang))
-        return replace(self.tell(event, (), clauses), event=event)
+        reaction = self.tell(event, triggers=(), clauses=clauses)
+        return replace(reaction, event=event)  # `event` is already a full sentence that names the trigger.
 
     def explain_start(self, name: str, running: Sequence[str], *, is_duplicate: bool) -> Reaction | None:
         """Explain the outcome that left a primitive on the nodes `running`, regardless of what followed."""
@@ -166,9 +173,12 @@ class ReactionExplainer(DeciderFinder):
         """Say why a resource stays although it prefers another node, or although its previous node is back."""
         # The scheduler places a new resource before its probes show where it cannot run.
         was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(_PROBE_FINDINGS)
+        # Stickiness outweighs, or ties with, a preference for another node.
         is_held_back = "sticky" in present.cause_keys and present.cause_keys & {"outweighed", "tied"}
         if was_premature or (is_held_back and outcome.kind != "restarted"):
             return self.list_reasons_to_stay(present)
+
+        # A previous node is back, but stickiness or equal scores keep the resource from returning to it.
         returned = self._find_returned_nodes(since_ms=outcome.time)
         reasons_to_stay = select_causes(present.causes, "sticky", *categories.EQUAL_SCORES)
         for host in find_previous_hosts(episode, outcome):
@@ -196,6 +206,7 @@ class ReactionExplainer(DeciderFinder):
             else:
                 outcome = find_last_placement(outcomes, name)
             if outcome:
+                # Only a clone gives a stop here, which explains why one of its instances is missing.
                 is_still_in_effect = outcome.kind == "stopped" or outcome.node in running
                 return (episode, outcome) if is_still_in_effect else None
             if len(ran) > len(running) and not outcomes:
@@ -245,14 +256,15 @@ class ReactionExplainer(DeciderFinder):
             return None  # An administrator only declared the node to be off.
         if is_present and self._has_rejoined(node, since_ms=fencing.time):
             return None
+
         event = self._translate("event.fenced", node=node, when=format_time(self.world, fencing.time))
         triggers = [trigger for trigger in episode.triggers if trigger.time <= fencing.request.time]
         reason = describe_fencing_reason(fencing, self.world, self.lang)
-        if reason and self._list_fenced_operations(fencing):
+        if reason and self._list_failures_behind(fencing):
             # The trigger, such as a standby, would not have led to fencing without the failed operation.
             first = self._translate("because", event=event, trigger=self._join([Clause(reason)]))
             decider = self.format_sentence([self._build_clause("fenced.necessary", node=node)])
-            return Reaction(first, decider, (self._name_setting(fencing),), tuple(triggers))
+            return Reaction(first, decider, settings=(self._name_setting(fencing),), triggers=tuple(triggers))
         return self.tell(event, triggers, self._list_fencing_deciders(episode, fencing, triggers), about=(node,))
 
     def _has_rejoined(self, node: str, since_ms: int) -> bool:
@@ -276,8 +288,8 @@ class ReactionExplainer(DeciderFinder):
         triggers = [trigger for trigger in self._list_membership_triggers(node) if trigger.kind.startswith(kinds)]
         clauses = self.describe_quorum(node)
         # If quorum is missing, a faulty link to another node comes before the count of votes.
-        ring = self.world.stacks[node].corosync
-        if ring is not None and not ring.quorate:
+        corosync = self.world.stacks[node].corosync
+        if corosync is not None and not corosync.quorate:
             mistakes = [cause for other in self.world.nodes for cause in diagnose_link(self.world, node, other)]
             if mistakes:
                 clauses.insert(0, self._describe_cause(mistakes[0]))
@@ -287,20 +299,22 @@ class ReactionExplainer(DeciderFinder):
         """Explain a split brain: why the old node has kept its copy, and why nothing has stopped it."""
         old_node = next(node for node in running if node != outcome.node)
         options = self._unpack(outcome.decision).options
-        ring = self.world.stacks[old_node].corosync
+        corosync = self.world.stacks[old_node].corosync
         fields = {"node": old_node, "resource": outcome.resource, "nodes": format_names(running, self.lang)}
+
+        # A fencing without a request was only confirmed by an administrator, so the node may still be running.
         was_declared_off = any(fencing.node == old_node and fencing.request is None for fencing in episode.fencings)
         if was_declared_off:
             return self._describe_outcome(episode, outcome, [self._build_clause("split_brain.confirmed", **fields)])
         # The only other case to explain is a node that is cut off while fencing is disabled.
-        if options.fencing_enabled or ring is None:
+        if options.fencing_enabled or corosync is None:
             return None
         is_frozen = "corosync" in self.world.stacks[old_node].frozen  # Its members and votes are then out of date.
-        is_cut_off = is_frozen or outcome.node not in ring.members
+        is_cut_off = is_frozen or outcome.node not in corosync.members
         if not is_cut_off:
             return None
-        clauses = [self._build_clause("split_brain", "stonith-enabled", **fields)]
-        is_quorum_irrelevant = is_frozen or (ring.quorate and options.no_quorum_policy == "ignore")
+        clauses = [self._build_clause("split_brain", setting="stonith-enabled", **fields)]
+        is_quorum_irrelevant = is_frozen or (corosync.quorate and options.no_quorum_policy == "ignore")
         if not is_quorum_irrelevant:
             clauses += self.describe_quorum(old_node)
         return self._describe_outcome(episode, outcome, clauses)

@@ -33,12 +33,15 @@ def find_fencing_prevention(
     stops = (item for item in records if isinstance(item, OperationRecord) and item.operation == "stop")
     last_stops = {(strip_instance(item.resource), item.node): item for item in stops}
     fencings = {fencing.node: fencing for fencing in list_fencings(records)}
+
     for (resource, node), stop in last_stops.items():
         has_caused_fencing = stop.status == TIMED_OUT and node in fencings and fencings[node].time > stop.time
         if has_caused_fencing and (resource in names or node in names):
             return _find_longer_timeout(_restore_cluster(world), resource, node)
+
     for node, fencing in fencings.items():
-        if fencing.rival is not None and node in names:
+        was_race = fencing.rival is not None
+        if was_race and node in names:
             delay = _find_fencing_delay(_restore_cluster(world), node)
             if delay:
                 return delay
@@ -90,8 +93,8 @@ def _restore_cluster(world: World) -> World:
         apply_fault(sim, "plug", {"node": node})
     for pair in sorted(map(sorted, world.network.cuts)):
         apply_fault(sim, "heal", {"between": pair})
-    missing = (node for node in list_cluster_nodes(world) if world.stacks[node].launcher is None)
-    steps = [step for node in missing for step in list_start_steps(node)]
+    without_pacemaker = (node for node in list_cluster_nodes(world) if world.stacks[node].launcher is None)
+    steps = [step for node in without_pacemaker for step in list_start_steps(node)]
     return run_trial(sim.freeze(), steps).world
 
 
@@ -101,4 +104,4 @@ def _isolate(world: World, node: str) -> World:
     for other in world.nodes:
         if other != node:
             apply_fault(sim, "cut", {"between": [node, other]})
-    return run_trial(sim.freeze(), []).world
+    return run_trial(sim.freeze(), steps=[]).world

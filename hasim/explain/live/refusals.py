@@ -74,7 +74,7 @@ def explain_refusals(
         if _is_in_place(command, world) or _is_redundant_test(command, world):
             continue
         working_line, world_after = _find_working_line(command, world)
-        if world_after is not None and _edits_cib(command) and _read_cib(world_after) == _read_cib(world):
+        if world_after is not None and _edits_cib(command) and _read_config(world_after) == _read_config(world):
             continue  # It would succeed now, but change nothing.
         # Only a command that still fails as typed can have an obstacle.
         obstacle = None
@@ -97,7 +97,7 @@ def _classify_commands(commands: Sequence[PastCommand], world: World) -> tuple[l
             # A success settles the refusals that it makes up for.
             pending = {key: past for key, past in pending.items() if not _supersedes(command, past, succeeded, world)}
             succeeded.append(command)
-        elif not _is_repetition(command, succeeded):  # Repeating a success misses nothing.
+        elif not _is_repetition(command, succeeded):  # If it succeeded before, its effect is not missing.
             pending[command.node, command.line] = command
     return list(pending.values()), succeeded
 
@@ -122,12 +122,12 @@ def _find_reason(command: PastCommand, obstacle: Cause | None, world: World) -> 
         return Statement(ACTUAL_STATE, "actual_state.missing-member", {"group": group})
     if obstacle:
         return Statement(ACTUAL_STATE, "actual_state.obstacle", {"cause": obstacle})
-    return _find_missing_copy(command) or _find_missing_key(command, world) or _find_manager(command, world)
+    return _find_missing_copy(command) or _find_missing_key(command, world) or _find_managing_resource(command, world)
 
 
 def _split_command(whole: PastCommand) -> Iterator[PastCommand]:
     """Yield the commands of a line, each with its own result. The status of a line is only that of its last command."""
-    chains = split_line(whole.line)
+    chains = split_line(whole.line)  # "a && b; c" gives [["a", "b"], ["c"]].
     lines = list(chain.from_iterable(chains))
     is_success = not whole.result.exit and not whole.result.stderr
     cannot_split = len(lines) < 2 or whole.result.exit == INTERRUPTED
@@ -142,7 +142,10 @@ def _split_command(whole: PastCommand) -> Iterator[PastCommand]:
 
 
 def _replay_chains(whole: PastCommand, chains: Sequence[Sequence[str]]) -> Iterator[PastCommand]:
-    """Run the commands of a line again, one at a time, and yield each with its result."""
+    """Run the commands of a line again, one at a time, and yield each with its result.
+
+    Each chain holds the commands that ``&&`` joins, so ``a && b; c`` is ``[["a", "b"], ["c"]]``.
+    """
     world = whole.before
     for lines in chains:
         for index, line in enumerate(lines):
@@ -150,7 +153,8 @@ def _replay_chains(whole: PastCommand, chains: Sequence[Sequence[str]]) -> Itera
             result = run_line(sim, whole.node, line)
             part = PastCommand(whole.node, line, result, before=world)
             world = sim.freeze()
-            if result.stderr not in whole.result.stderr:  # The replay lacks the user's replies to prompts.
+            # A new error means that the replay has diverged, as it does without the user's replies to prompts.
+            if result.stderr not in whole.result.stderr:
                 return
             if result.exit:  # The changes after && were skipped, so they are missing too.
                 skipped = filter(is_changing_command, lines[index + 1 :])
@@ -162,6 +166,7 @@ def _replay_chains(whole: PastCommand, chains: Sequence[Sequence[str]]) -> Itera
 def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
     """Yield what keeps a command from starting Corosync or from reaching the machines that it names."""
     change = command.change
+    # The topic is "unit" for systemctl, and "cluster-services" for commands such as "pcs cluster start".
     if change.topic in ("unit", "cluster-services") and CLUSTER_SERVICES.search(command.line):
         if _START_FAILURE.search(command.result.stderr) or change.topic == "cluster-services":
             # That the node is offline is the result of the refusal, not its cause.
@@ -170,6 +175,7 @@ def _find_obstacles(command: PastCommand, world: World) -> Iterator[Cause]:
     elif change.topic == "authentication" or "scp" in change.verbs:
         yield from diagnose_hosts(world, command.node, _list_nodes_to_resolve(command, world))
         for peer in world.nodes:
+            # pcs reports "Unable to communicate with node2".
             if f"communicate with {peer}" in command.result.stderr:
                 yield from diagnose_peer_pcsd(world, command.node, peer)
 
@@ -183,7 +189,11 @@ def _list_nodes_to_resolve(command: PastCommand, world: World) -> list[str]:
 
 
 def _find_incomplete_group(command: PastCommand, world: World) -> str:
-    """Return the group that crmsh created without an unknown member, if that member is still missing."""
+    """Return the group that crmsh created without an unknown member, if that member is still missing.
+
+    In that case, crmsh prints "ERROR: web refers to missing object vpi", but exits with status 0. A member with
+    almost the same name, such as "vip", counts as the correction. Return "" if there is no such group.
+    """
     viewpoint = find_viewpoint(world)
     if command.result.exit or viewpoint is None:
         return ""
@@ -196,13 +206,14 @@ def _find_incomplete_group(command: PastCommand, world: World) -> str:
 
 def _find_missing_key(command: PastCommand, world: World) -> Statement | None:
     """Say so if a command was meant to install an SSH key that does not exist."""
+    # "ssh-copy-id -i /root/key.pub node2" gives "/root/key".
     found = re.match(r"ssh-copy-id .*?-i (/\S+?)(?:\.pub)?\s", command.line)
     if found is None or world.machines[command.node].find_file(found[1]):
         return None
     return Statement(ACTUAL_STATE, "actual_state.missing-key", {"file": found[1], "node": command.node})
 
 
-def _find_manager(command: PastCommand, world: World) -> Statement | None:
+def _find_managing_resource(command: PastCommand, world: World) -> Statement | None:
     """Name the resource that manages a service, if a command tried to control that service through systemd."""
     change = command.change
     viewpoint = find_viewpoint(world)
@@ -211,6 +222,7 @@ def _find_manager(command: PastCommand, world: World) -> Statement | None:
     units = {name.removesuffix(".service") for name in change.operands}
     for leaf in unpack_now(viewpoint.cib, world).leaves():
         is_here = is_active_on([leaf], command.node)
+        # The type of a systemd resource is its unit. An OCF agent, such as apache, has known equivalents.
         own_units = {leaf.type, *AGENT_UNITS.get(leaf.type, ())}
         if is_here and leaf.managed and units & own_units:
             return Statement(ACTUAL_STATE, "actual_state.managed", {"resource": leaf.name, "node": command.node})
@@ -218,7 +230,10 @@ def _find_manager(command: PastCommand, world: World) -> Statement | None:
 
 
 def _is_redundant_test(command: PastCommand, world: World) -> bool:
-    """Return whether a command is a test that confirmed a known failure or would have another result now."""
+    """Return whether a command is a test that confirmed a known failure or would have another result now.
+
+    A test is a command such as ``pcs resource debug-start``. The failure of a redundant one is not worth reporting.
+    """
     change = command.change
     viewpoint = find_viewpoint(world)
     if not change.has_flag("is_test"):
@@ -233,6 +248,7 @@ def _is_redundant_test(command: PastCommand, world: World) -> bool:
 
 def _find_missing_copy(command: PastCommand) -> Statement | None:
     """Say so if a command was meant to edit a copy of the CIB that did not exist."""
+    # Both "CIB_file=copy.xml crm ..." and "pcs -f copy.xml ..." give "copy.xml".
     found = re.match(r"(?:CIB_file=|pcs -f )([\w./-]+)", command.line)
     if found is None:
         return None
@@ -245,7 +261,10 @@ def _find_missing_copy(command: PastCommand) -> Statement | None:
 
 
 def _find_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], world: World) -> Statement | None:
-    """Name a command that one node lacks, if the refused command succeeds after it on a copy of the world."""
+    """Name a command that one node lacks, if the refused command succeeds after it on a copy of the world.
+
+    For example, ``pcs host auth`` fails because pcsd was started on node1, but not on node2.
+    """
     done = {(past.node, past.line) for past in succeeded}
     preparations = [past for past in succeeded if past.change.topic in PREPARATIONS]
     # The preparations that succeeded on one node, paired with each node on which they did not.
@@ -260,13 +279,13 @@ def _find_missing_step(command: PastCommand, succeeded: Sequence[PastCommand], w
 
 def _succeeds(sim: Simulation, node: str, line: str) -> bool:
     """Run a command line in a simulation, and return whether it was accepted."""
-    before = _read_cib(sim)
+    before = _read_config(sim)
     # A pipeline has the exit status of its last command, which hides a failure of the others.
     result = run_line(sim, node, f"set -o pipefail; {line}")
     if result.exit:
         return False
     # crmsh rejects some changes with an error message and exit status 0.
-    return "ERROR:" not in result.stderr or _read_cib(sim) != before
+    return "ERROR:" not in result.stderr or _read_config(sim) != before
 
 
 def _list_remedies(command: PastCommand, line: str, obstacle: Cause | None, lang: str) -> list[Remedy]:
@@ -289,8 +308,9 @@ def _mask_output(command: PastCommand) -> str:
 
 def _summarize_error(stderr: str, lang: str) -> str:
     """Return the first two lines that look like errors, preferably not warnings, or else the first line."""
-    text = re.sub(r"\x1b\[[\d;]*m", "", translate_notices(stderr, lang))  # crmsh colors its errors.
+    text = re.sub(r"\x1b\[[\d;]*m", "", translate_notices(stderr, lang))  # Remove crmsh's color codes.
     lines = [" ".join(line.split()) for line in text.splitlines() if line.strip()]
+    # pcs ends with "Errors have occurred, therefore pcs is unable to continue", which adds nothing.
     errors = [line for line in lines if _ERROR.search(line) and "Errors have occurred" not in line]
     if lines[0].startswith("Usage") or not errors:
         shown = lines[:1]
@@ -308,6 +328,7 @@ def _was_refused(command: PastCommand) -> bool:
         return False
     if result.exit or _MISSING_MEMBER.search(result.stderr):
         return True
+    # A pipeline, or crmsh after printing "ERROR:", can exit with status 0 despite a failure. A replay decides.
     may_hide_failure = "|" in command.line or "ERROR:" in result.stderr
     return may_hide_failure and not _succeeds(Simulation(command.before), command.node, command.line)
 
@@ -352,8 +373,10 @@ def _makes_same_change(
 ) -> bool:
     """Return whether a change replaces an earlier one on the same topic. `names` are the existing names."""
     has_operands = bool(old.operands or new.operands)
+    # Any kill or pkill (the topic "signal") replaces an earlier one, whichever process it names.
     if new_line == old_line or old.topic == "signal" or not has_operands:
         return True
+    # Examples of edits are "crm resource param vip set ip ..." and "pcs resource update vip ip=...".
     was_edit = "set" in old.verbs or ("update" in old.verbs and "=" in old_line)
     if old.topic == "resource" and was_edit and new.defines_resource:
         # The resource was edited before it existed, so its definition must include the edited settings.
@@ -399,6 +422,7 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
     change = command.change
     if change.topic == "unit" and change.verbs[-1] in ("start", "stop") and change.operands:
         # An unknown unit is inactive too, but a command that names one has not achieved anything.
+        # For such a unit, systemctl reports "not found" or "not loaded".
         is_unknown_unit = "not " in command.result.stderr
         if not is_unknown_unit:
             machine = world.machines[command.node]
@@ -406,11 +430,11 @@ def _is_in_place(command: PastCommand, world: World) -> bool:
             units = (name if "." in name else f"{name}.service" for name in change.operands)
             return all(machine.is_active(unit) == should_be_active for unit in units)
     if change.topic == "signal" and command.before.stacks[command.node].launcher is None:
-        return True  # The cluster ran no process on that node.
-    return _is_in_cluster(command, change, world)
+        return True  # Pacemaker was not running on that node, so there was no process of the cluster to kill.
+    return _is_in_place_in_cluster(command, change, world)
 
 
-def _is_in_cluster(command: PastCommand, change: CommandChange, world: World) -> bool:
+def _is_in_place_in_cluster(command: PastCommand, change: CommandChange, world: World) -> bool:
     """Return whether the running cluster already has the members or the configuration that a command asked for."""
     viewpoint = find_viewpoint(world)
     if viewpoint is None or change.edits_file:
@@ -426,7 +450,7 @@ def _is_in_cluster(command: PastCommand, change: CommandChange, world: World) ->
         return not mentions_any(command.line, _list_names(world))
     if change.has_flag("creates") and change.operands and _matches_element(command.line, change, viewpoint.cib):
         return True
-    # Otherwise, rely on the error message. An existing resource may have another definition.
+    # Otherwise, trust an error such as "already exists", except for a resource, which may have another definition.
     return change.topic != "resource" and bool(re.search(r"already|[Dd]uplicate", command.result.stderr))
 
 
@@ -436,7 +460,7 @@ def _matches_element(line: str, change: CommandChange, cib: Cib) -> bool:
     element = cib.by_id(name)
     if element is None or not re.search(r"\b(create|configure)\b", line):
         return False
-    # The definition is the text between the name and the first long option.
+    # The definition ends at the first long option: "Dummy a=1" in "pcs resource create db Dummy a=1 --wait".
     _, _, after_name = line.partition(f" {name} ")
     definition, _, _ = after_name.partition(" --")
     # Compare the words, except for those of the command syntax that the XML spells differently.
@@ -472,7 +496,7 @@ def _edits_cib(command: PastCommand) -> bool:
     return all(change.topic in topics and not change.edits_file for change in parse_line(command.line))
 
 
-def _read_cib(world: World | Simulation) -> list[str]:
+def _read_config(world: World | Simulation) -> list[str]:
     """Return the configuration of each node that has a CIB, as XML."""
     return [write_xml_line(stack.cib.configuration) for stack in world.stacks.values() if stack.cib is not None]
 

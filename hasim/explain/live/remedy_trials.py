@@ -73,7 +73,7 @@ class Verifier:
         self._world = world
         self._records = records
         self._lang = lang
-        self._follow_ups = follow_ups
+        self._follow_ups_left = follow_ups
         self._viewpoint = find_viewpoint(world, seen_from)
         self._trials: dict[tuple[TrialStep, ...], Trial] = {}
         self._retests: dict[tuple[str, str], Retest | None] = {}
@@ -83,7 +83,8 @@ class Verifier:
 
         If it explains an outage that its own remedies do not end, those of `others` are tried too.
         """
-        if explanation.situation == "refused":  # Its commands have been tried, and they may be meant to stop something.
+        # The remedy for a refused command has been tried already, and it may be meant to stop something.
+        if explanation.situation == "refused":
             return explanation
         updated = self._add_masked_fault(self._update_faults(explanation))
         if self._viewpoint is not None and updated.situation in PLANS:
@@ -102,8 +103,9 @@ class Verifier:
             running = find_running(trial.world)
             return is_reported and all(node in running.get(leaf.configured_id, ()) for leaf in leaves)
 
+        # Different remedies may shrink to the same changes. Keep the first of each.
         shortest: dict[frozenset[RemedyChange], Remedy] = {}
-        for remedy in self._select_working(self._prepare(remedies), is_placed, resource):
+        for remedy in self._select_working(self._prepare_candidates(remedies), is_placed, resource):
             shortened = self._shorten(remedy, is_placed, resource)
             shortest.setdefault(frozenset(shortened.changes), shortened)
         return sorted(shortest.values(), key=lambda remedy: remedy.is_destructive)
@@ -147,6 +149,7 @@ class Verifier:
 
     def _update_faults(self, explanation: Explanation) -> Explanation:
         """Replace the error of a past failure with the one that occurs now, and name the nodes that work again."""
+        # A failure that a missing constraint or another mistake explains needs no retest.
         causes = [cause for cause in explanation.causes if cause.key != "missing-constraint"]
         cannot_start = any(cause.key in categories.CANNOT_START for cause in causes)
         may_have_fault = explanation.is_problem or explanation.agent_error or cannot_start
@@ -158,7 +161,10 @@ class Verifier:
         return add_statements(explanation, *errors, *recoveries, replacing=AGENT_ERROR)
 
     def _state_current_errors(self, explanation: Explanation, cleanups: Sequence[RemedyChange]) -> list[Statement]:
-        """State the first error that a retest shows. Without one, the recorded errors stay unless all were tested."""
+        """State the first error that a retest shows. Without one, the recorded errors stay unless all were tested.
+
+        Each of `cleanups` names a resource and a node on which it failed. A retest runs it there again, on a copy.
+        """
         tested_count = 0
         for cleanup in cleanups[:MAX_RETESTS]:
             retest = self._retest(cleanup)
@@ -181,6 +187,7 @@ class Verifier:
         working: dict[str, set[str]] = defaultdict(set)
         for cleanup in cleanups[:MAX_RETESTS]:
             retest = self._retest(cleanup)
+            # A retest runs the resource again on a copy of the world, and suggests no repairs if it works.
             if retest and not retest.repairs:
                 working[cleanup.fields["resource"]].add(cleanup.fields["node"])
         statements = []
@@ -196,7 +203,8 @@ class Verifier:
             return explanation
         failed_nodes = sorted(node for resource, node in self._simulated_failures if resource == name)
         for node in failed_nodes[:MAX_RETESTS]:
-            retest = self._retest(changes.clean_up(name, node, {}, ()))
+            retest = self._retest(changes.clean_up(name, node, active={}, failed=()))
+            # The text must be an error message. For other kinds, it may be a URL or a path.
             if retest and retest.error and retest.error.kind == "error":
                 fields = {"resource": name, "node": node, "text": retest.error.text}
                 return add_statements(explanation, Statement(AGENT_ERROR, "hidden_cause.masked", fields))
@@ -204,7 +212,7 @@ class Verifier:
 
     # -- candidates --
 
-    def _prepare(self, remedies: Iterable[Remedy]) -> list[Remedy]:
+    def _prepare_candidates(self, remedies: Iterable[Remedy]) -> list[Remedy]:
         """Decide between a cleanup and a repair, and join the steps that several nodes need alike.
 
         Remedies are merged if they have the same manual repair, the same single step on different nodes, or equal
@@ -216,6 +224,7 @@ class Verifier:
             steps = tuple(dict.fromkeys(converted))
             if not steps:
                 continue
+            # A step without a command line (`crm`) has to be done by hand.
             manual_repairs = [step for step in steps if not step.crm and step.category in _CLEANUPS]
             step_key = self._identify_shared_step(steps[0])
             if manual_repairs:
@@ -235,16 +244,18 @@ class Verifier:
         """Return the first manual repair, worded for all nodes that need it, including those of a known remedy."""
         first = repairs[0]
         nodes = {step.fields["node"] for step in repairs if _identify_repair(step) == _identify_repair(first)}
-        if known:  # The field "all" keeps the plain node names for this purpose.
+        # The field "nodes" is for display ("node1 and node2"), and "all" is for further merging ("node1 node2").
+        if known:
             nodes.update(known.changes[0].fields["all"].split())
         names = sorted(nodes)
         return replace(first, fields={**first.fields, "all": " ".join(names), "nodes": format_names(names, self._lang)})
 
     def _identify_shared_step(self, step: RemedyChange) -> str:
         """Return a key that is equal for the steps that several nodes take in one remedy, or "" for other steps."""
+        # The "join" steps let a node join, as by starting pcsd. "join.packaged" deletes its cluster configuration.
         if step.category == "join" and step.crm and step.key != "join.packaged":
             return step.key
-        if self._viewpoint is None and step.key in ("start-node", "power-on"):
+        if self._viewpoint is None and step.key in ("start-node", "power-on"):  # No node runs the cluster.
             return "start"
         return ""
 
@@ -257,8 +268,8 @@ class Verifier:
         if change.key == "start-node" and change.node in self._world.nodes:
             if not self._world.machines[change.node].on:
                 return (changes.power_on(change.node),)
-            launcher = self._world.stacks[change.node].launcher
-            if launcher is not None and not launcher.stopping:
+            pacemakerd = self._world.stacks[change.node].launcher
+            if pacemakerd is not None and not pacemakerd.stopping:
                 return ()  # Pacemaker has already been started.
         if change.key == "reconnect":
             # Reconnecting does not help if a host does not exist, or if the firewall blocks it.
@@ -292,9 +303,10 @@ class Verifier:
         """Return the remedies that work, with the destructive ones last, and with what prevents a recurrence."""
         remedies = sorted(self._select_repairs(explanation, others), key=lambda remedy: remedy.is_destructive)
         view = self._viewpoint
-        if view is None:
+        if view is None:  # No node runs the cluster.
             return remedies
         name = explanation.primitive
+        # Look for a change that prevents a related fencing from recurring, such as a longer stop timeout.
         missing = {node for node in list_cause_nodes(explanation.causes) if node not in view.members}
         prevention = find_fencing_prevention(self._world, self._records, {explanation.subject, name, *missing})
         if prevention is None:
@@ -303,7 +315,7 @@ class Verifier:
         steps = changes.adapt_changes([prevention], view.cib)
         if remedies and not _is_last_resort(remedies[0]):
             steps = tuple(dict.fromkeys(steps + remedies[0].changes))
-        preventive = self._select_working([Remedy(steps, lang=self._lang)], _accept_any, name)
+        preventive = self._select_working([Remedy(steps, lang=self._lang)], goal=_accept_any, resource=name)
         return preventive + remedies
 
     def _end_split_brain(self, name: str, view: Viewpoint) -> list[Remedy]:
@@ -312,6 +324,8 @@ class Verifier:
         outsider = next((node for node in nodes if node not in view.members), None)
         if outsider is None or len(nodes) < 2 or not _must_run_once(self._world, name):
             return []
+
+        # A node that is cut off must be reconnected by hand. Otherwise, try starting its cluster services.
         if not self._world.network.is_connected(view.node, outsider):
             reconnect = changes.advise("reconnect", {"node": outsider, "hosts": view.node}, keep_cib)
             prevention = find_split_brain_prevention(self._world, name, outsider)
@@ -322,7 +336,7 @@ class Verifier:
 
         return self._select_working([Remedy((changes.start_node(outsider),), lang=self._lang)], runs_once, name)
 
-    def _list_detections(self, explanation: Explanation) -> list[Remedy]:
+    def _suggest_monitoring(self, explanation: Explanation) -> list[Remedy]:
         """Return the changes that let the cluster detect a fault that it has missed, and therefore recover from it."""
         leaves = _list_leaves(self._world, explanation.primitive)
         if self._viewpoint is None or not leaves:
@@ -330,28 +344,33 @@ class Verifier:
         cib = self._viewpoint.cib
         found = []
         if explanation.cause_keys & _UNMONITORED:
+            # A promoted instance needs a monitor for its own role.
             promoted = [leaf for leaf in leaves if leaf.role is Role.PROMOTED]
             is_promoted = any(is_active_on(promoted, node) for node in explanation.nodes)
             found.append(changes.add_monitor(cib, explanation.primitive, promoted=is_promoted))
+        # A ping resource detects that a node has lost the clients' network while Corosync still has a link.
         if any(statement.key == "hidden_cause.network" for statement in explanation.statements):
             found.append(changes.add_ping(self._world.network.gateway, [leaves[0].top.id]))
         return [Remedy((change,), lang=self._lang) for change in changes.adapt_changes(found, cib)]
 
     def _select_repairs(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
-        candidates = self._prepare([*self._list_detections(explanation), *explanation.remedies])
+        candidates = self._prepare_candidates([*self._suggest_monitoring(explanation), *explanation.remedies])
         if "no-fence-device" in explanation.cause_keys:
             candidates += self._suggest_disabling_fencing()
         name = explanation.primitive
-        if explanation.symptom and self._viewpoint:
-            found = self._select_working(candidates, _is_served, name)
+
+        if explanation.symptom and self._viewpoint:  # A symptom means that the website's client gets no page.
+            found = self._select_working(candidates, _ends_outage, name)
+            # Widen the search if nothing was found, or only manual or destructive remedies.
             if all(_is_last_resort(remedy) for remedy in found):
                 further = self._list_further_remedies(explanation, others, self._viewpoint.cib)
-                found = self._select_working(further, _is_served, name) + found
+                found = self._select_working(further, _ends_outage, name) + found
             if not found:
-                found = self._add_follow_up(explanation, candidates, _is_served)
+                found = self._add_follow_up(explanation, candidates, _ends_outage)
             if found or not explanation.is_problem:
                 return found
+
         # There is no outage, or nothing ends it.
         is_solved = partial(self._is_solved, explanation)
         found = self._select_working(candidates, is_solved, name)
@@ -368,24 +387,27 @@ class Verifier:
     def _list_further_remedies(self, explanation: Explanation, others: Sequence[Explanation], cib: Cib) -> list[Remedy]:
         """Return further remedies to try for an outage, taken from the causes of all explanations."""
         causes = [cause for item in (explanation, *others) for cause in item.causes]
-        remedies = self._prepare(list_single_remedies(causes, cib, self._lang))
+        remedies = self._prepare_candidates(list_single_remedies(causes, cib, self._lang))
         return [remedy for remedy in remedies if _is_promising(remedy, explanation)]
 
     def _add_follow_up(self, explanation: Explanation, candidates: Sequence[Remedy], goal: Goal) -> list[Remedy]:
         """Return a two-part remedy: a candidate that uncovers a second problem, then the remedy for that problem."""
-        if not self._follow_ups:
+        if not self._follow_ups_left:
             return []
         for remedy in candidates[:2]:
-            attempt = self._try_tools(remedy, _accept_any)
+            # The first part must remove at least one cause without doing harm.
+            attempt = self._try_tools(remedy, goal=_accept_any)
             if attempt is None:
                 continue
             tried, trial = attempt
-            after = self._explain_again(explanation, trial, is_outage=goal is _is_served)
+            after = self._explain_again(explanation, trial, is_outage=goal is _ends_outage)
             if after is None:
                 continue
-            has_removed_cause = not _list_causes(explanation) <= _list_causes(after)
+            has_removed_cause = not _collect_cause_pairs(explanation) <= _collect_cause_pairs(after)
             if not has_removed_cause or self._does_harm(trial):
                 continue
+
+            # The second part is the best remedy for the problem that remains.
             follow_ups = self._verify_after(trial, after).remedies
             if not follow_ups and tried.changes[0].key == "install.package":
                 return [tried]  # The package is needed, even if its server still has to be set up.
@@ -402,7 +424,7 @@ class Verifier:
     def _verify_after(self, trial: Trial, explanation: Explanation) -> Explanation:
         """Verify an explanation of the world after a trial, allowing one follow-up fewer."""
         records = [*self._records, *trial.world.records]
-        verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups - 1)
+        verifier = Verifier(trial.world, records, self._lang, follow_ups=self._follow_ups_left - 1)
         return verifier.verify(explanation)
 
     # -- trials --
@@ -439,7 +461,7 @@ class Verifier:
         automatic = tuple(takewhile(lambda change: not change.is_manual, remedy.changes))
         verified: tuple[RemedyChange, ...] = ()
         if automatic:
-            attempt = self._try_tools(replace(remedy, changes=automatic), _accept_any)
+            attempt = self._try_tools(replace(remedy, changes=automatic), goal=_accept_any)
             if attempt:
                 tried, _ = attempt
                 verified = tried.changes
@@ -447,9 +469,10 @@ class Verifier:
         return replace(remedy, changes=(*verified, *unverified), effects=())
 
     def _try_tools(self, remedy: Remedy, goal: Goal) -> tuple[Remedy, Trial] | None:
-        """Return a remedy with the lines that worked, and its trial. A tool that fails gets the lines of another.
+        """Try a remedy with each tool, and return it with the command lines that reached the goal, and their trial.
 
-        crmsh is preferred to pcs, and the low-level tools are only tried if both fail. Return None if all fail.
+        If the lines of crmsh or pcs fail, those of the other tool replace them. The low-level tools, such as
+        crm_resource, are only tried if both fail. Return None if all fail.
         """
         if remedy.is_manual:
             return None
@@ -467,7 +490,10 @@ class Verifier:
         return replace(remedy, changes=tuple(steps)), trial
 
     def _try_tool(self, remedy: Remedy, tool: str, goal: Goal) -> tuple[list[str], Trial] | None:
-        """Return one tool's command lines for a remedy and their trial, if they reach the goal."""
+        """Return one tool's command lines for a remedy and their trial, if they reach the goal.
+
+        `tool` is an attribute of `RemedyChange`: "crm", "pcs", or "low" for the low-level tools.
+        """
         lines = [getattr(change, tool) or change.low for change in remedy.changes]
         steps: list[TrialStep] = []
         for change, line in zip(remedy.changes, lines, strict=True):
@@ -489,7 +515,8 @@ class Verifier:
         """Return the node for a change's command, or "" if every node would do."""
         view = self._viewpoint
         world = self._world
-        if change.node or not change.crm or view is None:
+        has_command = bool(change.crm)
+        if change.node or not has_command or view is None:
             return change.node
         # The node matters if the cluster is split, or if a running machine has no Pacemaker.
         has_idle_node = any(world.machines[node].on and world.stacks[node].launcher is None for node in world.nodes)
@@ -553,15 +580,17 @@ class Verifier:
 
     def _is_solved(self, explanation: Explanation, remedy: Remedy, trial: Trial) -> bool:
         """Return whether a resource works again or, for other findings, whether what the remedy addresses is gone."""
+        # Causes are compared as (key, node) pairs.
         addressed = _list_addressed_causes(explanation, remedy)
         after = self._explain_again(explanation, trial)
-        remaining = _list_causes(after) if after else set()
+        remaining = _collect_cause_pairs(after) if after else set()
         # A node must have joined.
         if explanation.situation in _MEMBERSHIP_SITUATIONS:
             return _have_nodes_joined(remedy, trial.world) and remaining.isdisjoint(addressed)
         # A resource with a problem must have recovered.
         if explanation.primitive and explanation.is_problem:
-            if any(key == "ordering-cycle" for key, _ in addressed):  # The goal may be a stop.
+            # A cycle may also block a stop, so the resource does not have to run once the cycle is gone.
+            if any(key == "ordering-cycle" for key, _ in addressed):
                 return all(key != "ordering-cycle" for key, _ in remaining)
             return after is not None and _has_recovered(explanation, after, trial)
         # For other findings, such as mistakes, the remedy's correction must no longer be needed.
@@ -610,6 +639,7 @@ def _append_step(known: Remedy | None, step: RemedyChange) -> tuple[RemedyChange
     """Return the steps of a known remedy followed by another one, without repeating a step or a command."""
     if known is None:
         return (step,)
+    # The new step replaces one with the same fields, but is dropped if its node already runs the same command.
     earlier = tuple(item for item in known.changes if item.fields != step.fields)
     if step.crm and any(item.node == step.node and item.crm == step.crm for item in earlier):
         return earlier
@@ -646,11 +676,11 @@ def _accept_any(_remedy: Remedy, _trial: Trial) -> bool:
     return True
 
 
-def _is_served(_: Remedy, trial: Trial) -> bool:
+def _ends_outage(_: Remedy, trial: Trial) -> bool:
     return is_website_up(trial.world)
 
 
-def _list_causes(explanation: Explanation) -> set[tuple[str, str]]:
+def _collect_cause_pairs(explanation: Explanation) -> set[tuple[str, str]]:
     """Return the key of each cause, paired with each of its nodes and with "". No cause at all counts as one."""
     if not explanation.causes:
         return {("", "")}

@@ -68,18 +68,22 @@ def retest_failure(
     trial = run_trial(world, steps)
     failures = _list_decisive_failures(trial, resource, node, must_stop=must_stop)
     if not failures:
+        # A Retest without repairs means that the resource works again.
         return Retest() if _has_run(trial, resource, node, must_stop=must_stop) else None
     failed = failures[0]
     error = _find_error(trial.world, leaf, failed)
+
     # The fault persists. Repeat the trial after each change of the configuration that may repair it.
     was_probe = failed.operation == "monitor" and not failed.interval
     for change, reason in _iter_repairs(leaf, failed, error):
         (repair,) = changes.adapt_changes([change], viewpoint.cib)
-        repaired = run_trial(world, [TrialStep(viewpoint.node, repair.low), *steps])
+        repair_step = TrialStep(viewpoint.node, line=repair.low)
+        repaired = run_trial(world, [repair_step, *steps])
+        # The absence of failures only counts if the operation has run again.
         has_probed = was_probe and repaired.list_results(resource, node)
         has_run = has_probed or _has_run(repaired, resource, node, must_stop=must_stop)
         if has_run and not _list_decisive_failures(repaired, resource, node, must_stop=must_stop):
-            return Retest((repair,), reason)
+            return Retest(repairs=(repair,), error=reason)
     return _suggest_repair(world, leaf, failed, error)
 
 
@@ -95,6 +99,7 @@ def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_sto
     """Return the steps that clean up a primitive, force it onto a node and, if `must_stop`, stop it there."""
     cleanup = f"crm_resource --cleanup --resource {leaf.configured_id}"
     exit_statuses = [failure.operation.rc for failure in leaf.cluster.failures if failure.resource.top is leaf.top]
+    # "Not configured" on any node stops a clone on all of them, so the cleanup must then cover every node.
     is_stopped_everywhere = leaf.in_clone and ocf.NOT_CONFIGURED in exit_statuses
     if not is_stopped_everywhere:
         cleanup += f" --node {host.name}"
@@ -110,7 +115,8 @@ def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_sto
             if other is not host and other.online:
                 lines.append(f"crm_resource --ban --resource {leaf.top.id} --node {other.name}")
     steps = [TrialStep(admin_node, "; ".join(lines))]
-    if must_stop:  # Standby makes the cluster stop it. By then, the move may have got `admin_node` fenced.
+    if must_stop:
+        # Standby makes the cluster stop it. Any member ("") runs this, since `admin_node` may have been fenced by then.
         steps.append(TrialStep("", f"crm_standby --node {host.name} --update on"))
     return steps
 
@@ -124,6 +130,7 @@ def _iter_repairs(
         change, setting = _extend_timeout(leaf, failed)
         too_short = Observation("timeout", setting) if setting else None
         yield change, too_short
+    # Make it start after an address or storage that it needs: by the order in their group, or else by constraints.
     for other, reason in _iter_prerequisites(leaf, failed, error):
         name = leaf.configured_id
         cib = leaf.cluster.cib
@@ -131,7 +138,7 @@ def _iter_repairs(
             yield changes.move_before(leaf.parent.configured_id, other.configured_id, name), reason
         elif other.top is not leaf.top:
             missing = list_missing_constraints(cib, leaf, other)
-            yield changes.add_dependency(cib, leaf.top.id, other.top.id, missing, name, keep_cib), reason
+            yield changes.add_dependency(cib, leaf.top.id, other.top.id, missing, failed=name, cleanup=keep_cib), reason
 
 
 def _iter_prerequisites(
@@ -139,6 +146,7 @@ def _iter_prerequisites(
 ) -> Iterator[tuple[Primitive, Observation]]:
     """Yield the floating address or the storage that may have been missing when a primitive failed."""
     if error and "Cannot assign requested address" in error.text:
+        # Find the IPv4 addresses in an error such as "could not bind to address 192.0.2.10:80".
         wanted = re.findall(r"\d+(?:\.\d+){3}", error.text)
         addresses = [other for other in leaf.cluster.leaves() if other.type in FLOATING_IPV4_AGENTS]
         for address in addresses:
@@ -241,6 +249,8 @@ def _suggest_repair(world: World, leaf: Primitive, failed: OperationResultRecord
         return (changes.advise(key, fields, keep_cib, command),)
 
     text = error.text if error else describe_result(failed.rc, failed.status, failed.reason).rstrip(".!")
+
+    # Software is missing.
     if failed.rc == NOT_INSTALLED or failed.status == AGENT_MISSING:
         missing = leaf.type if failed.status == AGENT_MISSING else text
         installation = suggest_installation(world, failed.node, missing)
@@ -248,15 +258,18 @@ def _suggest_repair(world: World, leaf: Primitive, failed: OperationResultRecord
             return Retest(installation, error)
     if failed.status == AGENT_MISSING and leaf.agent_class == "ocf":
         return Retest(advise("install.agent", f"ocf:{leaf.provider}:{leaf.type}"), error)
-    # The advice names a prerequisite only if no other is possible.
+
+    # An address or storage was not there yet. It is only named if there is exactly one candidate.
     reasons = {reason for _, reason in _iter_prerequisites(leaf, failed, error)}
     if len(reasons) == 1:
         (reason,) = reasons
         return Retest(advise("repair.order", reason.text), reason)
+
+    # Otherwise, the kind of error selects the advice. Depending on it, `text` is a path, a URL, or other detail.
     error_kind = error.kind if error else ""
     if error_kind == "directory":
         return Retest(advise("repair.directory", text, f"mkdir -p {quote(text)}"), error)
-    if error_kind == "status.200":
+    if error_kind == "status.200":  # The status page was served, but did not match the agent's testregex.
         return Retest(advise("repair.testregex", text), error)
     kind, _, _ = error_kind.partition(".")
     if kind in ("status", "subnet", "unit-timeout"):
@@ -278,14 +291,18 @@ def _suggest_clone(leaf: Primitive) -> tuple[RemedyChange, ...]:
 
 
 def convert_cleanup(change: RemedyChange, retest: Retest) -> tuple[RemedyChange, ...]:
-    """Return what a cleanup or repair has to be: the cleanup alone, a manual repair, or a repair and the cleanup."""
+    """Return the steps that replace a proposed cleanup or repair, given a retest of the failure.
+
+    A cleanup is enough if the resource works again. Otherwise, the repairs from the retest come first.
+    """
     fields = {"resource": change.fields["resource"], "node": change.fields["node"]}
     cleanup = replace(change, key="cleanup", fields=fields)
     if not retest.repairs:
         return (cleanup,)
-    if all(repair.is_manual or repair.key == "colocate" for repair in retest.repairs):  # These include the cleanup.
+    # A manual repair already tells the user to clean up, and the commands of "colocate" end with a cleanup.
+    if all(repair.is_manual or repair.key == "colocate" for repair in retest.repairs):
         return retest.repairs
-    if retest.repairs[0].key == "repair.directory":
+    if retest.repairs[0].key == "repair.directory":  # The directory is created on this node only.
         return *retest.repairs, cleanup
     # The repair applies to all nodes, so a failure that is left on another node would only prevent a failover.
     return *retest.repairs, changes.clean_up_everywhere(change.fields["resource"])

@@ -64,10 +64,10 @@ def _state_group(context: Context, name: str) -> Statement | None:
     group = context.cluster.resource(name)
     if not isinstance(group, Group):
         return None
-    places = [context.facts.running.get(leaf.configured_id) for leaf in group.leaves()]
-    if all(places):
+    nodes_per_member = [context.facts.running.get(leaf.configured_id) for leaf in group.leaves()]
+    if all(nodes_per_member):
         key = "situation.group.running"
-    elif any(places):
+    elif any(nodes_per_member):
         key = "situation.group.partial"
     else:
         key = "situation.group.down"
@@ -78,14 +78,16 @@ def explain_in_context(context: Context, name: str) -> Explanation:
     """Explain a resource or node, reusing what the context has computed. Raises KeyError if the name is unknown."""
     world = context.world
     view = context.viewpoint
-    obstacles = _find_obstacles(context, name)
-    if is_starting(world, view):  # The status means nothing yet.
+    obstacles = _find_join_obstacles(context, name)
+    if is_starting(world, view):  # No node has joined a DC yet, so there is no decision to explain.
         explanation = Explanation(name, "electing.blocked" if obstacles else "electing", lang=context.lang)
-        return add_fencing_loop(_add_obstacles(explanation, obstacles), context)
+        return add_fencing_loop(_add_join_obstacles(explanation, obstacles), context)
     # If a node and a resource share a name, the resource is explained.
     is_node = name in world.nodes and context.cib.by_id(name) is None
     explanation = _explain_node(context, name) if is_node else _explain_resource(context, name)
-    explanation = _add_obstacles(explanation, obstacles)
+
+    # Add the faults that the CIB does not show.
+    explanation = _add_join_obstacles(explanation, obstacles)
     explanation = add_fencing_loop(explanation, context)
     explanation = add_device_fault(explanation, world, context.records, context.cib, view.members)
     explanation = add_storage_fault(explanation, context)
@@ -93,6 +95,7 @@ def explain_in_context(context: Context, name: str) -> Explanation:
     explanation = add_statements(explanation, unnoticed.find_crash_loop(world, explanation.primitive))
     if name in world.nodes:
         explanation = add_statements(explanation, *note_omitted(explanation, merge_causes(diagnose_pcsd(world))))
+
     if not view.is_partitioned:
         return explanation
     # Each partition has its own view, so say whose this is.
@@ -108,6 +111,7 @@ def _explain_node(context: Context, name: str) -> Explanation:
         return Explanation(name, "node", causes=(absent,), lang=context.lang)
     explanation = explain_scheduled_node(context.decision, name, context.lang, context.facts, context.zone)
     is_unclean = bool(explanation.cause_keys & categories.AWAITS_FENCING)
+    # A node is missing because of "software" if the machine is on but its cluster services are down.
     is_down = context.facts.missing_nodes.get(name) == "software" and context.world.stacks[name].corosync is None
     if is_unclean and is_down:
         explanation = add_statements(explanation, Statement(ACTUAL_STATE, "actual_state.services-down"))
@@ -121,7 +125,7 @@ def _explain_decision(context: Context, name: str) -> Explanation:
 def _explain_resource(context: Context, name: str) -> Explanation:
     """Explain the scheduler's decision for a resource, and add what the machines and the records show."""
     explanation = _add_actual_nodes(_explain_decision(context, name), context)
-    if not explanation.mistake:  # A deciding mistake says more than its effects.
+    if not explanation.mistake:  # A configuration mistake explains more than the failures that it causes.
         explanation = _add_operation_facts(explanation, context)
     if explanation.situation == "starts":
         return history.add_restart(explanation, context)
@@ -133,7 +137,7 @@ def _explain_resource(context: Context, name: str) -> Explanation:
         return failure
     hidden = unnoticed.find_hidden_cause(context, name) or _find_stray_copy(explanation, context)
     explanation = add_statements(explanation, hidden)
-    if not explanation.actual_state:  # Otherwise, the cluster's reasons matter less than what it does not know.
+    if not explanation.actual_state:  # A fact that the status omits matters more than past mistakes.
         explanation = history.add_past_mistakes(explanation, context)
     return add_statements(explanation, *history.find_fenced_instances(context, explanation.primitive))
 
@@ -148,7 +152,7 @@ def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation
     key = "actual_state.elsewhere" if actual_nodes else "actual_state.not_running"
     statement = Statement(ACTUAL_STATE, key, {"subject": explanation.subject, "nodes": actual_nodes})
     if situation == "unmanaged" and reported_nodes.isdisjoint(actual_nodes):
-        # It is down where the cluster reports it, which the new situation says by itself.
+        # "unmanaged.down" already says that it is down there, so only a copy elsewhere needs the statement.
         down = replace(explanation, situation="unmanaged.down")
         return add_statements(down, statement if actual_nodes else None)
     if _would_be_fenced(context, actual_nodes):
@@ -172,6 +176,8 @@ def _add_operation_facts(explanation: Explanation, context: Context) -> Explanat
     if explanation.situation == "blocked" and "multiple-active" in explanation.cause_keys:
         leaf = resolve_primitives(context.cluster, explanation.primitive)[0]
         explanation = add_statements(explanation, unnoticed.find_enabled_unit(context.world, leaf, context.lang))
+
+    # Only a failure that one of the causes gives as evidence is relevant.
     cited = find_cited_elements(explanation.causes)
     for failure in context.cluster.failures:
         if (failure.operation.id, failure.node.name) in cited:
@@ -190,8 +196,10 @@ def _find_stray_copy(explanation: Explanation, context: Context) -> Statement | 
     unreported = [node for node in actual_nodes if node not in explanation.nodes and node in context.viewpoint.members]
     if unreported and explanation.mistake:  # The mistake already accounts for the copy.
         return None
+
+    # "software" means that the machine is on but its cluster services are down.
     without_stack = [node for node in actual_nodes if context.facts.missing_nodes.get(node) == "software"]
-    # A remote node never runs the cluster stack.
+    # That is normal for a remote node, which runs pacemaker-remoted instead.
     abandoned = [node for node in without_stack if context.world.stacks[node].remoted is None]
     if abandoned and not context.cluster.options.fencing_enabled:
         return Statement(HIDDEN_CAUSE, "hidden_cause.stray", {"resource": explanation.subject, "node": abandoned[0]})
@@ -232,10 +240,11 @@ def explain_problems(context: Context) -> list[Explanation]:
     """Explain every resource and node that has a problem."""
     world = context.world
     states = context.status.nodes
-    if is_starting(world, context.viewpoint):
+    if is_starting(world, context.viewpoint):  # No node has joined a DC yet, so there is no status to examine.
         return [explain_in_context(context, context.viewpoint.node)]
     names = find_unsettled_resources(context.decision)
     names += [name for name, state in states.items() if state != "online"]
+    # A machine that runs Corosync should be in the status, so its absence is a problem too.
     unknown = [name for name in list_cluster_nodes(world) if name not in states]
     names += [name for name in unknown if world.stacks[name].corosync is not None]
     # A remote node and its connection share a name.
@@ -250,7 +259,7 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
         causes += diagnose_node(world, node)
     causes = merge_causes(causes)
     explanation = Explanation(name, "no-cluster" if causes else "no-cluster.starting", lang=lang)
-    explanation = _add_obstacles(explanation, causes)
+    explanation = _add_join_obstacles(explanation, causes)
     # The last transition shows whether the node that computed it had to fence itself.
     last = history.find_last_transition(records)
     if last is not None:
@@ -274,15 +283,17 @@ def needs_setup(world: World, records: Sequence[EventRecord], viewpoint: Viewpoi
         return True
     if node not in world.nodes or node in viewpoint.members:
         return False
-    return context.cluster.node(node) is None or bool(_find_obstacles(context, node))
+    return context.cluster.node(node) is None or bool(_find_join_obstacles(context, node))
 
 
-def _find_obstacles(context: Context, name: str) -> list[Cause]:
+def _find_join_obstacles(context: Context, name: str) -> list[Cause]:
     """Return what keeps other machines out of a partition, except for what the cluster's own view explains."""
     world = context.world
     viewpoint = context.viewpoint
+    # These keep pcs from setting up a cluster: a stopped pcsd, and the one-node cluster from Debian's packages.
     causes = select_causes(diagnose_pcsd(world), "join.pcsd")
     causes += diagnose_packaged(world)
+
     examined = list(list_cluster_nodes(world))
     if name in world.nodes and name not in viewpoint.members:  # The question is about this node alone.
         examined = [name]
@@ -304,41 +315,50 @@ def _diagnose_missing_node(context: Context, node: str, *, is_subject: bool) -> 
     if is_subject and cluster.node(node) is None and cluster.resource(node) is None:
         return list(diagnose_node(context.world, node))
     if any(configured.name == node and not configured.is_remote for configured in cluster.nodes):
+        # The cluster's status already shows that a configured node is offline.
         return [cause for cause in diagnose_node(context.world, node) if cause.key not in categories.OFFLINE]
     return []
 
 
-def _add_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Explanation:
-    """Extend an explanation with the causes that keep nodes from joining, which come first if they are to blame."""
+def _add_join_obstacles(explanation: Explanation, obstacles: Sequence[Cause]) -> Explanation:
+    """Add the obstacles that keep nodes from joining, such as a firewall that blocks Corosync, and their fixes.
+
+    They become causes if the explained problem is due to a missing node or has no known cause. Otherwise, they are
+    only mentioned, and their fixes come last.
+    """
     if not obstacles:
         return explanation
     fixes = [Remedy((change,), lang=explanation.lang) for change in list_cause_changes(obstacles)]
-    lacks_node = bool(explanation.cause_keys & categories.MISSING_NODE)
-    if explanation.is_problem and (lacks_node or not explanation.cause_keys):
+    blames_missing_node = bool(explanation.cause_keys & categories.MISSING_NODE)
+    if explanation.is_problem and (blames_missing_node or not explanation.cause_keys):
         result = _blame_obstacles(explanation, obstacles, fixes)
     else:
-        # The obstacles are not the cause of a problem here, so only the first is mentioned beside the causes.
-        role = HIDDEN_CAUSE if lacks_node else ACTUAL_STATE
-        result = add_statements(explanation, Statement(role, "actual_state.separate", {"cause": obstacles[0]}))
+        # The role sets the position: HIDDEN_CAUSE comes before the subject's state, and ACTUAL_STATE after it.
+        role = HIDDEN_CAUSE if blames_missing_node else ACTUAL_STATE
+        mention = Statement(role, "actual_state.separate", {"cause": obstacles[0]})
+        result = add_statements(explanation, mention)
         result = replace(result, find_remedies=lambda: [*explanation.remedies, *fixes])
-    return add_statements(result, *note_omitted(result, obstacles), first=True)
+    notes_on_other_obstacles = note_omitted(result, obstacles)
+    return add_statements(result, *notes_on_other_obstacles, first=True)
 
 
 def _blame_obstacles(explanation: Explanation, obstacles: Sequence[Cause], fixes: Sequence[Remedy]) -> Explanation:
     """Return an explanation with the obstacles among its causes, and with their fixes as its first remedies."""
 
     def list_remedies() -> list[Remedy]:
+        # Powering off a lost node by hand is a last resort, which is not offered once the obstacle is known.
         others = [remedy for remedy in explanation.remedies if remedy.changes[0].key != "power-off"]
         return [*fixes, *others]
 
     situation = explanation.situation
+    # A removed node is absent from the CIB, and is offline or has no corosync.conf.
     is_removed = explanation.cause_keys == {"absent"} and obstacles[0].key in {"join.no-conf", *categories.OFFLINE}
     if is_removed:  # A node that has been removed is explained by that fact, not by its missing files.
         causes = [*explanation.causes, *obstacles]
     else:
         causes = [*obstacles, *explanation.causes]
         if situation == "node":
-            situation = "missing"
+            situation = "missing"  # This starts the text with "NODE is not part of the cluster".
     precise = tuple(cause for cause in causes if not _is_superseded(cause, obstacles))
     return replace(explanation, situation=situation, causes=precise, find_remedies=list_remedies)
 

@@ -91,7 +91,7 @@ def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
     sim = _LimitedSimulation(world)
     steps = list(steps)
     for node, line in steps:
-        if not line:
+        if not line:  # A step without a command powers the node on.
             apply_fault(sim, "power-on", {"node": node})
         else:
             if node:

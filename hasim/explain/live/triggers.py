@@ -23,7 +23,7 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
         "count": len(trigger.resources or trigger.nodes),
     }
     clause = translate(f"caption.{trigger.kind}", lang, **{**defaults, **fields})
-    return clause.replace("|", "")
+    return clause.replace("|", "")  # In a caption, "|" separates the clause from its remark.
 
 
 def describe_triggers(triggers: Sequence[Effect], lang: str) -> str:
@@ -49,7 +49,7 @@ def select_triggers(triggers: Sequence[Effect], about: Sequence[str], count: int
         return is_relevant, trigger.time
 
     best = sorted(triggers, key=rank)[-count:]
-    # A kill joins its episode only when it is detected, which may be after a later trigger.
+    # `triggers` may be out of order, because a killed process is only added once the cluster detects it.
     return sorted((trigger for trigger in triggers if trigger in best), key=attrgetter("time"))
 
 

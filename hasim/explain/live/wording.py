@@ -54,24 +54,27 @@ class ReactionWriter:
         Of many triggers, those that concern the names in `about` are kept.
         """
         merged = merge_triggers(triggers)
-        # Which of several triggers was necessary is not known, so only their order is stated.
+        # Say "because" only for a single, specific trigger. The kind "command" only says that some command ran.
         is_cause = len(merged) == 1 and merged[0].kind != "command"
         conjunction = "because" if is_cause else "after"
+
         # Drop the second trigger, and then the second clause, until the text is short enough.
         for trigger_count, clause_count in ((2, 2), (1, 2), (1, 1)):
             named = select_triggers(merged, about, trigger_count)
             if named:
-                first = self._translate(conjunction, event=event, trigger=join_triggers(named, self.lang))
+                event_sentence = self._translate(conjunction, event=event, trigger=join_triggers(named, self.lang))
             else:
-                first = self._translate("without_trigger", event=event)
-            decider = self.format_sentence(clauses[:clause_count])
-            if count_words(f"{first} {decider}", self.lang) <= MAX_REACTION_WORDS:
+                event_sentence = self._translate("without_trigger", event=event)
+            reason_sentence = self.format_sentence(clauses[:clause_count])
+            if count_words(f"{event_sentence} {reason_sentence}", self.lang) <= MAX_REACTION_WORDS:
                 break
+
+        # Collect the Pacemaker options that decided. A failure expires because of failure-timeout.
         settings = [clause.setting for clause in clauses if clause.setting]
         if any(trigger.kind == "expired" for trigger in named):
             settings.insert(0, "failure-timeout")
         brief = self.format_sentence(clauses[:2], brief=True)
-        return Reaction(self._capitalize(first), decider, tuple(settings), tuple(triggers), brief)
+        return Reaction(self._capitalize(event_sentence), reason_sentence, tuple(settings), tuple(triggers), brief)
 
     def format_sentence(self, clauses: Sequence[Clause], *, brief: bool = False) -> str:
         """Join clauses, or their brief wordings, into a sentence, which is empty if there are none."""
@@ -122,6 +125,7 @@ class ReactionWriter:
         With `is_past`, what may have changed without a change of the configuration is put in the past tense.
         """
         texts = describe_links([cause], self.lang)[:1]
+        # If the resource only followed another one whose scores were tied, the dependency alone explains the past.
         is_tie_of_other_resource = cause.links and cause.key in _TIES
         if not (is_past and is_tie_of_other_resource):
             texts.append(self._describe_fully(cause, is_past=is_past))
@@ -135,7 +139,8 @@ class ReactionWriter:
 
     def _describe_fully(self, cause: Cause, *, is_past: bool) -> str:
         """Describe a cause, preferring a message without score totals or in the past tense where one applies."""
-        can_omit_totals = cause.fields.get("rival") == "0"  # The totals matter if the other node has a score too.
+        # "rival" is the total score of the losing node. Unless that is 0, the reader needs both totals.
+        can_omit_totals = cause.fields.get("rival") == "0"
         key = f"reaction.cause.{cause.key}" if can_omit_totals else f"reaction.past.{cause.key}"
         if (can_omit_totals or is_past) and has_message(key):
             return translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
@@ -145,6 +150,7 @@ class ReactionWriter:
         """Describe a cause in a few words for a caption, or return "" if the trigger makes it evident."""
         text = cause.describe(self.lang, brief=True)
         if is_past:
+            # Of the past causes, only a preference for a node adds anything to the trigger.
             return text if cause.key == "preferred" else ""
         # The diagram shows groups, so only a dependency through a constraint is named.
         link = cause.links[0] if cause.links else None
