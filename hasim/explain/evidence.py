@@ -43,7 +43,7 @@ class StatementIndex:
         self._presenter = ConfigFormatter(cib.configuration, CibSchema(cib.root.get("validate-with") or ""))
 
     def find_by_cause(self, cause: ScoreCause, resource: str) -> str:
-        """Return the statement that produces a term in a resource's score."""
+        """Return the configuration statement that produces a term in a resource's score, or ""."""
         subject = cause.resource or resource
         if cause.kind in OPTION_BY_CAUSE:
             return self.find_by_option(OPTION_BY_CAUSE[cause.kind], subject)
@@ -52,7 +52,8 @@ class StatementIndex:
             if item is not None:
                 return self._format(item)
         parent = self._find_parent(subject)
-        is_from_group = cause.id.startswith("#group")  # The group statement implies this colocation.
+        # The scheduler colocates the members of a group itself, under ids that start with "#group".
+        is_from_group = cause.id.startswith("#group")
         if parent is not None and is_from_group:
             return self._format(parent)
         return ""
@@ -124,8 +125,11 @@ def _has_option(element: Element, name: str) -> bool:
 
 
 def find_agent_error(journal: str, resource: str, exit_reason: str) -> list[str]:
-    """Return the error that an agent logged just before its exit reason, which is often too vague by itself."""
-    error_start = rf".*\({re.escape(resource)}\)(?:\[\d+\])?: ERROR: "
+    """Return the error that an agent logged just before its exit reason, which is often too vague by itself.
+
+    The result has at most one journal line, such as ``... IPaddr2(vip): ERROR: Invalid interface name [eth9]``.
+    """
+    error_start = rf".*\({re.escape(resource)}\)(?:\[\d+\])?: ERROR: "  # The process ID in brackets is optional.
     any_error = f"{error_start}.*"
     exit_error = error_start + re.escape(exit_reason)
     # Match each line with the exit reason, and capture the line before it if that is an error of the same agent.

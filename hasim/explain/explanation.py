@@ -253,7 +253,10 @@ class Explanation:
         return bool(self.mistake) and self.situation in ("config-error", "hazard", "unpromoted.unknown")
 
     def _describe_reaction(self, reaction: Reaction) -> str:
-        """Return both sentences of a reaction, or only one if the faults before them leave too little room."""
+        """Return both sentences of a reaction, or only one if the faults before them leave too little room.
+
+        The `event` sentence says what happened, and the `decider` sentence names the setting or constraint behind it.
+        """
         both = join_sentences([reaction.event, reaction.decider], self.lang)
         faults = [self.hidden_cause, self.agent_error, self.mistake]
         paragraph = " ".join([*faults, both])
@@ -285,6 +288,7 @@ class Explanation:
             if words <= room or not has_reason:
                 texts.append(text)
                 room -= words
+            # These two roles say what is wrong, but not why.
             if statement.role not in (SYMPTOM, GROUP_STATE):
                 has_reason = True
         return texts

@@ -117,17 +117,22 @@ def collect_runtime_facts(world: World, seen_from: str = "", records: Sequence[E
     cib = viewpoint.cib
     sim = Simulation(world)
     status = read_cib_status(cib, int(world.now), world.timezone)
+
+    # Why each unclean node has not been fenced.
     fencing = {}
     for name, state in status.nodes.items():
         problem = _diagnose_fencing(sim, node, name) if state == "unclean" else None
         if problem:
             fencing[name] = problem
-    # A later failure of the same operation replaces an earlier one.
+
+    # What the agents saw when they failed. A later failure of the same operation replaces an earlier one.
     observations = {}
     for record in (*world.setup_transitions, *records):
         if isinstance(record, OperationResultRecord) and record.failed:
             resource = strip_instance(record.resource)
             observations[record.node, resource, record.operation, record.interval] = record.observation
+
+    # A stub stands in for an agent that is not simulated, and the real agent might set node attributes.
     has_stubs = list_resource_stubs(world.stub_agents)
     missing = dict(_diagnose_missing_nodes(world, node))
     cut_off = [name for name, reason in missing.items() if reason == "network"]
@@ -191,16 +196,17 @@ def _diagnose_missing_nodes(world: World, node: str) -> Iterator[tuple[str, str]
 
 
 def _diagnose_running_machine(world: World, corosync: CorosyncState, name: str) -> str:
-    """Return why a machine that is on is missing from the partition of `corosync`."""
+    """Return why a running machine is not in the partition of `corosync`: "software", "joining" or "network"."""
     stack = world.stacks[name]
-    if stack.corosync is None or stack.launcher is None:
+    if stack.corosync is None or stack.launcher is None:  # Corosync or Pacemaker is not running.
         return "software"
+    # The ring number is 0 until a newly started Corosync has formed its first membership.
     _, own_ring_number = corosync.ring
     _, other_ring_number = stack.corosync.ring
-    is_new = not own_ring_number or not other_ring_number
+    has_just_started = not own_ring_number or not other_ring_number
     # One member that cannot reach the node is enough to keep it out.
     is_reachable = all(can_communicate(Simulation(world), member, name) for member in corosync.members)
-    return "joining" if is_new or is_reachable else "network"
+    return "joining" if has_just_started or is_reachable else "network"
 
 
 def _count_votes(world: World, node: str) -> QuorumVotes | None:
@@ -227,6 +233,7 @@ def find_fencing_obstacle(sim: Simulation, node: str, target: str) -> FencingPro
     if has_watchdog and not levels:  # The fencer falls back on waiting for the watchdog.
         return None
     if not devices and not has_watchdog:
+        # Without a disk, SBD provides fencing only if stonith-watchdog-timeout is set.
         is_diskless = sbd is not None and not sbd.settings.devices
         return FencingProblem("no-watchdog-timeout" if is_diskless else "disabled")
     # The nodes that could run a device. If there is none besides the target, `node` stands in.
@@ -275,7 +282,7 @@ def _diagnose_unmatched(sim: Simulation, node: str, devices: Sequence[FenceDevic
         return FencingProblem("no-agent", missing)
     for device in devices:
         if device.check == "static-list" or device.agent is None:
-            continue
+            continue  # A device with a static host list is never asked for its targets.
         reason = device.agent.find_problem(build_call(sim, node, device))
         if reason:
             return FencingProblem("unanswered", (device.id,), reason)
@@ -285,19 +292,21 @@ def _diagnose_unmatched(sim: Simulation, node: str, devices: Sequence[FenceDevic
 def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
     """Diagnose why a target has not been fenced: no device can be tried, none works, or the last attempt failed."""
     problem = find_fencing_obstacle(sim, node, target)
-    if problem and problem.key == "disabled":
+    if problem and problem.key == "disabled":  # Name the devices that would help if they were enabled.
         disabled = list_disabled_devices(sim, node)
         capable_ids = tuple(device.id for device in disabled if can_fence(sim, node, device, target))
         return FencingProblem("disabled", capable_ids)
     if problem:
         return problem
+
+    # A device can be tried, so look at the attempts so far. Finished ones are listed newest first.
     stack = sim.stacks[node]
     if stack.fencer is None:
         return None
     attempts = list(stack.fencer.history(target))
-    last = next((attempt for attempt in attempts if attempt.ended), None)
-    if last is not None and last.reason:
-        return _diagnose_failed_attempt(sim, node, target, last.reason)
+    last_finished = next((attempt for attempt in attempts if attempt.ended), None)
+    if last_finished is not None and last_finished.reason:
+        return _diagnose_failed_attempt(sim, node, target, last_finished.reason)
     # After a cleanup of the history, only the devices themselves can tell why nothing happens.
     is_quorate = stack.corosync is not None and stack.corosync.quorate
     if not attempts and is_quorate and stack.sbd is None:

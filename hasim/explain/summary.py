@@ -23,7 +23,7 @@ def split_lead(text: str, lang: str) -> tuple[str, str]:
     """
     sentences = split_sentences(text)
     first, second, *_ = [*sentences, "", ""]
-    announcement = translate("summary.announcement", lang)
+    announcement = translate("summary.announcement", lang)  # In English, "following reason".
     do_both_fit = measure_width(first) + measure_width(second) <= MAX_LEAD_WIDTH
     if do_both_fit:
         includes_second = announcement not in second  # Otherwise, it belongs with the third.

@@ -62,7 +62,7 @@ def note_operations(decision: Decision, leaves: Collection[Primitive], causes: I
 def _note_fail_counts(
     cluster: WorkingSet, leaves: Collection[Primitive], explained: set[tuple[str, Node]]
 ) -> Iterator[Statement]:
-    """Yield the fail counts of primitives, except where `explained` has a failed operation for them."""
+    """Yield a note for each fail count, except for the (resource name, node) pairs in `explained`."""
     for node in cluster.nodes:
         if not any(is_fail_count(name) for name in node.attributes):
             continue
@@ -78,7 +78,10 @@ def _note_fail_counts(
 def _note_pending(
     cluster: WorkingSet, leaves: Collection[Primitive], explained: set[tuple[str, Node]]
 ) -> Iterator[Statement]:
-    """Yield the operations of primitives that have no result yet."""
+    """Yield the operations of primitives that have no result yet.
+
+    `explained` holds the (resource name, node) pairs for which a failed operation is already reported.
+    """
     for history in cluster.histories:
         leaf = history.resource
         if leaf is None or leaf not in leaves:

@@ -21,6 +21,7 @@ def state_agent_error(context: Context, failure: FailedOperation) -> Statement |
     entry = failure.operation
     logged = read_logged_error(context.world, failure.resource, node, entry.operation, entry.exit_reason)
     observation = context.facts.find_observation(failure)
+    # An observation is a (kind, text) pair. The journal is the fallback.
     kind, text = observation or ("error", logged)
     if not text:
         return None
@@ -41,10 +42,19 @@ def read_logged_error(world: World, leaf: Primitive, node: str, operation: str, 
 
 
 def _read_unit_output(journal: str, unit: str) -> list[str]:
-    """Return the messages that programs other than Pacemaker logged during the last failed start of a unit."""
+    """Return the messages that programs other than Pacemaker logged during the last failed start of a unit.
+
+    For this journal, the result is ``["AH00526: Syntax error"]``::
+
+        Jan 01 09:00:00 node1 systemd[1]: Starting The Apache HTTP Server...
+        Jan 01 09:00:00 node1 httpd: AH00526: Syntax error
+        Jan 01 09:00:00 node1 systemd[1]: httpd.service: Main process exited, ...
+        Jan 01 09:00:00 node1 systemd[1]: httpd.service: Failed with result 'exit-code'.
+    """
     before_failure, _, _ = journal.rpartition(f"systemd[1]: {unit}: Failed with result")
+    # Drop status lines such as "Main process exited".
     without_status = re.sub(rf"(?m)^.*systemd\[1\]: {re.escape(unit)}: .*$", "", before_failure)
-    # The last line that remains from systemd announces the start.
+    # The last line that remains from systemd is "Starting ...".
     _, _, since_start = without_status.rpartition("systemd[1]: ")
     # A line has a timestamp of three words, the host, the program, and the message.
     return re.findall(r"(?m)^(?:\S+ ){4}(?!pacemaker)[\w.-]+: (.*)", since_start)

@@ -45,10 +45,10 @@ class BlockerSearch:
         self.lost_nodes = LostNodeCauseBuilder(self.cluster, self.cib, facts)
         self.failures = FailureCauseBuilder(self.cluster, self.cib, self.candidates)
         self.scores = self.candidates.scores
-        # A record without a reporting function is a promotion score.
+        # Allocation scores name the scheduler function that computed them. Promotion scores do not.
         self._promotions = {record.resource: record for record in decision.scores if not record.function}
-        self._visited: set[tuple[str, bool]] = set()
-        self._visited_pairs: set[tuple[str, str]] = set()
+        self._visited: set[tuple[str, bool]] = set()  # (primitive id, promoted)
+        self._visited_pairs: set[tuple[str, str]] = set()  # (resource id, node name)
 
     def find_blockers(self, leaf: Primitive, *, promoted: bool = False) -> Iterator[Cause]:
         """Yield the causes that may keep a primitive from running or being promoted, visiting each resource once."""
@@ -77,7 +77,7 @@ class BlockerSearch:
         """Yield the causes that keep a primitive from running on any node."""
         options = self.cluster.options
         if options.stop_all_resources:
-            yield self._blame_property("stop-all", "stop-all-resources", "false")
+            yield self._blame_property("stop-all", name="stop-all-resources", remedy_value="false")
         if options.fencing_enabled and not self.cluster.has_fence_device:
             yield self._blame_missing_device()
         needs_quorum = options.no_quorum_policy != "ignore" and leaf.requires is not Requires.NOTHING
@@ -88,7 +88,7 @@ class BlockerSearch:
         if isinstance(leaf.in_clone, Clone) and not leaf.in_clone.clone_max:
             yield from self.blame_clone_limit(leaf)
         if leaf.blocked:
-            yield from self._find_block_causes(leaf, "blocked-other")
+            yield from self._find_block_causes(leaf, key="blocked-other")
 
     def find_unmanaged_parent(self, leaf: Primitive) -> Iterator[Cause]:
         """Yield the settings that unmanage the group or clone of a managed primitive, which must then wait for it."""
@@ -100,21 +100,21 @@ class BlockerSearch:
         fix = changes.add_fence_device(self.cib)
         return Cause("no-fence-device", {}, fix.edit, remedies=(fix,), settings=("stonith-enabled",))
 
-    def _blame_property(self, key: str, name: str, value: str) -> Cause:
-        fix = changes.set_property(name, value)
+    def _blame_property(self, key: str, name: str, remedy_value: str) -> Cause:
+        fix = changes.set_property(name, remedy_value)
         return Cause(key, {}, fix.edit, remedies=(fix,), settings=(name,))
 
     def _find_disabling_settings(self, leaf: Resource) -> Iterator[Cause]:
         """Yield the settings that stop or unmanage the resource."""
         options = self.cluster.options
         if options.maintenance_mode:
-            yield self._blame_property("maintenance-mode", "maintenance-mode", "false")
+            yield self._blame_property("maintenance-mode", name="maintenance-mode", remedy_value="false")
         if Role.parse(leaf.meta.get("target-role")) is Role.STOPPED:
-            yield self._blame_meta_attribute("target-role", leaf, "target-role", "Started")
+            yield self._blame_meta_attribute("target-role", leaf, name="target-role", remedy_value="Started")
         if parse_boolean(leaf.meta.get("is-managed")) is False:
-            yield self._blame_meta_attribute("unmanaged", leaf, "is-managed", "true")
+            yield self._blame_meta_attribute("unmanaged", leaf, name="is-managed", remedy_value="true")
         if is_true(leaf.meta.get("maintenance")):
-            yield self._blame_meta_attribute("resource-maintenance", leaf, "maintenance", "false")
+            yield self._blame_meta_attribute("resource-maintenance", leaf, name="maintenance", remedy_value="false")
 
     def find_unmanaged_causes(self, leaf: Primitive) -> Iterator[Cause]:
         """Yield the reasons why the cluster does not manage a resource."""
@@ -137,8 +137,12 @@ class BlockerSearch:
             if node.unclean:
                 yield from self.find_node_problems(node)
 
-    def _blame_meta_attribute(self, key: str, leaf: Resource, name: str, value: str) -> Cause:
-        """Return the cause for a meta-attribute, with a remedy for each resource that sets it."""
+    def _blame_meta_attribute(self, key: str, leaf: Resource, name: str, remedy_value: str) -> Cause:
+        """Return the cause for a meta-attribute, with a remedy for each resource that sets it.
+
+        `key` is the message key. The remedies set the attribute `name` to `remedy_value`, such as target-role to
+        Started. The holders are those of the resource and its parents that set the current value themselves.
+        """
         current = leaf.meta.get(name)
         holders = [
             ancestor.configured_id
@@ -147,15 +151,15 @@ class BlockerSearch:
         ]
         if holders:
             holder = holders[0]
-            fixes = [changes.set_meta_attribute(each, name, value) for each in holders]
+            fixes = [changes.set_meta_attribute(each, name, remedy_value) for each in holders]
             edit = changes.combine_edits(fixes)
         else:  # The value comes from somewhere else, such as the resource defaults.
             holder = self.candidates.find_meta_holder(leaf, name)
-            fixes = [changes.set_meta_attribute(holder, name, value)]
-            override = changes.set_meta_attribute(leaf.configured_id, name, value)
+            fixes = [changes.set_meta_attribute(holder, name, remedy_value)]
+            override = changes.set_meta_attribute(leaf.configured_id, name, remedy_value)
             edit = changes.combine_edits([*fixes, override])
             if any(pair.get("name") == name for pair in self.cib.rsc_defaults.walk()):
-                fixes.insert(0, changes.set_default(name, value))
+                fixes.insert(0, changes.set_default(name, remedy_value))
         return Cause(key, {"resource": holder}, edit, remedies=tuple(fixes), settings=(name,))
 
     def _has_meta_attribute(self, resource: Resource, name: str, value: str | None) -> bool:
@@ -189,6 +193,8 @@ class BlockerSearch:
             return
         reported = leaf if leaf in members else members[0]
         nodes = tuple(node.name for node in reported.active_on)
+
+        # Each remedy stops the member on one node, or the whole group if several members are affected.
         history_names: set[str] = set()
         for member in members:  # The status may record a history under any of these names.
             history_names |= {member.id, member.configured_id, member.attribute_name}
@@ -235,6 +241,7 @@ class BlockerSearch:
         Of the states remote, unclean, offline, shutting down, pending and standby, only the first that applies is
         reported. Maintenance is reported in addition.
         """
+        # Even where this is not a remedy, its edit tests the cause by marking the node online in a copy of the CIB.
         start = changes.start_node(node.name)
         nodes = (node.name,)
         if node.is_remote and not node.available and node.connection is not None:
@@ -263,6 +270,7 @@ class BlockerSearch:
         problem = self.facts.missing_nodes.get(node.name)
         if node.pending or problem == "joining":
             return "pending"
+        # An ignored node looks cut off, but Corosync rather than the network is at fault.
         if problem and node.name not in self.facts.ignored_nodes:
             return f"offline-{problem}"
         return "offline"
@@ -278,11 +286,15 @@ class BlockerSearch:
                 yield self.failures.blame_operation(failure, "standby-on-fail")
 
     def _blame_opt_in(self, leaf: Primitive, node: Node) -> Iterator[Cause]:
-        """Yield a cause if the cluster is opt-in and no constraint allows a primitive on a node."""
+        """Yield a cause if the cluster is opt-in and no constraint allows a primitive on a node.
+
+        In an opt-in cluster (``symmetric-cluster=false``), a resource runs only where a location constraint allows it.
+        """
         if self.cluster.options.symmetric:
             return
         top = leaf.top.configured_id
-        allow = self.candidates.suggest_preference(leaf, node, 0)
+        allow = self.candidates.suggest_preference(leaf, node, score=0)
+        # A rule might allow the node after all if it reads an attribute whose real value is unknown.
         unknown = find_unknown_attribute(self.cluster, leaf, node, self.facts)
         if unknown:
             attribute, constraint_id = unknown
@@ -301,7 +313,10 @@ class BlockerSearch:
         yield Cause(key, fields, allow.edit, (node.name,), fixes, elements=tuple(allowing), settings=settings)
 
     def _list_opt_in_rules(self, resource: str) -> tuple[list[str], list[str]]:
-        """Return the constraint id of each rule that could allow a resource, and of those that apply to all roles."""
+        """Return the ids of a resource's location constraints that have a rule whose score is not negative.
+
+        The first list covers all such rules, and the second only those that are not limited to a role.
+        """
         allowing = []
         for_all_roles = []
         for location in self.cib.constraints.all("rsc_location"):
@@ -416,12 +431,14 @@ class BlockerSearch:
             is_healthy = value.lower() in ("green", "0", "")
             if name.startswith("#health") and not is_healthy:
                 edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value="green")
+                # The last suggestion turns health checks off, which is not offered as a remedy.
                 *fixes, _disable_checks = self.candidates.suggest_health_fixes(node)
                 fields = {"name": name, "value": value}
                 yield Cause("health", fields, edit, (node.name,), tuple(fixes), elements=(name,))
 
     def _blame_capacity(self, owner: Resource, node: Node) -> Cause:
         """Return the cause for a node that has too little capacity left for a resource."""
+        # The last suggestion turns capacity checks off. It helps to test the cause, but is not offered as a remedy.
         *fixes, disable_checks = self.candidates.suggest_capacity(owner, node)
         exhausted: list[str] = []
         for leaf in owner.leaves():
@@ -443,7 +460,10 @@ class BlockerSearch:
     # -- causes in other resources --
 
     def _trace_colocation(self, id: str, owner: Resource, other: Resource, node: Node) -> Iterator[Cause]:
-        """Yield what keeps the primary `other` off a node, then the colocation through which that affects `owner`."""
+        """Yield what keeps the primary `other` off a node, then the colocation through which that affects `owner`.
+
+        `id` names a colocation that places `owner` with `other`, or apart from it if the score is negative.
+        """
         colocation = self._find_colocation(id, owner)
         constraint = find_constraint(self.cib, id)
         fields = {"resource": owner.name, "other": other.name}
@@ -467,7 +487,11 @@ class BlockerSearch:
     def _trace_primary(
         self, id: str, owner: Resource, primary: Resource, node: Node, *, promoted: bool, is_implicit: bool
     ) -> Iterator[Cause]:
-        """Yield what keeps the primary of the colocation `id` off a node, linked to its dependent `owner`."""
+        """Yield what keeps the primary of the colocation `id` off a node, linked to its dependent `owner`.
+
+        In "httpd with vip", httpd is the dependent and vip the primary. An implicit colocation has no constraint in the
+        CIB, as between the members of a group.
+        """
         link = ResourceDependency("with-promoted" if promoted else "with", owner.name, primary.name, id)
         own_ids = list_lineage_ids(owner)
         for blocker in self._trace_absence(primary, node, promoted=promoted):
@@ -477,7 +501,10 @@ class BlockerSearch:
                 yield blocker.with_link(link)
 
     def find_primary(self, leaf: Primitive, node: Node) -> tuple[Primitive, ResourceDependency] | None:
-        """Return the running primitive that keeps `leaf` off a node through a mandatory colocation, and the link."""
+        """Return the running primitive that keeps `leaf` off a node through a mandatory colocation, and the link.
+
+        For example, if httpd must run with vip, and vip runs on another node, return vip and the link "httpd with vip".
+        """
         for term in self.scores.get_breakdown(leaf.id, node.name).causes:
             other = self.cluster.resource(term.resource)
             is_colocation_ban = term.kind is CauseKind.COLOCATION and term.score <= -INFINITY
@@ -490,6 +517,7 @@ class BlockerSearch:
                 running = [instance for instance in running if instance.next_role is Role.PROMOTED]
             if running:
                 link = ResourceDependency("with-promoted" if promoted else "with", leaf.name, other.name, term.id)
+                # Of a clone's instances, prefer the one that `leaf` runs with.
                 on_same_node = (instance for instance in running if instance.assigned is leaf.assigned)
                 return next(on_same_node, running[0]), link
         return None
@@ -514,6 +542,7 @@ class BlockerSearch:
                 yield from self.find_blockers(leaf, promoted=promoted)
             return
         runs_elsewhere = all(leaf.assigned is not node for leaf in running)
+        # Visit each pair only once, because colocations can form a cycle.
         if runs_elsewhere and (other.id, node.name) not in self._visited_pairs:
             self._visited_pairs.add((other.id, node.name))
             yield from self.find_blockers_on_node(running[0], node, promoted=promoted)
@@ -531,17 +560,21 @@ class BlockerSearch:
         if leaf.next_role is Role.PROMOTED or record is None or leaf.assigned is None:
             return
         if Role.parse(leaf.meta.get("target-role")) is Role.UNPROMOTED:
-            yield self._blame_meta_attribute("unpromoted", leaf, "target-role", "Promoted")
+            yield self._blame_meta_attribute("unpromoted", leaf, name="target-role", remedy_value="Promoted")
         if record.score < 0:
             yield from self._trace_negative_scores(record.causes, instance, leaf.assigned)
 
     def _blame_promotion_score(self, owner: Resource, node: Node) -> Cause:
-        """Return the cause for an instance whose agent has set a negative promotion score, or none."""
+        """Return the cause for an instance whose agent has set a negative promotion score, or none.
+
+        The score is a node attribute such as ``master-db``, or ``master-db:0`` in a globally unique clone.
+        """
         leaf = next(owner.leaves())
         scored_name = leaf.attribute_name if leaf.unique else leaf.configured_id
         name = f"master-{scored_name}"
         value = node.attributes.get(name)
         fields = {"resource": leaf.configured_id, "name": f"master-{leaf.configured_id}"}
+        # The cause is tested by giving the instance a positive score.
         edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value="1")
         if value is None:
             is_set_elsewhere = any(name in other.attributes for other in self.cluster.nodes)
@@ -579,10 +612,12 @@ class BlockerSearch:
             if action.task == "monitor" and action.node is not None:
                 yield self._blame_pending_probe(leaf, action.node)
             return
+
+        # Choose the wording of the dependency. "stopped" and "promoted" are pseudo-actions of a group or clone.
         if action.task in ("stop", "stopped"):
             kind = "stops-after"
         elif other.top is not leaf.top and _read_clone_min(other.top) > 1:
-            kind = "after-min"
+            kind = "after-min"  # It waits for clone-min instances of another clone.
         else:
             kind = "after"
         other_name = other.name if isinstance(other, Primitive) else other.configured_id

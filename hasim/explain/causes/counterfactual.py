@@ -74,7 +74,10 @@ def prove_causes(suspects: Sequence[Cause], runner: CounterfactualRunner, is_res
 def _select_necessary(
     cluster_wide: Sequence[Cause], groups: Sequence[Sequence[Cause]], suffices: SufficiencyTest
 ) -> list[Cause]:
-    """Reduce the cluster-wide causes to a minimal set, then do the same for each group of node-specific causes."""
+    """Reduce the cluster-wide causes to a minimal set, then do the same for each group of node-specific causes.
+
+    Each group holds the causes on one node. `suffices` tests whether removing some causes solves the problem.
+    """
     # Every group suffices together with the cluster-wide causes, so the first one stands for all.
     needed = _minimize(cluster_wide, lambda kept: suffices([*kept, *groups[0]]))
     necessary = {cause.identity: cause for cause in needed}

@@ -46,6 +46,8 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
 
     Return None if the failure had another cause, the prerequisite may have been running, or a different constraint
     relates the two resources.
+
+    For example, a database that was started without its file system may give (fs, ("rsc_colocation", "rsc_order")).
     """
     leaf = failure.resource
     node = failure.node.name
@@ -54,8 +56,9 @@ def find_missing_constraints(cluster: WorkingSet, failure: FailedOperation) -> t
     if operation.operation != "start" or any(prerequisite.promoted for prerequisite in prerequisites):
         return None
     for prerequisite in prerequisites:
-        ids = {provider.id for provider in prerequisite.on}
-        providers = [other for other in cluster.leaves() if other.configured_id in ids]
+        # `on` lists the resources that can provide the storage, and `missing` is the result of a start without it.
+        provider_ids = {provider.id for provider in prerequisite.on}
+        providers = [other for other in cluster.leaves() if other.configured_id in provider_ids]
         if prerequisite.missing.rc != operation.rc or not providers:
             continue  # The start failed in another way, or no resource provides the prerequisite.
         if any(provider.top is leaf.top for provider in providers):
@@ -182,7 +185,8 @@ class FailureCauseBuilder:
             fields |= {"other": other.configured_id, "missing": kinds}
 
         settings = _name_deciding_options(key, failure, policy)
-        return Cause(key, fields, fixes[-1].edit, (node.name,), fixes, elements=(operation.id,), settings=settings)
+        cleanup_edit = fixes[-1].edit  # The last fix is always the repair with its cleanup.
+        return Cause(key, fields, cleanup_edit, (node.name,), fixes, elements=(operation.id,), settings=settings)
 
     def _suggest_constraints(self, leaf: Primitive, other: Resource, missing: tuple[str, ...]) -> changes.RemedyChange:
         """Return a change that adds the missing constraints and cleans up all failures of the resource."""
@@ -226,6 +230,7 @@ class FailureCauseBuilder:
             result = describe_result(failed.rc, failed.status, failed.exit_reason)
             fix = changes.repair(fix, result)
 
+        # With start-failure-is-fatal, a single failed start sets the fail count to INFINITY.
         is_fatal_start = starts and self.cluster.options.start_failure_is_fatal and count == "INFINITY"
         option = "start-failure-is-fatal" if is_fatal_start else "migration-threshold"
         if starts:

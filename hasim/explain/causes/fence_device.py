@@ -37,9 +37,11 @@ def add_device_fault(
 def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
     """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
     failed = select_causes(explanation.causes, *DEVICE_FAILURE)
+    # The elements of a fencing cause are device ids. After a failed start, the subject itself may be the device.
     suspect_ids = {name for cause in failed for name in cause.elements}
     if "start-failed" in explanation.cause_keys:
         suspect_ids.add(explanation.primitive)
+    # Any running node will do for calling the agent.
     node = next((name for name in world.nodes if world.machines[name].on), "")
     if not suspect_ids or not node:
         return None
@@ -53,10 +55,11 @@ def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Sta
 
 def _find_wrong_login(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
     """Name a device whose login is wrong, which its agent reports in the same words as a wrong address."""
+    # The device is either cited as evidence by a cause, or is the explained resource itself.
     suspect_ids = {name for cause in explanation.causes for name in cause.elements} | {explanation.primitive}
     connected = [name for name in world.nodes if world.machines[name].on and name not in world.network.unplugged]
     if not connected or not world.network.power_switch_login:
-        return None
+        return None  # No node could try the login, or the hardware does not check it.
     for device in read_devices(cib, int(world.now)):
         if device.id in suspect_ids and _is_login_refused(world, connected[0], device):
             return Statement(HIDDEN_CAUSE, "hidden_cause.login", {"device": device.id})
@@ -77,8 +80,9 @@ def _is_login_refused(world: World, node: str, device: FenceDevice) -> bool:
 
 
 def _find_silent_device(explanation: Explanation, world: World, cib: Cib, members: Sequence[str]) -> Statement | None:
-    """Name a device that has failed, and whose hardware exists but answers no member."""
+    """Name a failed fence device whose hardware exists but answers none of the nodes in `members`."""
     failed = select_causes(explanation.causes, *DEVICE_FAILURE)
+    # A failed fencing names its devices in `elements`, and a failed start names its device in the field "resource".
     suspect_ids = {name for cause in failed for name in (*cause.elements, cause.fields.get("resource"))}
     nodes = [node for node in members if world.machines[node].on]
     if not suspect_ids or not nodes or not explanation.is_problem:
@@ -122,7 +126,7 @@ def _find_delay(explanation: Explanation, world: World) -> Statement | None:
 def _find_wrong_victim(
     explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib
 ) -> Statement | None:
-    """Name a device that switches no machine or the wrong one for the last fencing of a node, if a node is missing."""
+    """If a node is missing, name a device that maps a fencing target to another machine's plug, or to no machine."""
     if not explanation.cause_keys & (OFFLINE | LOST_CONTACT):
         return None
     last_requests = {record.target: record for record in records if isinstance(record, FenceRequestRecord)}
@@ -139,17 +143,19 @@ def _diagnose_plug(
 ) -> Statement | None:
     """Say so if a device maps the target of a request to another machine's plug, or to a plug that does not exist."""
     agent = device.agent
-    targets = device.hosts or device.aliases
+    targets = device.hosts or device.aliases  # pcmk_host_list, or else pcmk_host_map.
     if agent is None or request.target not in targets:
         return None
     call = build_call(Simulation(world), request.asker, device, request.target)
-    victim = agent.find_victim(call)
+    victim = agent.find_victim(call)  # The machine that the device would actually switch.
     fields = {"device": device.id, "node": request.target}
     if victim and victim != request.target:
         return Statement(HIDDEN_CAUSE, "hidden_cause.wrong-victim", {**fields, "victim": victim})
     # Blame a missing plug only if an attempt has reported it, and the device works otherwise.
     errors = [cause.fields.get("reason", "") for cause in explanation.causes if device.id in cause.elements]
-    lacks_plug = not victim and any(agent.no_plug in error for error in errors)
-    if lacks_plug and agent.lists and not agent.find_problem(call):
+    unknown_plug_message = agent.no_plug
+    can_list_plugs = agent.lists
+    lacks_plug = not victim and any(unknown_plug_message in error for error in errors)
+    if lacks_plug and can_list_plugs and not agent.find_problem(call):
         return Statement(HIDDEN_CAUSE, "hidden_cause.no-plug", {**fields, "plug": call.plug})
     return None

@@ -38,6 +38,7 @@ def find_fencing_loop(context: Context) -> FencingLoop | None:
     """Return the fencing loop that the cluster is in, if any."""
     records = context.records
     view = context.viewpoint
+    # The action "on" is unfencing, which takes no node down.
     fencings = [record for record in records if isinstance(record, FenceSuccessRecord) and record.action != "on"]
     # First look for two nodes that fence each other in turn, without a new fault in between.
     faults = [record for record in records if isinstance(record, FaultRecord) and record.fault != "power-on"]
@@ -45,8 +46,8 @@ def find_fencing_loop(context: Context) -> FencingLoop | None:
     unprovoked = [fencing for fencing in fencings if fencing.time > last_fault_ms]
     pair = _find_alternating_targets(unprovoked, context.world.time)
     if pair and not all(node in view.members for node in pair):
-        is_ignored = context.cluster.options.no_quorum_policy == "ignore"
-        return FencingLoop("loop.ignore" if is_ignored else "loop", pair)
+        ignores_quorum = context.cluster.options.no_quorum_policy == "ignore"
+        return FencingLoop("loop.ignore" if ignores_quorum else "loop", pair)
     # Then look for a node that is fenced repeatedly for the same failure, starting with the last one fenced.
     for node in dict.fromkeys(record.target for record in reversed(fencings)):
         resource = _find_recurring_failure(records, node)
@@ -56,7 +57,10 @@ def find_fencing_loop(context: Context) -> FencingLoop | None:
 
 
 def _find_alternating_targets(fencings: Sequence[FenceSuccessRecord], now_ms: int) -> tuple[str, ...]:
-    """Return the two nodes, sorted, that the cluster has recently fenced in turn, or ()."""
+    """Return the two nodes, sorted, that the cluster has recently fenced in turn, or ().
+
+    The last three targets must have the form A, B, A. Only the controller's requests count, not an administrator's.
+    """
     recent = [record for record in fencings[-3:] if now_ms - record.time < LOOP_MS]
     targets = [record.target for record in recent if record.client.startswith(CONTROLLERS)]
     if len(targets) < 3:
@@ -68,14 +72,17 @@ def _find_alternating_targets(fencings: Sequence[FenceSuccessRecord], now_ms: in
 
 
 def _find_recurring_failure(records: Sequence[EventRecord], node: str) -> str:
-    """Return the resource that got a node fenced twice in a row without ever running there, and has not recovered."""
+    """Return the resource that got a node fenced twice in a row without ever running there, and has not recovered.
+
+    A resource that fails to start and then fails to stop gets its node fenced after every boot. Return "" if none does.
+    """
     periods: list[list[OperationRecord]] = [[]]  # Each fencing of the node begins a new period.
     for record in records:
         if isinstance(record, FenceSuccessRecord) and record.target == node and record.action != "on":
             periods.append([])
         elif isinstance(record, OperationRecord) and record.node == node:
             periods[-1].append(record)
-    if len(periods) < 3:
+    if len(periods) < 3:  # The node has not been fenced twice.
         return ""
     before, last, current = periods[-3:]
     for resource in sorted(_list_unstoppable(before) & _list_unstoppable(last)):

@@ -41,7 +41,7 @@ def blame_attribute(
     deciding = find_deciding_attribute(cluster, rule, node)
     if deciding is None:
         return None
-    name, value, alternative = deciding
+    name, value, alternative = deciding  # With the alternative value, the rule would no longer match.
     edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value=alternative)
     fixes = _suggest_value(cluster, node, name, alternative)
     if value is None:
@@ -58,10 +58,10 @@ def blame_attribute(
         return Cause("attribute-string", fields, edit, (node.name,), (removal,), elements=(constraint.id,))
 
     cause = Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
-    writer = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
-    if writer is None:
+    ping_resource = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
+    if ping_resource is None:
         return cause
-    return _blame_ping(cause, writer, constraint, node, facts)
+    return _blame_ping(cause, ping_resource, constraint, node, facts)
 
 
 def _blame_ping(cause: Cause, writer: Primitive, constraint: Element, node: Node, facts: RuntimeFacts) -> Cause:
@@ -70,9 +70,9 @@ def _blame_ping(cause: Cause, writer: Primitive, constraint: Element, node: Node
     fields = {**cause.fields, "writer": writer.configured_id, "hosts": host_list}
     key, lost_hosts = _diagnose_ping(writer.cluster, fields["name"], fields["value"], node, host_list.split(), facts)
     fixes = cause.remedies
-    if key == "no-hosts":
+    if key == "no-hosts":  # The host_list is empty.
         fixes = ()
-    elif key == "reachable":
+    elif key == "reachable":  # The rule bans a node whose connectivity is fine, so the rule is at fault.
         fixes = (changes.remove_constraint(constraint),)
     elif key in ("unreachable", "unreachable.some"):
         reconnect = changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost_hosts)}, cause.edit)
@@ -90,6 +90,7 @@ def _suggest_value(cluster: WorkingSet, node: Node, name: str, value: str | None
     is_measured = is_published or _MEASURED_ATTRIBUTE.search(name)
     if not is_permanent and is_measured:
         return ()
+    # Keep the attribute transient if it already is on some node.
     if not is_permanent and any(name in other.transient for other in cluster.nodes):
         return (changes.set_transient_attribute(node.name, name, value),)
     return (changes.set_node_attribute(node.name, name, value),)
@@ -98,7 +99,11 @@ def _suggest_value(cluster: WorkingSet, node: Node, name: str, value: str | None
 def _blame_unset_attribute(
     cluster: WorkingSet, constraint: Element, name: str, node: Node, edit: CibEdit, facts: RuntimeFacts
 ) -> Cause:
-    """Return the cause for a rule that matches because a node lacks an attribute."""
+    """Return the cause for a rule that matches because a node lacks an attribute.
+
+    The "writer" is the ping resource that should set it. "attribute-unwritten" means that the cluster does not report
+    the writer as running on the node.
+    """
     if name in facts.unknown_attributes:
         return blame_unknown_attribute(name, constraint.id, node, edit, facts)
     key, details = _diagnose_unset_attribute(cluster, name, node)
@@ -118,7 +123,11 @@ def _blame_unset_attribute(
 def _diagnose_ping(
     cluster: WorkingSet, name: str, value: str, node: Node, hosts: list[str], facts: RuntimeFacts
 ) -> tuple[str, list[str]]:
-    """Return the message key for an attribute that a ping resource has set, and the hosts that may be unreachable."""
+    """Return the message key for an attribute that a ping resource has set, and the hosts that may be unreachable.
+
+    `value` is the number of hosts that answered the last ping, times a multiplier. It is healthy if all of them did. In
+    a simulation, it is compared with the hosts that answer now.
+    """
     if not hosts and value == "0":
         return "no-hosts", []
     published = iter_published_attributes(cluster.cib)
@@ -183,6 +192,7 @@ def find_unknown_attribute(
     """Return (attribute, constraint id) if a location rule of the resource reads an attribute of unknown value."""
     ids = list_lineage_ids(leaf)
     for constraint in cluster.cib.constraints.all("rsc_location"):
+        # A constraint names a resource in its rsc attribute, or by the id of a resource_ref in a set.
         names_resource = any((element.get("rsc") or element.id) in ids for element in constraint.walk())
         if not names_resource:
             continue
@@ -207,6 +217,8 @@ def find_deciding_attribute(
 
     Return its name, its value, and a value for which the rule would not match, or None if there is no such attribute. A
     value of None means unset. A rule's ``score-attribute`` always qualifies.
+
+    For example, the rule ``pingd lt 1`` on a node with pingd=0 gives ("pingd", "0", "2").
     """
     resolved = cluster.rules.references.resolve(rule) if rule is not None else None
     if resolved is None:
@@ -215,7 +227,7 @@ def find_deciding_attribute(
     if score_attribute and resolved.get("score") is None:
         return score_attribute, node.attributes.get(score_attribute), "0"
     # Change one attribute at a time until the rule no longer matches.
-    context = replace(cluster.rules, groups=())
+    context = replace(cluster.rules, groups=())  # No capture groups of an rsc-pattern apply.
     for name, value in _iter_alternative_values(resolved):
         attributes = {key: text for key, text in node.attributes.items() if key != name}
         if value is not None:
@@ -227,7 +239,8 @@ def find_deciding_attribute(
 
 
 def _iter_alternative_values(rule: Element) -> Iterator[tuple[str, str | None]]:
-    """Yield (attribute, value) pairs that may change the result of a rule, starting with those that it names."""
+    """Yield (attribute, value) pairs that may change the result of a rule. A value of None means unset."""
+    # Comparisons such as "pingd lt 1" come before tests without a value, such as "not_defined pingd".
     for expression in sorted(rule.walk(), key=lambda each: each.get("value") is None):
         name = expression.get("attribute")
         value = expression.get("value") or ""

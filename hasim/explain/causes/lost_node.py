@@ -47,7 +47,7 @@ class LostNodeCauseBuilder:
     def suggest_rejoin(self, node: Node) -> tuple[changes.RemedyChange, ...]:
         """Suggest a change that makes a node rejoin. Suggest nothing for a network fault, which no command repairs."""
         problem = self.facts.missing_nodes.get(node.name)
-        is_live = self.facts.votes is not None  # A CIB file does not say why a node is missing.
+        is_live = self.facts.votes is not None  # Only a simulation has votes and knows why a node is missing.
         is_member = is_live and problem is None
         if problem in ("network", "joining", "booting") or is_member:
             return ()
@@ -68,19 +68,20 @@ class LostNodeCauseBuilder:
         return Cause(key, fields, edit, (node.name,), fixes, elements=problem.devices if problem else ())
 
     def _suggest_manual_fencing(self, node: Node) -> tuple[changes.RemedyChange, ...]:
-        """Suggest confirming the fencing only if the cluster cannot fence the node, and the node is off.
+        """Suggest what to do by hand about a node that the cluster cannot fence.
 
-        For a CIB file, the user has to verify that it is off.
+        If the node is off, confirm the fencing. If it is cut off from the network, power it off. A CIB file does not
+        tell which applies, so the user has to verify that it is off before confirming.
         """
-        if self.facts.votes is None:  # There is only a CIB file.
+        if self.facts.votes is None:  # Only a simulation has votes, so this is a CIB file.
             return (changes.confirm_fencing(node.name),)
-        state = self.facts.missing_nodes.get(node.name)
-        has_problem = node.name in self.facts.fencing
-        if state == "power" and (has_problem or not can_fence(self.cluster, node)):
+        absence_reason = self.facts.missing_nodes.get(node.name)
+        has_fencing_problem = node.name in self.facts.fencing
+        if absence_reason == "power" and (has_fencing_problem or not can_fence(self.cluster, node)):
             return (changes.confirm_fencing(node.name),)
-        is_stuck = has_problem and self.cluster.options.fencing_enabled
+        is_stuck = has_fencing_problem and self.cluster.options.fencing_enabled
         # A member, or a node whose services are merely stopped, only has to start them.
-        is_cut_off = state == "network" or (state is None and node.is_remote)
+        is_cut_off = absence_reason == "network" or (absence_reason is None and node.is_remote)
         return (changes.power_off(node.name),) if is_stuck and is_cut_off else ()
 
     def _suggest_device_changes(self, node: Node) -> Iterator[changes.RemedyChange]:
@@ -123,7 +124,7 @@ class LostNodeCauseBuilder:
         yield from (changes.unmove(constraint, self.cib) for constraint in bans)
         # In an opt-in cluster, a device needs a constraint that allows it.
         if online and not bans and not self.cluster.options.symmetric:
-            yield changes.prefer_node(device, online[0], "0", lambda id: self.cib.by_id(id) is not None)
+            yield changes.prefer_node(device, online[0], score="0", is_taken=lambda id: self.cib.by_id(id) is not None)
 
     def _suggest_node_changes(self, node: Node) -> tuple[changes.RemedyChange, ...]:
         """Suggest fencing an unclean node by hand and making it rejoin, with the more suitable one first."""
@@ -139,6 +140,7 @@ class LostNodeCauseBuilder:
         The first obstacle that applies is named: disabled fencing, maintenance mode, no device, no quorum, or a
         problem of the devices.
         """
+        # Only its edit is used, which tests the cause by marking the node online in a copy of the CIB.
         start = changes.start_node(node.name)
         problem = self.facts.fencing.get(node.name)
         fixes = (*self._suggest_device_changes(node), *self._suggest_node_changes(node))
@@ -152,6 +154,7 @@ class LostNodeCauseBuilder:
                 fixes = (*fixes, changes.add_fence_device(self.cib))
             return Cause("unclean-no-device", {}, start.edit, (node.name,), fixes, settings=settings)
         if not can_fence(self.cluster, node) and not node.is_guest:
+            # Fencing is enabled and has a device, so what it lacks is quorum.
             quorum = self.blame_quorum()
             key = "unclean-no-quorum-votes" if self.facts.votes is not None else "unclean-no-quorum"
             if quorum.key in ("no-quorum-pair", "no-quorum-two-node"):
@@ -164,7 +167,11 @@ class LostNodeCauseBuilder:
         return Cause(key, fields, start.edit, (node.name,), fixes, elements=problem.devices)
 
     def _name_problem(self, problem: FencingProblem) -> str:
-        """Return the suffix of the message key. The fencer treats a device that has not opted in as banned."""
+        """Return the suffix of the message key for a fencing problem.
+
+        This is the problem's own key, except that "banned" becomes "opt-in" if the device merely lacks the location
+        constraint that ``symmetric-cluster=false`` requires.
+        """
         if problem.key != "banned" or self.cluster.options.symmetric:
             return problem.key
         # It is a real ban only if a location constraint of a device names a surviving node.

@@ -14,16 +14,23 @@ from hasim.simulator.stack.world import World
 
 
 def add_machine_facts(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
-    """Start an explanation with Pacemaker's fatal error, a watchdog reset, or an sbd that still waits for a restart."""
+    """Prepend to the explanation of a problem the facts about its machines that the cluster's status does not show.
+
+    These are a fatal error of Pacemaker, a watchdog reset, and an sbd that is enabled but has not been started.
+    """
     if not explanation.is_problem:
         return explanation
     facts = list(_state_fatal_errors(explanation, world, records))
-    if explanation.cause_keys & {"no-quorum-two-node", "unclean-no-quorum-two-node"}:  # Only a new Corosync waits.
+
+    # With two_node, Corosync waits for its peer only after a restart, which a watchdog reset would explain.
+    if explanation.cause_keys & {"no-quorum-two-node", "unclean-no-quorum-two-node"}:
         facts += _state_watchdog_resets(records)
+
     # An sbd that is enabled but not running provides no fencing yet.
     if explanation.cause_keys & {"no-fence-device", "unclean-no-device"}:
-        unguarded = (node for node in world.nodes if world.stacks[node].launcher and not world.stacks[node].sbd)
-        idle = [node for node in unguarded if has_idle_sbd(world, node)]
+        pacemaker_nodes = (node for node in world.nodes if world.stacks[node].launcher)
+        without_sbd = (node for node in pacemaker_nodes if not world.stacks[node].sbd)
+        idle = [node for node in without_sbd if has_idle_sbd(world, node)]
         if idle:
             fields = {"nodes": format_names(idle, explanation.lang)}
             facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.sbd-idle", fields))
@@ -32,11 +39,12 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
 
 def _state_fatal_errors(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Iterator[Statement]:
     """Yield the errors with which Pacemaker has exited on the nodes where the explanation finds it stopped."""
+    # "join.pacemaker" is the cause for a node that runs Corosync without Pacemaker.
     stopped = list_cause_nodes(select_causes(explanation.causes, "join.pacemaker"))
     nodes_by_reason: dict[str, list[str]] = {}
     for node in stopped:
-        booted = world.machines[node].booted
-        since_boot = (record for record in reversed(records) if record.node == node and record.time >= booted)
+        boot_time = world.machines[node].booted
+        since_boot = (record for record in reversed(records) if record.node == node and record.time >= boot_time)
         # A later operation shows that Pacemaker has run again since.
         last = next((record for record in since_boot if isinstance(record, FatalErrorRecord | OperationRecord)), None)
         if isinstance(last, FatalErrorRecord):

@@ -68,7 +68,10 @@ def diagnose_packaged(world: World) -> Iterator[Cause]:
 
 
 def _has_packaged_cluster(world: World, node: str) -> bool:
-    """Return whether a machine with pcs has the packaged corosync.conf and no resource that could be lost."""
+    """Return whether a machine with pcs still has the one-node cluster that Debian's packages set up.
+
+    A cluster with resources does not count, because the remedy is to destroy it.
+    """
     machine = world.machines[node]
     if not machine.on or "pcs" not in machine.packages or not has_packaged_conf(machine):
         return False
@@ -92,9 +95,9 @@ def diagnose_node(world: World, node: str) -> Iterator[Cause]:
     elif address not in machine.addresses:
         yield _blame("address", node, address=address)
     elif stack.corosync is not None and stack.launcher is not None:
-        return  # Both services are running.
+        return  # Corosync and Pacemaker's launcher, pacemakerd, are both running.
     elif len(world.nodes) > 1 and _has_packaged_cluster(world, node):
-        return  # Starting its services would not help; see diagnose_packaged.
+        return  # Debian's default one-node cluster has to go first, which diagnose_packaged reports.
     else:
         yield from _diagnose_software(world, node)
 
@@ -116,7 +119,7 @@ def _diagnose_software(world: World, node: str) -> list[Cause]:
 def _diagnose_startup(world: World, node: str, conf_text: str) -> list[Cause]:
     """Return why the cluster services do not run on a machine that has the programs and a corosync.conf."""
     try:
-        saved = read_files(Simulation(world), node, 0)
+        saved = read_files(Simulation(world), node, pid=0)
     except (ConfError, StartupError) as error:
         return [_blame_conf(node, conf_text, str(error))]
     if has_foreign_address(Simulation(world), node, saved):
@@ -124,6 +127,7 @@ def _diagnose_startup(world: World, node: str, conf_text: str) -> list[Cause]:
     obstacles = list(diagnose_pacemaker(world, node)) or list(_diagnose_sbd(world, node))
     if obstacles:
         return obstacles
+    # Nothing is wrong with the services, so they only have to be started.
     return [Cause("offline-software", {}, keep_cib, (node,), (changes.start_node(node),))]
 
 
@@ -175,17 +179,22 @@ def _diagnose_sbd(world: World, node: str) -> Iterator[Cause]:
 def diagnose_pacemaker(world: World, node: str) -> Iterator[Cause]:
     """Yield the causes if a node runs Corosync without Pacemaker."""
     stack = world.stacks[node]
-    if stack.corosync is None or stack.launcher is not None:
+    is_pacemaker_running = stack.launcher is not None
+    if stack.corosync is None or is_pacemaker_running:
         return
     obstacles = list(_diagnose_programs(world, node)) or list(_diagnose_sbd(world, node))
     if obstacles:
         yield from obstacles
-    elif not systemd.is_busy(Simulation(world), node):
+    elif not systemd.is_busy(Simulation(world), node):  # Otherwise, systemd may be about to start it.
         yield _blame("pacemaker", node, "systemctl start pacemaker")
 
 
 def _blame_conf(node: str, text: str, error: str) -> Cause:
-    """Return the cause of a startup error, and name its origin if Corosync's message does not reveal it."""
+    """Return the cause of a startup error, and name its origin if Corosync's message does not reveal it.
+
+    `text` is the content of corosync.conf, and `error` is Corosync's message.
+    """
+    # A character such as a full-width space looks harmless, but breaks the parser.
     space = _UNUSUAL_SPACE.search(text)
     if space and "parser error" in error:
         line_number = text.count("\n", 0, space.end()) + 1
@@ -208,6 +217,7 @@ def diagnose_hosts(world: World, node: str, names: Iterable[str]) -> Iterator[Ca
         if found is None and name != node:
             yield _blame("no-host", node, name=name, address=address)
         elif found and found not in (address, *world.machines[name].addresses):
+            # Mapping a machine's own name to a loopback address is common, as with Debian's 127.0.1.1.
             is_own_loopback = name == node and is_loopback(found)
             if not is_own_loopback:
                 yield _blame("wrong-host", node, name=name, address=address, wrong=found)
@@ -255,6 +265,8 @@ def _diagnose_direction(world: World, node: str, corosync: CorosyncState, peer: 
     elif has_foreign_address(Simulation(world), node, corosync):
         yield _blame("own-address", node, listed=corosync.bind_address, address=world.network.addresses[node])
     elif is_loopback(corosync.bind_address):
+        # Unless the node list itself has a loopback address, either no interface matches bindnetaddr (conf.network) or
+        # /etc/hosts maps the node's name to one.
         if conf.network and not conf.nodes:
             yield _blame("bindnetaddr", node, network=conf.network)
         elif not any(is_loopback(entry.address) for entry in conf.nodes):
@@ -272,10 +284,10 @@ def _name_mismatch(own: CorosyncState, other: CorosyncState) -> str:
     return setting
 
 
-def _read_saved(world: World, node: str) -> CorosyncState | None:
+def _read_corosync_files(world: World, node: str) -> CorosyncState | None:
     """Return the state with which Corosync would start now, or None if it would fail."""
     try:
-        return read_files(Simulation(world), node, 0)
+        return read_files(Simulation(world), node, pid=0)
     except (ConfError, StartupError):
         return None
 
@@ -283,7 +295,7 @@ def _read_saved(world: World, node: str) -> CorosyncState | None:
 def _has_unread_changes(world: World, node: str) -> bool:
     """Return whether a restart would change the peers, the address, or the encryption that a running Corosync uses."""
     running = world.stacks[node].corosync
-    saved = _read_saved(world, node)
+    saved = _read_corosync_files(world, node)
     if running is None or saved is None:
         return False
     has_moved = saved.conf.nodes != running.conf.nodes or saved.bind_address != running.bind_address
@@ -300,11 +312,11 @@ def diagnose_quorum(world: World, node: str) -> Iterator[Cause]:
     if corosync is None or (corosync.quorate and corosync.conf.provider):
         return
     conf = corosync.conf
-    saved = _read_saved(world, node)
+    on_disk = _read_corosync_files(world, node)
     get_quorum_settings = attrgetter("provider", "two_node", "wait_for_all", "votes")
     listed_votes = replace(conf, expected=0).votes  # The votes without the expected_votes setting.
     expects_too_many = _is_majority(corosync.total, listed_votes) and not _is_majority(corosync.total, conf.expected)
-    if saved is not None and get_quorum_settings(saved.conf) != get_quorum_settings(conf):
+    if on_disk is not None and get_quorum_settings(on_disk.conf) != get_quorum_settings(conf):
         yield _blame("restart", node, _RESTART)  # The other causes would describe a file that has changed since.
     elif not conf.provider:
         yield _blame("no-provider", node)
@@ -343,12 +355,12 @@ def diagnose_quorum_device(world: World, node: str) -> Iterator[Cause]:
     if corosync is None or corosync.conf.device is None or can_reach_qnetd(sim, node):
         return
     device = corosync.conf.device
-    saved = _read_saved(world, node)
-    if saved is not None and saved.conf.device != device:
+    saved = _read_corosync_files(world, node)
+    if saved is not None and saved.conf.device != device:  # corosync.conf has changed since Corosync read it.
         yield _blame("restart", node, f"{_RESTART} && systemctl start corosync-qdevice")
     elif not is_registered(sim, node):
         yield _blame("qdevice", node, "systemctl start corosync-qdevice")
-    else:
+    else:  # The local daemon runs, but its server does not answer.
         yield _blame("qnetd", node, host=device.host, port=str(device.port))
 
 
@@ -371,7 +383,7 @@ def diagnose_pcsd(world: World) -> Iterator[Cause]:
 
 def _is_set_up(world: World) -> bool:
     """Return whether a cluster has been set up on the machines."""
-    if world.has_implicit_pcsd:
+    if world.has_implicit_pcsd:  # Only the prebuilt scenarios, which start with a cluster, have this flag.
         return True
     # On Debian and Ubuntu, the packages start a separate one-node cluster on each machine.
     is_separate = all(stack.corosync and len(stack.corosync.conf.nodes) == 1 for stack in world.stacks.values())
@@ -387,7 +399,7 @@ def _diagnose_authentication(world: World, nodes: list[str]) -> list[Cause]:
     # The nodes that have not authenticated yet have no tokens.
     unauthenticated = [node for node in nodes if not pcsd_client.read_tokens(world.machines[node])]
     for node in unauthenticated:
-        if not check_password(world.machines[node], "hacluster", None):
+        if not check_password(world.machines[node], "hacluster", password=None):  # No password has been set.
             causes.append(_blame("password", node))
     return causes or [_blame("auth", node) for node in unauthenticated]
 
@@ -408,7 +420,7 @@ def diagnose_peer_pcsd(world: World, node: str, peer: str) -> Iterator[Cause]:
 def _diagnose_firewall(world: World, node: str, peer: str, daemon: str, protocol: str, port: int) -> Iterator[Cause]:
     """Yield a cause if the firewall of `node`, regardless of the peer's, blocks a port in either direction."""
     sim = Simulation(world)
-    # Test in a scratch simulation in which the peer has no firewall.
+    # Test in a scratch simulation in which the peer has no packet filter rules.
     sim.machines[peer] = replace(world.machines[peer], chains={})
 
     def can_send(source: str, target: str) -> bool:

@@ -103,6 +103,7 @@ def _state_absence(search: BlockerSearch, node: Node, lang: str) -> Statement | 
 
     for leaf in sorted(main_causes, key=rank):
         cause = main_causes[leaf]
+        # A detail such as stickiness or a tie does not explain a resource that runs nowhere.
         is_relevant = leaf.assigned or cause.depth is not CauseDepth.DETAIL
         if cause.key in _BANS or (is_idle and is_relevant):
             return Statement(ACTUAL_STATE, "actual_state.absent", {"resource": leaf.name, "cause": cause})
@@ -115,11 +116,12 @@ def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = 
     rows = [row for row in decision.summary.fencing if row.node == name]
     if not rows:
         return ""
+    # A failed operation that led to the fencing says more than the scheduler's own reason.
     for failure in decision.cluster.failures:
         if failure.node.name == name and failure.on_fail is OnFail.FENCE:
             if failure.operation.operation == "stop" or failure.resource.is_remote_connection:
                 key = "failed"
             else:
-                key = "failed-fence"
+                key = "failed-fence"  # This message also names on-fail, without which there would be no fencing.
             return BlockerSearch(decision).failures.blame_operation(failure, key).describe(lang)
     return describe_reason(rows[0].reason, lang)

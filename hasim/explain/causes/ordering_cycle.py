@@ -72,6 +72,7 @@ def _is_in_cycle(constraint: Element, steps: Collection[CycleStep], cluster: Wor
         endpoint = owners & referenced
         if endpoint:
             endpoints.add(frozenset(endpoint))
+    # Members that are named only through their common group count as one endpoint.
     return len(endpoints) > 1
 
 
@@ -87,7 +88,10 @@ def _find_cycle_steps(decision: Decision, leaf: Primitive) -> tuple[CycleStep, .
 
 
 def _find_deadlocked_actions(decision: Decision) -> dict[int, list[int]]:
-    """Map the id of each action that a cycle blocks to the ids of the blocked actions that it waits for."""
+    """Map the id of each action that a cycle blocks to the ids of the blocked actions that it waits for.
+
+    In a transition graph, a synapse holds actions together with their inputs, the ids of the actions they wait for.
+    """
     graph = decision.graph
     # Drop the inputs that are not part of the transition, so that only a cycle can block an action.
     synapses = []
@@ -105,7 +109,10 @@ def _find_deadlocked_actions(decision: Decision) -> dict[int, list[int]]:
 
 
 def _trace_cycle(inputs: Mapping[int, list[int]], first: int) -> list[int]:
-    """Return the shortest path from a deadlocked action to a cycle and once around it."""
+    """Return the shortest path from a deadlocked action to a cycle and once around it.
+
+    `inputs` maps each action to those that it waits for. From action 1, {1: [2], 2: [3], 3: [2]} gives [1, 2, 3, 2].
+    """
     import networkx as nx
 
     graph: nx.DiGraph[int] = nx.DiGraph([(action, other) for action, others in inputs.items() for other in others])
@@ -128,7 +135,10 @@ def _to_step(action: GraphAction) -> CycleStep | None:
 
 
 def _summarize_path(decision: Decision, path: list[int]) -> tuple[CycleStep, ...]:
-    """Convert actions to steps, omitting a group or clone action if a member has the same action."""
+    """Convert actions to steps, omitting a group or clone action if a member has the same action.
+
+    For example, if vip is in the group web, the actions "start web" and "start vip" give only ("start", "vip").
+    """
     lineages = {leaf.id: [ancestor.id for ancestor in iter_lineage(leaf)] for leaf in decision.cluster.leaves()}
     candidates = []  # Each step with its primitive, which is None for the action of a group or clone.
     covered_by_members: set[CycleStep] = set()
@@ -140,6 +150,7 @@ def _summarize_path(decision: Decision, path: list[int]) -> tuple[CycleStep, ...
         candidates.append((step, action.primitive))
         if action.primitive:
             task, _ = step
+            # A clone instance may have its full id, such as ping:0, in long_id.
             owners = lineages.get(action.primitive.long_id or action.primitive.id, ())
             covered_by_members.update((task, owner) for owner in owners)
     steps = [step for step, primitive in candidates if primitive or step not in covered_by_members]

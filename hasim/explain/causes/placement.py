@@ -62,7 +62,11 @@ def explain_restart(search: BlockerSearch, leaf: Primitive, lang: str) -> str:
 def _trace_restart(
     cluster: WorkingSet, rows: dict[str, ResourceRow], row: ResourceRow
 ) -> tuple[ResourceRow, list[ResourceDependency]]:
-    """Follow the resources that the scheduler's reasons name. Return the last row and the links that lead to it."""
+    """Trace a restart back to the resource that set it off. Return that resource's row and the links to it.
+
+    `rows` holds the lines of the transition summary by resource. For example, "Restart httpd due to required vip start"
+    leads to the row of vip.
+    """
     links: list[ResourceDependency] = []
     seen = {row.resource}
     while row.reason:
@@ -72,15 +76,15 @@ def _trace_restart(
         unseen = [rows[part.id] for part in other.leaves() if part.id in rows and part.id not in seen]
         if not unseen:
             break
-        following = unseen[0]
-        is_on_other_node = following.origin != row.origin
+        cause_row = unseen[0]
+        is_on_other_node = cause_row.origin != row.origin
         if is_on_other_node and _waits_for_all_instances(cluster.resource(row.resource), other):
             key = "after-all"
         else:
             key = "after"
-        links.append(ResourceDependency(key, row.resource, following.resource))
-        seen.add(following.resource)
-        row = following
+        links.append(ResourceDependency(key, row.resource, cause_row.resource))
+        seen.add(cause_row.resource)
+        row = cause_row
     return row, links
 
 
@@ -153,18 +157,18 @@ def explain_placement(
     causes, reasons = _explain_other_nodes(scheduler, search, subject, state, lang)
     failures = _find_failures(search, subject, state)
     recovers = bool(failures) and "stop" in state.tasks
-    is_driven_off = recovers and bool(state.old_nodes)
-    is_move_explained = is_driven_off and _can_omit_failures(subject, causes)
+    leaves_after_failure = recovers and bool(state.old_nodes)
+    is_move_explained = leaves_after_failure and _can_omit_failures(subject, causes)
     if failures and not is_move_explained:
         causes = [*failures, *causes]
         reasons = failures[:1]
 
     # A restart gets a single reason: a current failure, or else the root of the restart chain.
-    restart = _explain_first_restart(search, instances, lang)
-    restarts = bool(restart) or recovers
+    restart_reason = _explain_first_restart(search, instances, lang)
+    restarts = bool(restart_reason) or recovers
     has_current_failure = failures and subject.failed
-    if restart and not has_current_failure:
-        reasons = [restart]
+    if restart_reason and not has_current_failure:
+        reasons = [restart_reason]
     elif restarts:
         reasons = reasons[:1]
 
@@ -248,7 +252,10 @@ def _describe_change(
 def _explain_other_nodes(
     scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, state: PredictedResourceRoles, lang: str
 ) -> tuple[list[Cause], Sequence[Cause | str]]:
-    """Return a reason for every node on which the resource does not run or is not promoted, and the main clauses."""
+    """Return why the resource does not run, or is not promoted, on each of the other nodes.
+
+    The first list holds all causes. The second holds the few causes and texts that make up the opening sentence.
+    """
     # A remote connection cannot run on the node that it connects.
     nodes = [node for node in search.cluster.nodes if node.connection is not leaf]
     others = [node for node in nodes if node.name not in state.planned][:MAX_OTHER_NODES]
@@ -339,7 +346,11 @@ def _explain_other_change(
 
 
 def _explain_multiple_active(search: BlockerSearch, leaf: Primitive, lang: str) -> Explanation | None:
-    """Explain the recovery of a multiple-active resource. Return None in other cases, such as a partial migration."""
+    """Explain the recovery of a multiple-active resource. Return None in other cases, such as a partial migration.
+
+    A multiple-active resource was found running on several nodes. The cluster either stops only the extra copies, or
+    stops all of them and starts one again.
+    """
     migrating = leaf.partial_source is not None or leaf.partial_target is not None
     if leaf.assigned is None or migrating or not is_multiply_active(leaf):
         return None
@@ -392,6 +403,7 @@ def _find_failures(search: BlockerSearch, leaf: Primitive, state: PredictedResou
         if is_local_monitor or awaits_recovery:
             count = count_failures(leaf, failure.node)
             key = _classify_recovery(search.cluster, failure, state, count)
+            # A migration-threshold of 0 means that there is no limit.
             fields = {"count": format_score(count), "threshold": format_score(leaf.migration_threshold or INFINITY)}
             causes.append(search.failures.blame_operation(failure, key, **fields))
     return merge_causes(causes)

@@ -44,7 +44,8 @@ def explain_absence(
     if bans:
         return [min(bans, key=lambda cause: (cause.depth, len(cause.links)))]
 
-    # Follow the mandatory colocations to the resource whose scores decide.
+    # Follow the mandatory colocations to the resource whose scores decide, such as from httpd to the vip that it
+    # must run with. The chain ends at a promoted instance, for which the promotion scores decide.
     root = leaf
     links = []
     visited = {leaf}
@@ -55,7 +56,8 @@ def explain_absence(
         primary, link = step
         if primary in visited:
             break
-        if root.in_clone and not primary.in_clone:  # Wherever the primary ran, this would keep other instances off.
+        # A clone that must run with a single resource is confined to one node, so the colocation itself is the cause.
+        if root.in_clone and not primary.in_clone:
             direct = [cause for cause in blockers if not cause.links]
             return [replace(cause, nodes=(node.name,)) for cause in direct[:1]]
         root = primary
@@ -80,29 +82,29 @@ def deprioritize_redundant_bans(
     if leaf.in_clone or not leaf.assigned:
         return list(causes)
     # A ban that drove the resource off a node has had its effect, even if stickiness would now keep it away.
-    used = _find_used_nodes(search.cluster, leaf)
+    used_nodes = _find_used_nodes(search.cluster, leaf)
     redundant: list[Cause] = []
-    reasons: list[Cause] = []
+    causes_without_bans: list[Cause] = []
     for ban in causes[:MAX_TESTED_BANS]:
-        if ban.key not in categories.CONSTRAINT_BAN or used.intersection(ban.nodes):
+        if ban.key not in categories.CONSTRAINT_BAN or used_nodes.intersection(ban.nodes):
             break
         removals = [cause.edit for cause in (*redundant, ban)]
         decision = scheduler.try_schedule(*removals, explain=True)
         if decision is None:
             break
-        unbanned = decision.cluster.resource(leaf.id)
-        if not isinstance(unbanned, Primitive):
+        leaf_without_bans = decision.cluster.resource(leaf.id)
+        if not isinstance(leaf_without_bans, Primitive):
             break
-        stays = unbanned.assigned is not None and unbanned.assigned.id == leaf.assigned.id
+        stays = leaf_without_bans.assigned is not None and leaf_without_bans.assigned.id == leaf.assigned.id
         if not stays:
             break
         node = next(node for node in decision.cluster.nodes if node.name in ban.nodes)
-        reasons += explain_absence(BlockerSearch(decision, search.facts), unbanned, node, lang)
+        causes_without_bans += explain_absence(BlockerSearch(decision, search.facts), leaf_without_bans, node, lang)
         redundant.append(ban)
     leading = causes[len(redundant) :]
     # If all causes were redundant bans, lead with the preference that decides without them.
-    if not leading and reasons and reasons[0].key == "preferred":
-        leading = [replace(reasons[0], key="preferred-anyway")]
+    if not leading and causes_without_bans and causes_without_bans[0].key == "preferred":
+        leading = [replace(causes_without_bans[0], key="preferred-anyway")]
     return [*leading, *redundant]
 
 
@@ -138,7 +140,11 @@ def _blame_instance_limit(search: BlockerSearch, leaf: Primitive, node: Node, pr
 
 
 def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: str, promoted: bool) -> list[Cause]:
-    """Return the term that decides between the primitive's node and another node, then the strongest opposing term."""
+    """Return the term that decides between the primitive's node and another node, then the strongest opposing term.
+
+    A term is one contribution to a score, such as stickiness or a constraint. For example, a stickiness of 100 against
+    a preference of 50 for `node` gives the causes "sticky" and "outweighed".
+    """
     blame = partial(_blame_term, search, leaf, node, lang)
     if promoted and search.find_instance(leaf, node) is None:
         return [blame("no-instance")]
@@ -152,7 +158,8 @@ def _compare_scores(search: BlockerSearch, leaf: Primitive, node: Node, lang: st
     else:
         is_current = host in leaf.active_on
     is_tie = own.total == rival.total
-    wins_tie = is_tie and is_current and own.total > 0  # A tie at 0 is broken by the number of resources first.
+    # The current node wins a tie only with a positive score. At 0, the node with fewer resources comes first.
+    wins_tie = is_tie and is_current and own.total > 0
 
     # The other node is ruled out.
     if deciding is not None and rival.total <= -INFINITY:
@@ -190,7 +197,7 @@ def _read_score(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bo
 
 
 def _select_terms(own: _NodeScore, rival: _NodeScore) -> tuple[ScoreCause | None, ScoreCause | None]:
-    """Return the term that speaks most for the primitive's own node, and the strongest constraint against it."""
+    """Return the score term that most favors the primitive's own node, and the strongest constraint against it."""
     # A positive difference favors the primitive's own node.
     differences = [term for term in own.terms if term not in rival.terms]
     differences += [replace(term, score=-term.score) for term in rival.terms if term not in own.terms]
@@ -202,7 +209,7 @@ def _select_terms(own: _NodeScore, rival: _NodeScore) -> tuple[ScoreCause | None
         return None, opposing
     deciding = favoring[0]
     if deciding.kind is CauseKind.STICKINESS and own.total > rival.total:
-        # Stickiness only adds to a preference that would win without it.
+        # If the node would win even without stickiness, name its location constraint instead.
         lead_without_stickiness = sum(term.score for term in differences if term.kind is not CauseKind.STICKINESS)
         if lead_without_stickiness > 0:
             deciding = next((term for term in favoring if term.kind is CauseKind.LOCATION), deciding)
@@ -218,7 +225,10 @@ def _blame_term(
     term: ScoreCause | None = None,
     **fields: str,
 ) -> Cause:
-    """Return the outcome of a comparison of scores as a cause, which names `term` if there is one."""
+    """Return the outcome of a comparison of scores as a cause, which names `term` if there is one.
+
+    `key` is the message key of the outcome, such as "sticky" or "preferred". `node` is the node that was not chosen.
+    """
     fields["resource"] = leaf.name
     constraint_id = ""
     settings: tuple[str, ...] = ()
@@ -266,7 +276,11 @@ def _list_terms(search: BlockerSearch, leaf: Primitive, node: Node, promoted: bo
 
 
 def _expand_dependents(terms: Iterable[ScoreCause]) -> Iterator[ScoreCause]:
-    """Replace each score that was merged from a dependent resource with the terms behind it."""
+    """Replace each score that was merged from a dependent resource with the terms behind it.
+
+    For example, if httpd is colocated with vip, its location preference is merged into the score of vip as a DEPENDENT
+    term, whose `because` holds the preference. Inner terms of the opposite sign, and terms of 0, are dropped.
+    """
     for term in terms:
         inner_total = sum(part.score for part in term.because)
         if term.kind is CauseKind.DEPENDENT and _have_same_sign(term.score, inner_total):

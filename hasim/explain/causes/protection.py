@@ -31,7 +31,8 @@ def find_missing_protection(context: Context) -> Iterator[tuple[str, Statement]]
 
 def _find_fencing_faults(sim: Simulation, cluster: WorkingSet, online: list[str]) -> Iterator[tuple[str, Statement]]:
     """Yield a node and each reason why another of the online nodes could not fence it."""
-    is_reported = any(check_fence_targets(cluster))  # Two nodes on one outlet are a mistake of the configuration.
+    # Do not repeat a wrong plug that the configuration check already reports.
+    is_plug_reported = any(check_fence_targets(cluster))
     # Nodes with the same problem share one statement.
     problems: dict[FencingProblem, list[str]] = {}
     for node in online:
@@ -39,7 +40,7 @@ def _find_fencing_faults(sim: Simulation, cluster: WorkingSet, online: list[str]
         problem = find_fencing_obstacle(sim, peer, node)
         if problem:
             problems.setdefault(problem, []).append(node)
-        elif not is_reported and not read_topology(sim, peer, node):
+        elif not is_plug_reported and not read_topology(sim, peer, node):
             for fault in _find_wrong_victim(sim, peer, node):
                 yield node, fault
     for problem, nodes in problems.items():
@@ -52,7 +53,7 @@ def _find_wrong_victim(sim: Simulation, peer: str, node: str) -> Iterator[Statem
     for device in list_capable_devices(sim, peer, node):
         call = build_call(sim, peer, device, node)
         if device.agent is None or not device.agent.list_addresses(sim) or device.agent.find_problem(call):
-            continue
+            continue  # The agent is missing, controls no hardware with an address, or fails anyway.
         fields = {"device": device.id, "node": node}
         victim = device.agent.find_victim(call)
         if not victim:

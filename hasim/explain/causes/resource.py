@@ -141,6 +141,7 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
         )
     if expected_promoted and not state.promoted:
         return PrimitiveSituation(leaf, state, "unpromoted", lambda other: other.promoted)
+    # The clone runs, but with fewer instances than configured, and this one has no node.
     if leaf.assigned is None and len(state.planned) < expected and leaf.in_clone is not None:
         return PrimitiveSituation(leaf, state, "instance", lambda other: len(other.planned) > len(state.planned))
     return PrimitiveSituation(leaf, state, "running", lambda other: other.planned != state.planned)
@@ -250,7 +251,7 @@ class ResourceExplainer:
         """Mark an explanation if the primitive actually runs on other nodes than the cluster reports."""
         running = self._facts.running.get(self._status.leaf.configured_id)
         if running is None:
-            return explanation
+            return explanation  # Where it actually runs is unknown, as with a CIB file.
         actual = set(running)
         reported = set(self._status.state.current)
         planned = set(self._status.state.planned)
@@ -311,7 +312,10 @@ class ResourceExplainer:
         )
 
     def _explain_problem(self) -> Explanation:
-        """Explain a resource that does not run as configured."""
+        """Explain a resource that does not run as configured.
+
+        The situation selects the message. Each special case below replaces it with a more specific one.
+        """
         status = self._status
         causes, is_proven = self.find_causes()
         situation = status.situation if causes else f"{status.situation}.unknown"
@@ -387,7 +391,8 @@ class ResourceExplainer:
     def find_causes(self) -> tuple[list[Cause], bool]:
         """Return the causes and whether they are proven.
 
-        If removing the known causes does not solve the problem, the causes that they were masking are added.
+        Causes are proven if removing them from a copy of the CIB solves the problem. If it does not, the causes that
+        they were masking are added, and the proof is tried again.
         """
         visible = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
         if self._status.situation == "stop-blocked":  # The failed stop and the lost node form a single cause.
@@ -398,7 +403,8 @@ class ResourceExplainer:
         for _ in range(MAX_SEARCH_ROUNDS):
             proven = prove_causes(suspects, self._runner, self._status.is_resolved)
             if proven:
-                # Rather than the colocation, blame a disabled clone behind it, which cannot be proven.
+                # If the colocation is with the promoted instance of a disabled clone, blame the clone instead. The
+                # proof misses it, because a clone has no promotion score until it runs.
                 if all(cause.key == "colocation" for cause in proven):
                     proven = _select_before_promotion(suspects) or proven
                 return self._add_quorum(proven, suspects), True
@@ -447,6 +453,7 @@ class ResourceExplainer:
     def find_remedies(self, causes: Sequence[Cause]) -> list[Remedy]:
         """Return verified remedies. Changes are combined only if no single change is sufficient."""
         changes = tuple(dict.fromkeys(list_cause_changes(causes)))
+        # Verifying a change takes a scheduler run. At least one is tried, even if no runs are left.
         limit = min(MAX_REMEDIES, max(1, self._runner.runs_left))
         remedies = self._verify_remedies((change,) for change in changes[:limit])
         if self._status.situation == "unmanaged":
@@ -492,15 +499,16 @@ class ResourceExplainer:
     def _predict_placement(self, prediction: TransitionPrediction) -> dict[str, tuple[str, ...]]:
         """Return the planned placement, in which the resources that wait for a failing fencing stay where they are."""
         placement = prediction.get_placement()
-        if not self._facts.fencing:
+        unfenceable_nodes = self._facts.fencing
+        if not unfenceable_nodes:
             return placement
         for leaf in prediction.cluster.leaves():
             state = prediction.get_state(leaf.configured_id)
-            awaits_failing_fencing = any(name in self._facts.fencing for name in state.awaited_fencing)
+            awaits_failing_fencing = any(name in unfenceable_nodes for name in state.awaited_fencing)
             if leaf.in_clone is None and awaits_failing_fencing:
                 placement[leaf.name] = tuple(state.current)
             # A copy on a node that cannot be fenced still counts as active.
-            stuck = (node.name for node in leaf.active_on if node.unclean and node.name in self._facts.fencing)
+            stuck = (node.name for node in leaf.active_on if node.unclean and node.name in unfenceable_nodes)
             placement[leaf.name] = tuple(sorted({*placement[leaf.name], *stuck}))
         return placement
 
@@ -550,7 +558,11 @@ def list_single_remedies(causes: Iterable[Cause], cib: Cib, lang: str) -> list[R
 
 
 def _combine_first_changes(causes: Sequence[Cause]) -> list[tuple[RemedyChange, ...]]:
-    """Return the combination of each cause's first change, then its variants with another cleanup or repair."""
+    """Return the sets of changes to try together, each with one change per cause.
+
+    The first set has each cause's first change. Each further set swaps one of them for another cleanup or repair. For
+    example, causes with the changes [a] and [cleanup1, cleanup2] give (a, cleanup1) and (a, cleanup2).
+    """
     first = tuple(dict.fromkeys(cause.remedies[0] for cause in causes if cause.remedies))
     combinations = [first]
     # A failure may have been repaired on any of its nodes, which only a trial can tell.
@@ -649,6 +661,7 @@ def suggest_remedies(
     if node is None:
         return explainer.find_remedies(causes)
     # First let the resource run at all, then extend each such remedy to the requested node.
+    # A pending fencing is relevant whichever node it concerns.
     relevant = [cause for cause in causes if cause.applies_to(node) or explainer.is_waiting]
     general = explainer.find_remedies(relevant)
     extended = [extension for remedy in general for extension in explainer.extend_to_node(remedy, node)]

@@ -140,7 +140,8 @@ def _applies_to(cause: Cause, host: Node) -> bool:
 
 def _list_clauses(causes: list[Cause]) -> list[Cause | ResourceDependency]:
     """Return each distinct cause, followed by up to three of its dependencies that have not been named yet."""
-    if any(cause.links for cause in causes):  # The links already name the dependencies.
+    if any(cause.links for cause in causes):
+        # A RELATION cause is itself a dependency, such as a colocation, so it would repeat a link.
         root_causes = [cause for cause in causes if cause.depth is not CauseDepth.RELATION]
         causes = root_causes or causes
     clauses: list[Cause | ResourceDependency] = []
@@ -153,7 +154,7 @@ def _list_clauses(causes: list[Cause]) -> list[Cause | ResourceDependency]:
 def _list_exclusions(search: BlockerSearch, resource: str, leaves: Sequence[Primitive], host: Node) -> list[Cause]:
     """Return the reasons beyond the score why the scheduler has not assigned a resource to a node."""
     leaf = leaves[0]
-    spare = _find_spare_instance(leaf)
+    spare = _find_spare_instance(leaf)  # A clone instance that has no node yet.
     settings = list(search.find_unmanaged_causes(leaf))
     if spare is None:  # No instance is left for this node.
         settings += search.blame_clone_limit(leaf)
@@ -161,7 +162,7 @@ def _list_exclusions(search: BlockerSearch, resource: str, leaves: Sequence[Prim
     causes = list(search.find_node_problems(host))
     causes += select_causes(settings, *unscored_keys)
     if host.available and not _has_negative_score(search, resource, host.name):
-        # The score omits capacity, and that of a group or clone omits those of its members or instances.
+        # The score looks fine, but shows neither a lack of capacity nor a ban on a group member or clone instance.
         causes += search.find_blockers_on_node(spare or leaf, host)
     return [cause for cause in causes if not cause.nodes or cause.nodes == (host.name,)]
 

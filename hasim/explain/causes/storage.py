@@ -33,11 +33,13 @@ def add_storage_fault(explanation: Explanation, context: Context) -> Explanation
         if lost_disk:  # The scores do not matter then, so the causes and their evidence are dropped.
             brief = replace(explanation, situation="running.brief", causes=(), find_evidence=tuple)
             return add_statements(brief, lost_disk, first=True)
+
+    # Otherwise, look at the storage of the resources that could not be started or promoted.
     symptom_keys = ("start-failed", "not-installed", "no-promotion-score", "promotion-score")
-    named = {cause.fields["resource"] for cause in select_causes(explanation.causes, *symptom_keys)}
-    if not named or not explanation.is_problem:
+    affected_ids = {cause.fields["resource"] for cause in select_causes(explanation.causes, *symptom_keys)}
+    if not affected_ids or not explanation.is_problem:
         return explanation
-    faults = (fault for name, fault in find_storage_faults(context) if name in named)
+    faults = (fault for name, fault in find_storage_faults(context) if name in affected_ids)
     return add_statements(explanation, next(faults, None), first=True)
 
 
@@ -51,7 +53,7 @@ def _find_lost_disk(explanation: Explanation, context: Context) -> Statement | N
     for leaf in file_systems:
         device = get_parameters(leaf).get("device", "")
         if not device.startswith("/"):
-            continue
+            continue  # It is not a device path, but for example an NFS export or a UUID.
         nodes = [node.name for node in leaf.active_on if node.name in sim.stacks]
         for node in nodes:
             if not can_reach(sim, node, get_volume_key(sim, node, device)):
@@ -108,10 +110,11 @@ def _check_drbd(sim: Simulation, nodes: list[str], name: str) -> Iterator[Statem
     replicas = {node: drbd.load(sim.machines[node], name) for node in nodes}
     up = [node for node in nodes if replicas[node].role != drbd.DOWN]
     if up and not any(replicas[node].up_to_date for node in up):
+        # A replica whose metadata was just created, and which has never been synchronized, has only generation 0.
         histories = (drbd.load(machine, name).generations for machine in sim.machines.values())
         is_new = len(up) > 1 and all(generations == (0,) for generations in histories)
         yield Statement(HIDDEN_CAUSE, "storage.new" if is_new else "storage.outdated", {"name": name, "nodes": up})
-    alone = [node for node in up if replicas[node].alone]
+    alone = [node for node in up if replicas[node].alone]  # DRBD's StandAlone state, as after a split brain.
     if alone:
         yield Statement(HIDDEN_CAUSE, "storage.standalone", {"name": name, "nodes": alone})
     elif len(up) > 1 and not any(drbd.list_peers(sim, node, name) for node in up):
@@ -125,6 +128,7 @@ def _check_device(sim: Simulation, nodes: list[str], device: str, fstype: str) -
     if not is_local(device, fstype) or fstype in CLUSTER_AWARE:
         return
     attached = [node for node in nodes if is_block_device(sim.machines[node], device)]
+    # The same path can name one shared volume or a local one on each node. The keys tell them apart.
     volume_keys = {node: get_volume_key(sim, node, device) for node in attached}
     lost = [node for node in attached if not can_reach(sim, node, volume_keys[node])]
     if lost:

@@ -26,7 +26,10 @@ from hasim.simulator.stack.world import World
 
 
 def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Explanation | None:
-    """Explain why a failed primitive is still reported as running. Only the first match is used."""
+    """Explain why a failed primitive is still reported as running, or return None if there is no such primitive.
+
+    If `name` is a group or clone, the first such member is explained.
+    """
     zone = get_timezone(world.timezone)
     cluster = unpack_cluster(cib, int(world.now), zone=zone)
     dead = _find_dead_instance(world, resolve_primitives(cluster, name))
@@ -52,7 +55,7 @@ def _find_dead_instance(world: World, leaves: list[Primitive]) -> tuple[Primitiv
     running = find_running(world)
     for leaf in leaves:
         if leaf.configured_id not in running or leaf.pending_task:
-            continue
+            continue  # Its actual state is unknown, or an operation on it is still in progress.
         for node in leaf.active_on:
             if node.name in world.machines and node.name not in running[leaf.configured_id]:
                 return leaf, node
@@ -122,15 +125,16 @@ def state_extra_copy(context: Context, name: str, node: str) -> Statement:
 
 def find_enabled_unit(world: World, leaf: Primitive, lang: str) -> Statement | None:
     """Name the nodes on which systemd starts the service of a primitive at boot, if any."""
-    enabled = {}
+    unit_by_node = {}
     for node, machine in world.machines.items():
+        # Apache's unit is httpd or apache2, depending on the distribution.
         name = machine.os.apache.unit if leaf.type == "apache" else resolve_unit(machine, leaf.type)
         if read_enablement(world, node, name) == "enabled":
-            enabled[node] = name
-    if not enabled:
+            unit_by_node[node] = name
+    if not unit_by_node:
         return None
-    nodes = format_list(list(enabled), lang)
-    return build_hazard("enabled", min(enabled.values()), nodes).to_statement(HIDDEN_CAUSE)
+    nodes = format_list(list(unit_by_node), lang)
+    return build_hazard("enabled", min(unit_by_node.values()), nodes).to_statement(HIDDEN_CAUSE)
 
 
 def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
@@ -141,15 +145,16 @@ def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
     executor = world.stacks[node.name].executor
     active_monitors = executor.recurring if executor is not None else {}
     requests = [monitor.request for monitor in active_monitors.values()]
-    monitors = list_recurring_monitors(leaf)
+    configured_monitors = list_recurring_monitors(leaf)
+    # The executor may know a clone instance with or without its number, as ping:0 or ping.
     names = (leaf.id, leaf.attribute_name, leaf.configured_id)
     intervals_ms = [request.interval for request in requests if request.resource in names]
     fields = {"resource": leaf.name}
     if intervals_ms:  # A monitor is active, and its next run is still to come.
         key = "monitor-interval"
         fields["seconds"] = f"{min(intervals_ms) / 1000:g}"
-    elif monitors:  # Monitors are configured, but none is active.
-        key = "monitor-idle" if any(is_enabled for _, is_enabled in monitors) else "monitor-disabled"
+    elif configured_monitors:  # Monitors are configured, but none is active.
+        key = "monitor-idle" if any(is_enabled for _, is_enabled in configured_monitors) else "monitor-disabled"
     else:
         key = "unmonitored"
     return Cause(key, fields, keep_cib, (node.name,), elements=(leaf.configured_id,))

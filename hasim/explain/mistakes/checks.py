@@ -66,15 +66,16 @@ def add_mistakes(
     symptoms = _list_symptoms(explanation, decision, leaf)
     deciding = _select_decisive([*own, *others], changes_outcome)
     deciding += [error for error in own if error.symptom in symptoms]
+
     # Omit the constraints and failures that the explanation already names.
     named: set[str] = set()
     for cause in explanation.causes:
         named.update(cause.elements, cause.fields.values())
-    shown = [error for error in own if error.fields.get("element") not in named]
+    unmentioned = [error for error in own if error.fields.get("element") not in named]
     headline = deciding[0].to_statement() if deciding else None
-    warnings = [error.to_statement(WARNING) for error in shown]
+    warnings = [error.to_statement(WARNING) for error in unmentioned]
     first_fixes = _list_fixes(deciding, decision.cluster.cib, explanation.lang)
-    last_fixes = _list_fixes(shown, decision.cluster.cib, explanation.lang)
+    last_fixes = _list_fixes(unmentioned, decision.cluster.cib, explanation.lang)
 
     def list_remedies() -> list[Remedy]:
         # The fixes of the deciding mistakes come first and those of the warnings last, without repetitions.

@@ -74,9 +74,10 @@ def read_fence_delays(cluster: WorkingSet) -> dict[str, tuple[int, int]]:
     devices = sorted(read_devices(cluster.cib, cluster.now), key=lambda each: -each.priority)
     delays = {}
     for device, node in product(devices, _list_members(cluster)):
-        targets = device.hosts or device.aliases
+        targets = device.hosts or device.aliases  # pcmk_host_list, or else pcmk_host_map.
         can_fence = not targets or node in targets
         if can_fence and node not in delays:
+            # The agent's own delay adds to Pacemaker's pcmk_delay_base and pcmk_delay_max.
             agent_delay = parse_duration(device.parameters.get("delay"))
             shortest, longest = device.get_delay_range(node)
             delays[node] = shortest + agent_delay, longest + agent_delay
@@ -84,7 +85,7 @@ def read_fence_delays(cluster: WorkingSet) -> dict[str, tuple[int, int]]:
 
 
 def find_long_fence_delay(world: World, node: str) -> int:
-    """Return the longest delay in seconds before a node is fenced if it can outlast a trial, and 0 otherwise."""
+    """Return the longest delay in seconds before a node is fenced, or 0 if it is too short to be worth reporting."""
     cib = get_current_cib(world)
     if cib is None:
         return 0
@@ -100,12 +101,15 @@ def _list_members(cluster: WorkingSet) -> list[str]:
 
 def find_cib_hazards(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield the hazards that the CIB alone reveals."""
+    # Implied resources, such as the connection to a guest node, are created by Pacemaker rather than by the user.
     leaves = [leaf for leaf in list_configured(cluster) if not leaf.implied]
     yield from _check_properties(cluster, [leaf for leaf in leaves if not leaf.is_fence_device])
     yield from _check_property_limits(cluster)
     for node, (_, longest) in read_fence_delays(cluster).items():
         if longest > MAX_FENCE_DELAY_SECONDS * 1000:
             yield build_hazard("slow_fencing", node=node)
+
+    # A setting from rsc_defaults is marked, so that it can be reported once for all resources that inherit it.
     defaults = {f"{pair.get('name')}={pair.get('value')}" for pair in cluster.cib.rsc_defaults.walk()}
     for leaf in leaves:
         found = [*_check_on_fail(leaf), *_check_agent(leaf)]
@@ -121,7 +125,8 @@ def _check_properties(cluster: WorkingSet, services: list[Primitive]) -> Iterato
     options = cluster.options
     # Two nodes without fencing both keep their quorum anyway.
     needs_quorum = options.fencing_enabled or len(_list_members(cluster)) > 2
-    retries_forever = any(leaf.migration_threshold % INFINITY == 0 for leaf in services)  # 0 or INFINITY
+    # A migration-threshold of 0 or INFINITY sets no limit on the attempts on one node.
+    retries_forever = any(leaf.migration_threshold % INFINITY == 0 for leaf in services)
     unsafe = {
         "no-quorum-policy": options.no_quorum_policy == "ignore" and needs_quorum,
         "startup-fencing": options.fencing_enabled and not options.startup_fencing,
@@ -156,7 +161,10 @@ def _list_operations(leaf: Primitive) -> list[tuple[str, int]]:
 
 
 def _check_on_fail(leaf: Primitive) -> Iterator[tuple[str, str]]:
-    """Yield the kind and the text of each ``on-fail`` that prevents or escalates recovery."""
+    """Yield the kind and the text of each ``on-fail`` that prevents or escalates recovery.
+
+    An example is ("no_recovery", "op monitor on-fail=block"). The kind "option" selects the generic message.
+    """
     for task, interval in _list_operations(leaf):
         text = read_op_options(leaf, task, interval).get("on-fail")
         is_device_stop = task == "stop" and leaf.is_fence_device
@@ -166,11 +174,11 @@ def _check_on_fail(leaf: Primitive) -> Iterator[tuple[str, str]]:
         reaction = get_on_fail(leaf, task, interval)
         if _is_usual_reaction(leaf, task, reaction):
             continue
-        if text == "fence" and reaction is not OnFail.FENCE:  # It is replaced until fencing is enabled.
+        if text == "fence" and reaction is not OnFail.FENCE:  # Without fencing, another reaction replaces it.
             kind = "option"
         elif task != "stop":
             kind = ON_FAIL_KINDS.get(reaction, "option")
-        elif leaf.in_clone and reaction is OnFail.IGNORE:  # It is meant to run on several nodes.
+        elif leaf.in_clone and reaction is OnFail.IGNORE:  # A clone may run on several nodes anyway.
             kind = ON_FAIL_KINDS[reaction]
         else:
             kind = STOP_ON_FAIL_KINDS.get(reaction, "option")
@@ -225,5 +233,6 @@ def _check_agent(leaf: Primitive) -> Iterator[tuple[str, str]]:
         yield "test_device", leaf.type
     if leaf.type == "Filesystem" and "ro" in parameters.get("options", "").split(","):
         yield "read_only", ""
+    # The pattern matches a client of "*" or a network such as 0.0.0.0/0.
     if leaf.type == "exportfs" and re.search(r"(^|\s)(\*|\S+/0)(\s|$)", parameters.get("clientspec", "")):
         yield "exported", ""

@@ -30,7 +30,10 @@ Components = Mapping[Resource, set[Resource]]
 
 
 def _find_components(cluster: WorkingSet, links: Iterable[Iterable[Resource]]) -> Components:
-    """Map each top-level resource to those that a chain of links connects it to, including itself."""
+    """Map each top-level resource to those that a chain of links connects it to, including itself.
+
+    For example, the links (a, b) and (b, c) map each of a, b and c to {a, b, c}.
+    """
     components = {item.top: {item.top} for top in cluster.resources for item in top.walk()}
     for link in links:
         # All resources that a link joins share one set from now on.
@@ -54,7 +57,7 @@ def _find_linked(cluster: WorkingSet, tag: str) -> Components:
     return _find_components(cluster, links)
 
 
-def _list_kinds(resources: Iterable[Resource]) -> set[str]:
+def _list_provided_kinds(resources: Iterable[Resource]) -> set[str]:
     """Return what the resources provide: "address", "storage" and "program"."""
     kinds = set()
     for resource in resources:
@@ -104,12 +107,13 @@ def _find_anti_colocation(cluster: WorkingSet, first: Resource, second: Resource
         relates_both = {item.dependent.top, item.primary.top} == {first.top, second.top}
         if relates_both and item.score <= -INFINITY:
             constraint = cluster.cib.by_id(item.id)
+            # A constraint with resource sets has no with-rsc attribute.
             if constraint is not None and constraint.get("with-rsc") and not _is_replicated(second):
                 return constraint
     return None
 
 
-def _find_separation(first: Resource, second: Resource) -> Symptom | None:
+def _find_separation_symptom(first: Resource, second: Resource) -> Symptom | None:
     """Return a symptom if both resources will run, but not on the same node."""
     nodes = set(first.assigned_nodes)
     others = second.assigned_nodes
@@ -134,7 +138,7 @@ def check_shared_devices(cluster: WorkingSet) -> Iterator[Mistake]:
                     related=frozenset({leaf.top.id, other.top.id}),
                     message="check.error.device",
                     fields={"other": other.configured_id, "device": device},
-                    symptom=_find_separation(leaf, other),
+                    symptom=_find_separation_symptom(leaf, other),
                 )
 
 
@@ -151,7 +155,7 @@ def check_drbd_colocation(cluster: WorkingSet) -> Iterator[Mistake]:
     leaves = list_enabled(cluster)
     linked = _find_linked(cluster, "rsc_colocation")
     replicas = [leaf.top for leaf in leaves if leaf.type == "drbd" and leaf.top.promotable]
-    is_colocated = any(len(linked[top]) > 1 for top in replicas)
+    is_colocated = any(len(linked[top]) > 1 for top in replicas)  # Each set includes the resource itself.
     if not replicas or is_colocated:
         return
     for leaf in leaves:
@@ -216,12 +220,17 @@ def _check_orders(cluster: WorkingSet) -> Iterator[Mistake]:
 def _check_ordered_pair(
     cluster: WorkingSet, constraint: Element, first: Resource, then: Resource, colocated: Components
 ) -> Iterator[Mistake]:
-    """Yield an error if two resources that are ordered but not colocated need to share a node."""
-    if not _list_kinds([first]) or not _list_kinds([then]):
+    """Yield an error if two resources that are ordered but not colocated need to share a node.
+
+    For example, a database that starts after its file system needs the same node. A web server that starts after a
+    database with a floating address does not. `colocated` maps each top-level resource to those colocated with it.
+    """
+    if not _list_provided_kinds([first]) or not _list_provided_kinds([then]):
         return  # One of them provides nothing, such as a fence device.
     # What each side provides, including everything that is colocated with it.
-    first_kinds = _list_kinds(colocated[first.top])
-    then_kinds = _list_kinds(colocated[then.top])
+    first_kinds = _list_provided_kinds(colocated[first.top])
+    then_kinds = _list_provided_kinds(colocated[then.top])
+    # Two addresses do not depend on each other's node.
     if first_kinds | then_kinds == {"address"}:
         return
     error = Mistake(
@@ -231,14 +240,14 @@ def _check_ordered_pair(
         message="check.error.order",
         fields={"first": first.id, "then": then.id},
     )
-    is_local = "address" not in first_kinds
-    is_local_storage = is_local and _list_kinds([first]) == {"storage"}
-    separation = _find_separation(first, then)
+    lacks_address = "address" not in first_kinds
+    is_local_storage = lacks_address and _list_provided_kinds([first]) == {"storage"}
+    separation = _find_separation_symptom(first, then)
     # Storage or an address without a program is of no use to another node, nor is a lone address.
     must_share_node = "program" not in first_kinds or then_kinds == {"address"} or is_local_storage
     if must_share_node:
         yield replace(error, symptom=separation, fix=_colocate(cluster, then, first))
-    elif is_local and separation:  # A program without a floating address may still be reachable.
+    elif lacks_address and separation:  # A program without a floating address may still be reachable.
         yield replace(error, message="check.error.order.possible", is_certain=False)
 
 
@@ -257,8 +266,12 @@ def _iter_ordered_pairs(cluster: WorkingSet, constraint: Element) -> Iterator[tu
 
 
 def _list_stages(cluster: WorkingSet, constraint: Element) -> list[tuple[list[Resource], str | None]]:
-    """Return the consecutive stages of an ordering, each as the resources that act together and their action."""
+    """Return the consecutive stages of an ordering, each as the resources that act together and their action.
+
+    For example, "promote drbd, then start fs" gives [([drbd], "promote"), ([fs], "start")].
+    """
     stages = []
+    # An ordering has either these two attributes or resource sets. With sets, these two stages are empty.
     for side in ("first", "then"):
         resources = resolve(cluster, constraint.get(side) or "")
         stages.append((resources, constraint.get(f"{side}-action")))
@@ -273,7 +286,11 @@ def _list_stages(cluster: WorkingSet, constraint: Element) -> list[tuple[list[Re
 
 
 def find_later_storage(leaf: Primitive, rc: int) -> str:
-    """Return the storage that a primitive needs but is ordered before, if its absence gives this exit status, or ""."""
+    """Return the id of the storage that a primitive needs, but that is wrongly ordered to start after it, or "".
+
+    An example is a group that lists a database before its file system. `rc` is the exit status of the failed start,
+    which must be the one that the agent returns when that storage is missing.
+    """
     cluster = leaf.cluster
     group = leaf.parent
     # Each pair is (first, then), from an ordering or from the order within a group.
@@ -284,9 +301,13 @@ def find_later_storage(leaf: Primitive, rc: int) -> str:
         pairs += combinations(group.children, 2)
     successors = [then for first, then in pairs if leaf in first.leaves()]
     later_ids = {other.configured_id for successor in successors for other in successor.leaves()}
+
+    # Any one provider would do, so the order is wrong only if all of them start later.
     for prerequisite in read_prerequisites(cluster.cib.configuration).get(leaf.configured_id, ()):
-        if prerequisite.missing.rc == rc and all(storage.id in later_ids for storage in prerequisite.on):
-            return prerequisite.on[0].id
+        providers = prerequisite.on
+        rc_without_storage = prerequisite.missing.rc
+        if rc_without_storage == rc and all(storage.id in later_ids for storage in providers):
+            return providers[0].id
     return ""
 
 
@@ -297,23 +318,23 @@ def find_stranded_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
     """
     links = ((item.dependent, item.primary) for item in cluster.colocations if item.score > 0)
     together = _find_components(cluster, links)
-    programs = [top for top in cluster.resources if "program" in _list_kinds([top]) and not top.removed]
+    programs = [top for top in cluster.resources if "program" in _list_provided_kinds([top]) and not top.removed]
     for top in cluster.resources:
-        is_lone_address = "address" in _list_kinds([top]) and top not in programs
+        is_lone_address = "address" in _list_provided_kinds([top]) and top not in programs
         if not is_lone_address or _is_replicated(top):
             continue
         intended = _list_intended_programs(top, programs, together)
         server = next(filter(_contains_server, intended), None)
         if not server:
             continue
-        runs_apart = all(_find_separation(top, other) and not isinstance(other, Bundle) for other in intended)
+        runs_apart = all(_find_separation_symptom(top, other) and not isinstance(other, Bundle) for other in intended)
         if runs_apart:
             yield _build_stranded_error(cluster, top, server, together)
 
 
 def _list_intended_programs(address: Resource, programs: list[Resource], together: Components) -> list[Resource]:
     colocated = [program for program in programs if program in together[address]]
-    return colocated or [program for program in programs if "address" not in _list_kinds(together[program])]
+    return colocated or [program for program in programs if "address" not in _list_provided_kinds(together[program])]
 
 
 def _contains_server(resource: Resource) -> bool:
@@ -354,7 +375,10 @@ def check_storage(cluster: WorkingSet) -> Iterator[Mistake]:
 
 
 def _check_storage_constraints(cluster: WorkingSet, kind: str) -> Iterator[Mistake]:
-    """Yield a possible error for each resource that no constraints of one kind connect to its storage."""
+    """Yield a possible error for each resource that no constraints of one kind connect to its storage.
+
+    `kind` is "order" or "colocation".
+    """
     top_by_id = {leaf.configured_id: leaf.top for leaf in cluster.leaves()}
     linked = _find_linked(cluster, f"rsc_{kind}")
     for name, prerequisites in read_prerequisites(cluster.cib.configuration).items():
@@ -362,7 +386,9 @@ def _check_storage_constraints(cluster: WorkingSet, kind: str) -> Iterator[Mista
             continue
         top = top_by_id[name]
         for prerequisite in prerequisites:
+            # `on` lists the primitives that can provide the storage, any one of which is enough.
             providers = [top_by_id[element.id] for element in prerequisite.on if element.id in top_by_id]
+            # Cloned storage needs no colocation, unless only its promoted instance is usable, as with DRBD.
             may_run_everywhere = not prerequisite.promoted and any(map(_is_replicated, providers))
             if kind == "colocation" and may_run_everywhere:
                 continue

@@ -43,7 +43,10 @@ def find_hazards(cluster: WorkingSet | None, world: World | None = None) -> list
 
 
 def merge_hazards(hazards: Iterable[Mistake], lang: str) -> list[Mistake]:
-    """Combine the hazards that differ only in their node, or in the resource that inherits a default."""
+    """Combine the hazards that differ only in their node, or in the resource that inherits a default.
+
+    The field "other" holds the detail that must be equal, such as the setting ``multiple-active=block``.
+    """
     groups: dict[tuple[str, ...], list[Mistake]] = {}
     for hazard in hazards:
         if hazard.is_default:

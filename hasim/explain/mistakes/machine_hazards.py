@@ -64,11 +64,11 @@ def find_machine_hazards(world: World, cluster: WorkingSet | None) -> Iterator[M
     machines = [world.machines[name] for name in world.nodes if world.machines[name].on]
     members = _list_member_addresses(world)
     for machine in machines:
-        yield from _find_open_files(machine, keys, passwords)
+        yield from _find_insecure_files(machine, keys, passwords)
         yield from _find_masked_units(machine, services)
         yield from _find_unsafe_lines(machine, members)
-        yield from _find_second_managers(machine, services)
-        yield from _find_second_mounts(machine, services)
+        yield from _find_systemd_conflicts(machine, services)
+        yield from _find_fstab_conflicts(machine, services)
         yield from _find_apache_hazards(machine)
         yield from _find_drbd_hazards(machine)
     yield from _find_sbd_hazards(world)
@@ -102,10 +102,12 @@ def _find_sbd_hazards(world: World) -> Iterator[Mistake]:
 def find_corosync_hazards(confs: Sequence[CorosyncConf]) -> Iterator[Mistake]:
     """Yield the hazards of the Corosync configurations of some nodes."""
     for conf in confs:
+        # A lost node leaves the membership after both timeouts, which are in ms.
         if conf.token + conf.consensus > MAX_DETECTION_SECONDS * 1000:
             yield build_hazard("slow_token")
         if conf.token < MIN_TOKEN_SECONDS * 1000:
             yield build_hazard("short_token")
+        # Both options lower the expected votes as nodes leave, so that a minority of the nodes can have quorum.
         if conf.allow_downscale:
             yield build_hazard("downscale", "allow_downscale")
         elif conf.last_man_standing and not conf.wait_for_all:
@@ -123,7 +125,7 @@ def _find_masked_units(machine: Machine, services: Sequence[Primitive]) -> Itera
             yield build_hazard("masked", unit, machine.name)
 
 
-def _find_second_managers(machine: Machine, services: Sequence[Primitive]) -> Iterator[Mistake]:
+def _find_systemd_conflicts(machine: Machine, services: Sequence[Primitive]) -> Iterator[Mistake]:
     """Find the cluster's services that systemd also starts or restarts."""
     files = machine.files
     # A masked unit, which is a link to /dev/null, does not start even if it is enabled.
@@ -147,7 +149,7 @@ def _find_restart_settings(machine: Machine, unit: str) -> Iterator[Mistake]:
             yield build_hazard("restarted", unit, machine.name)
 
 
-def _find_second_mounts(machine: Machine, services: Sequence[Primitive]) -> Iterator[Mistake]:
+def _find_fstab_conflicts(machine: Machine, services: Sequence[Primitive]) -> Iterator[Mistake]:
     """Find the cluster's file systems that ``/etc/fstab`` also mounts."""
     mounts = [get_parameters(leaf) for leaf in services if leaf.type == "Filesystem"]
     for entry, mount in product(read_fstab(machine, automatic=True), mounts):
@@ -174,6 +176,8 @@ def _find_apache_hazards(machine: Machine) -> Iterator[Mistake]:
         path = f"{root}/{name}"
         if machine.files.is_file(path) and not machine.files.read(path).strip():
             yield build_hazard("empty_page", path, machine.name)
+
+    # A status page is public if none of the <Location> sections that cover it denies an outside client.
     status_pages = [section.path for section in server.sections if section.handler == "server-status"]
     for page in status_pages:
         covering = [each for each in server.sections if each.kind == "location" and page.startswith(each.path)]
@@ -198,7 +202,10 @@ def list_settings(entry: FileEntry) -> list[str]:
 
 @lru_cache(maxsize=4096)
 def _list_line_patterns(path: str) -> list[tuple[str, str]]:
-    """List the kinds and the patterns of the lines that are unsafe in a file."""
+    """List the (hazard kind, regular expression) pairs that match unsafe lines in the file at `path`.
+
+    For example, /etc/shadow has ("insecure", "[^:]+::"), which matches an account without a password.
+    """
     patterns = []
     for kind, table in load_toml("hazards")["lines"].items():
         for path_pattern, line_pattern in table.items():
@@ -212,6 +219,7 @@ def _find_unsafe_lines(machine: Machine, members: Collection[str]) -> Iterator[M
     for path, entry in machine.files.entries.items():
         for kind, pattern in _list_line_patterns(path):
             lines = list_settings(entry)
+            # PostgreSQL's "trust" method admits clients without a password.
             if path.endswith("/pg_hba.conf"):
                 for address in _list_trusted_addresses(lines):
                     if address not in members:
@@ -259,7 +267,7 @@ def _is_guessable(key: str) -> bool:
     return bool(key) and (len(key) < MIN_KEY_LENGTH or len(set(key)) < MIN_KEY_CHARACTERS)
 
 
-def _find_open_files(machine: Machine, keys: Sequence[FileEntry], passwords: Collection[str]) -> Iterator[Mistake]:
+def _find_insecure_files(machine: Machine, keys: Sequence[FileEntry], passwords: Collection[str]) -> Iterator[Mistake]:
     """Find weak keys, the secrets and their copies that any user can read, and the files that any user can change."""
     for path in KEY_FILES:
         key = machine.find_file(path)

@@ -76,6 +76,7 @@ class Mistake:
         brief = f"{self.message}.brief"
         key = brief if role is WARNING and has_message(brief) else self.message
         fields: dict[str, object] = {"id": self.subject, **self.fields}
-        for name in fields.keys() & {"where", "instead"}:  # The places of an option have messages of their own.
+        # These fields say where an option is and where it belongs, such as "meta". Each place has its own message.
+        for name in fields.keys() & {"where", "instead"}:
             fields[name] = Statement(role, f"check.option.{name}.{fields[name]}", {"owner": fields["owner"]})
         return Statement(role, key, fields)

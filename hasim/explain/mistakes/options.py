@@ -71,14 +71,14 @@ def _is_read_by_pacemaker(option: _Option, *, is_legacy: bool) -> bool:
 
 def _check_value(cluster: WorkingSet, option: _Option) -> Iterator[Mistake]:
     """Yield an error if an option's value is not one of its choices, or not the duration or score that it needs."""
-    choices = _list_choices(option)
+    choices = _list_choices_if_invalid(option)
     if choices:
         (closest,) = get_close_matches(option.value.lower(), choices, n=1, cutoff=0)
         yield _build_error(cluster, option, replace(option, value=closest), choices=", ".join(choices))
         return
     expected_type = _find_wrong_type(option)
     if expected_type:  # The intended value cannot be guessed, so there is no fix.
-        error = _build_error(cluster, option, option)
+        error = _build_error(cluster, option, intended=option)
         yield replace(error, message=f"check.error.{expected_type}", correction=None, fix=None)
 
 
@@ -135,7 +135,7 @@ def _read_options(place: str, owner: Resource | None, blocks: list[Element]) -> 
                 yield _Option(place, owner, name, pair.get("value") or "")
 
 
-def _list_choices(option: _Option) -> list[str]:
+def _list_choices_if_invalid(option: _Option) -> list[str]:
     """Return the valid values of an option if it has another value, and an empty list otherwise."""
     value = option.value.lower()
     if value in ("", "default", "#default"):
@@ -148,11 +148,12 @@ def _list_choices(option: _Option) -> list[str]:
 
 def _find_wrong_type(option: _Option) -> str:
     """Return "duration" or "score" if an option needs such a value but has another one, otherwise ""."""
+    # Pacemaker accepts the node health colors as scores.
     if option.value.lower() in ("", "default", "#default", "red", "yellow", "green"):
         return ""
     if option.name in _RULES["durations"] and read_duration(option.value.removeprefix("-")) is None:
         return "duration"
-    is_word = option.value.isalpha() and not parse_score(option.value)
+    is_word = option.value.isalpha() and not parse_score(option.value)  # "high" parses as 0, unlike "INFINITY".
     return "score" if option.name in _RULES["scores"] and is_word else ""
 
 
@@ -173,7 +174,8 @@ def _check_name(cluster: WorkingSet, option: _Option) -> Iterator[Mistake]:
     parameters = _list_parameters(option.owner) if option.owner else set()
     if option.place in ("parameter", "operation") and option.name in parameters:
         return
-    # Another release of the agent may have more parameters, but their names do not contain hyphens.
+    # An unknown parameter may be valid in another release of the agent. A hyphen rules that out, because it is typical
+    # of Pacemaker's own options (target-role), whereas agents use underscores (cidr_netmask).
     is_certain = option.place != "parameter" or "-" in option.name
     names_by_place = {"parameter": parameters}
     # If the agent's parameters are unknown, any name without a hyphen may be one of them.
@@ -190,20 +192,25 @@ def _check_name(cluster: WorkingSet, option: _Option) -> Iterator[Mistake]:
 def _list_settings_by_place(option: _Option) -> dict[str, set[str]]:
     """Return the names of Pacemaker's own options in each place that an option may have been meant for."""
     places = ("meta", "property", "operation")
-    if option.owner is None:
+    if option.owner is None:  # The option is cluster-wide.
         places = ("rsc_defaults", "property", "op_defaults")
     known = {}
     for place in places:
         settings = SETTINGS[_SCOPES[place]].values()
+        # Entries such as "no-quorum-policy=stop" describe a value rather than an option.
         names = {item.name for item in settings if "=" not in item.name and item.support is not SettingSupport.IGNORED}
         if place != option.place:
+            # Names such as "description" are too common to be taken for a misplaced option.
             names.difference_update(_RULES["generic"])
         known[place] = names
     return known
 
 
 def _find_intended_name(option: _Option, known: Mapping[str, set[str]]) -> tuple[str, str] | None:
-    """Return the place and the name of the intended option, found by its exact name or else by similarity."""
+    """Return the place and the name of the intended option, found by its exact name or else by similarity.
+
+    `known` holds the valid names by place. For example, "target-rol" gives ("meta", "target-role").
+    """
     places = sorted(known, key=lambda place: place != option.place)  # Its own place comes first.
     for place in places:
         if option.name in known[place]:
@@ -220,7 +227,11 @@ def _find_intended_name(option: _Option, known: Mapping[str, set[str]]) -> tuple
 
 
 def _find_similar(name: str, known: Collection[str]) -> str:
-    """Return the known name that resembles a name or is its only completion by one word (``stickiness``), or ""."""
+    """Return the known name that was probably meant by `name`, or "".
+
+    This is a close spelling or, failing that, the only name that has one more word in front, such as
+    ``resource-stickiness`` for ``stickiness``.
+    """
     word = name.lower().replace("_", "-").removeprefix("default-")
     spellings = {item.lower().replace("_", "-"): item for item in sorted(known)}
     matches = get_close_matches(word, spellings, n=1, cutoff=MIN_SIMILARITY)
@@ -240,7 +251,9 @@ def _build_error(
         kind = "misspelled"
     else:
         kind = "misplaced"
-    # The scheduler can test the correction of its own options. A wrong parameter only shows as a failure.
+
+    # Choose the fix, and how to tell whether the mistake matters. For a Pacemaker option, the scheduler is run with
+    # the correction. It does not interpret agent parameters, so for those a failed operation is the only sign.
     symptom = None
     correction = None
     existing = _find_existing_values(cluster, intended, kind)
@@ -252,6 +265,8 @@ def _build_error(
             symptom = Symptom.FAILURE
         elif intended.place in ("meta", "property", "rsc_defaults"):
             correction = partial(_set_option, intended)
+
+    # "where" is the place of the option, and "instead" is the place where it belongs.
     owner = option.owner.configured_id if option.owner else ""
     fields = {
         "where": option.place,
@@ -275,7 +290,10 @@ def _build_error(
 
 
 def _find_existing_values(cluster: WorkingSet, intended: _Option, kind: str) -> set[str]:
-    """Return the values that the intended option already has, which a correction would overwrite."""
+    """Return the values that the intended option already has, which a correction would overwrite.
+
+    For example, a resource may have both the misspelled ``target-rol`` and the intended ``target-role``.
+    """
     if intended.place == "parameter" and intended.owner:
         parameter_sets = map(get_parameters, intended.owner.leaves())
         return {values[intended.name] for values in parameter_sets if intended.name in values}

@@ -77,6 +77,7 @@ def check_monitors(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each service, ping resource or promoted role that no recurring monitor watches."""
     for leaf in list_enabled(cluster):
         is_passive = leaf.is_fence_device or (leaf.type in MONITORING_AGENTS and leaf.type not in PING_AGENTS)
+        # An implied resource is created by Pacemaker rather than by the user.
         if is_passive or leaf.implied or leaf.is_container or not leaf.managed:
             continue
         message = _find_monitoring_gap(leaf)
@@ -121,6 +122,7 @@ def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
         node = constraint.get("node")
         resource = constraint.get("rsc") or ""
         related = frozenset(item.top.id for item in resolve(cluster, resource))
+        # A move or ban with a lifetime ends by itself. Any other stays until the resource is cleared.
         expires = any(item.tag == "date_expression" for item in constraint.walk())
         if is_clearable(constraint) and not expires:
             fields = {"resource": resource, "element": name}
@@ -131,7 +133,7 @@ def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
             yield Mistake(f"constraint:{name} node", name, related, "check.error.node", fields, is_certain=False)
         # A rule tests an attribute that no node has, but whose name resembles a defined one.
         for attribute in sorted(unset.intersection(iter_tested_attributes(constraint))):
-            for similar in get_close_matches(attribute, defined, 1, cutoff=0.8):
+            for similar in get_close_matches(attribute, defined, n=1, cutoff=0.8):
                 key = f"constraint:{name} attribute"
                 fields = {"name": attribute, "similar": similar}
                 yield Mistake(key, name, related, "check.error.attribute", fields, is_certain=False)
@@ -145,6 +147,7 @@ def check_duplicate_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
         if not is_active_address or isinstance(leaf.top, Clone):
             continue
         values = get_parameters(leaf)
+        # With lvs_support, the nodes behind a load balancer share an address on purpose.
         if not values.get("ip") or is_true(values.get("lvs_support")):
             continue
         # The first resource with an address owns it, and the later ones are reported.
@@ -187,7 +190,7 @@ def check_cloned_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
 
     A globally unique clone divides the clients among its instances, and a loopback address is not announced.
     """
-    holders: dict[tuple[str, str], set[str]] = {}
+    holders: dict[tuple[str, str], set[str]] = {}  # The nodes by (resource, address).
     for leaf in cluster.leaves():
         is_anonymous_instance = leaf.in_clone and not leaf.unique
         if leaf.type not in ADDRESS_TYPES or not is_anonymous_instance or leaf.removed:
@@ -195,6 +198,7 @@ def check_cloned_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
         for node in leaf.active_on:
             values = get_parameters(leaf, node)
             interface = split_nic(values)[0]
+            # With lvs_support, the nodes behind a load balancer share an address on purpose.
             if not values.get("ip") or interface == "lo" or is_true(values.get("lvs_support")):
                 continue
             nodes = holders.setdefault((leaf.configured_id, values["ip"]), set())
@@ -211,13 +215,17 @@ def check_cloned_addresses(cluster: WorkingSet) -> Iterator[Mistake]:
 
 
 def check_fence_targets(cluster: WorkingSet) -> Iterator[Mistake]:
-    """Yield an error for each node whose power device would switch off another node."""
+    """Yield an error for each node whose power device would switch off another node.
+
+    For example, ``pcmk_host_map`` may be "node1:node2" (another node's plug) or "node1:1;node2:1" (one shared plug).
+    """
     owners: dict[Hashable, str] = {}  # The first node that was seen with each outlet.
     nodes = {node.name for node in cluster.nodes if not node.is_remote}  # A remote node may share a member's machine.
     for device in read_devices(cluster.cib, cluster.now):
         agent_class = AGENT_CLASSES.get(device.type)
         if agent_class is None or agent_class.effect is not FenceEffect.POWER:
             continue
+        # `hosts` is pcmk_host_list, and `aliases` is pcmk_host_map.
         targets = [name for name in device.hosts or device.aliases if name in nodes]
         for node in targets:
             plug = device.aliases.get(node, "")
@@ -235,13 +243,13 @@ def check_fence_targets(cluster: WorkingSet) -> Iterator[Mistake]:
 
 def _identify_outlet(device: FenceDevice, node: str, dependency: FenceDependency) -> Hashable:
     """Return a key that is equal for two targets if fencing them switches the same plug or management board."""
-    plug = device.aliases.get(node)
+    plug = device.aliases.get(node)  # From pcmk_host_map.
     if plug:
         return device.id, plug
     has_host = device.parameters.get("ip") or device.parameters.get("ipaddr")
     if dependency is FenceDependency.BMC and has_host:
         return device.type, tuple(device.parameters.get(name) for name in DEVICE_ADDRESS_PARAMETERS)
-    return node
+    return node  # The outlet is unknown, so assume that the node has its own.
 
 
 def check_parameters(cluster: WorkingSet) -> Iterator[Mistake]:
@@ -274,7 +282,8 @@ def _check_values(leaf: Primitive, values: Mapping[str, str]) -> Iterator[Mistak
 def is_exclusive_mount(values: Mapping[str, str]) -> bool:
     """Return whether the Filesystem agent refuses to run this mount as a clone.
 
-    Read-only mounts are not exempt, because they can still replay a journal.
+    `values` are the resource's parameters. A type that is known to be for a single node, such as ext4, is refused even
+    if it is read-only, because mounting it can still replay a journal.
     """
     fstype = values.get("fstype", "")
     if fstype in SINGLE_NODE_TYPES:
@@ -323,7 +332,10 @@ def check_ping_hosts(cluster: WorkingSet) -> Iterator[Mistake]:
 
 
 def check_connectivity(cluster: WorkingSet) -> Iterator[Mistake]:
-    """Yield a possible error for each node that is disconnected according to an attribute that no rule reads."""
+    """Yield a possible error for each node that is disconnected according to an attribute that no rule reads.
+
+    For example, a ping resource has set pingd=0 on a node, but no constraint moves resources away because of it.
+    """
     tested = set(iter_tested_attributes(cluster.cib.configuration))
     for attribute, node in product(iter_published_attributes(cluster.cib), cluster.nodes):
         is_disconnected = node.attributes.get(attribute.name, "") == attribute.disconnected

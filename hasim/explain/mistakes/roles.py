@@ -19,11 +19,12 @@ _PROMOTION_ACTIONS = ("promote", "demote")
 def check_roles(cluster: WorkingSet) -> Iterator[Mistake]:
     """Yield an error for each constraint that applies a promotion role or action to a resource without roles."""
     for constraint in cluster.cib.constraints.children:
+        # Each reference is (resources, attribute name, value), such as ([db], "with-rsc-role", "Promoted").
         references = list(_iter_references(cluster, constraint))
         related = frozenset(resource.top.id for resources, _, _ in references for resource in resources)
         for resources, name, value in references:
             role = Role.parse(value)
-            needs_promotable = role >= Role.UNPROMOTED or value in _PROMOTION_ACTIONS
+            needs_promotable = role in (Role.UNPROMOTED, Role.PROMOTED) or value in _PROMOTION_ACTIONS
             if not needs_promotable:
                 continue
             mistaken = [resource for resource in resources if not _is_promotable(resource)]
@@ -125,7 +126,10 @@ def _check_promotion_limits(cluster: WorkingSet) -> Iterator[Mistake]:
 
 
 def _check_colocation_roles(cluster: WorkingSet) -> Iterator[Mistake]:
-    """Yield a possible error for each colocation without a role whose resource is not with the promoted instance."""
+    """Yield a possible error for each colocation with a promotable clone that seems to lack the Promoted role.
+
+    The sign is that the dependent resource is not on the node of the promoted instance.
+    """
     for item in cluster.colocations:
         dependent = item.dependent.top
         clone = item.primary.top
@@ -134,7 +138,7 @@ def _check_colocation_roles(cluster: WorkingSet) -> Iterator[Mistake]:
         if item.score <= 0 or not is_apart_from_promoted:
             continue
         own_colocations = (other for other in cluster.colocations if other.dependent.top is dependent)
-        if any(other.primary_role >= Role.UNPROMOTED for other in own_colocations):
+        if any(other.primary_role in (Role.UNPROMOTED, Role.PROMOTED) for other in own_colocations):
             continue  # One of its colocations does name a role.
         yield Mistake(
             key=f"constraint:{item.id} role",

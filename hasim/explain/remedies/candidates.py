@@ -169,7 +169,7 @@ class CandidateGenerator:
         match cause.kind:
             case CauseKind.LOCATION:
                 yield from self._remove_constraint(cause.id)
-                yield from self._satisfy_rule(cause.rule, node)
+                yield from self._avoid_banning_rule(cause.rule, node)
             case CauseKind.THRESHOLD:
                 yield self.suggest_cleanup(source, node)
                 yield from self._raise_threshold(source, node)
@@ -204,8 +204,11 @@ class CandidateGenerator:
             removes_only_this = clear.fields["id"] == constraint.id
             yield clear if removes_only_this else changes.remove_constraint(constraint)
 
-    def _satisfy_rule(self, rule: str, node: Node) -> Iterator[RemedyChange]:
-        """Yield changes that set the permanent node attributes that a rule tests."""
+    def _avoid_banning_rule(self, rule: str, node: Node) -> Iterator[RemedyChange]:
+        """Yield changes that set a node attribute so that the rule with the id `rule` no longer bans the node.
+
+        For example, a ban on ``site ne tokyo`` ends with site=tokyo, and one on ``not_defined site`` with any value.
+        """
         element = self.cib.by_id(rule) if rule else None
         if element is None:
             return
@@ -240,7 +243,11 @@ class CandidateGenerator:
                 yield self._set_meta_attribute(leaf, "migration-threshold", str(count + 1))
 
     def _relocate(self, other: Resource, node: Node) -> Iterator[RemedyChange]:
-        """Yield changes that move another resource to the node, or ban it from the node if it is already there."""
+        """Yield changes that move another resource to the node, or ban it from the node if it is already there.
+
+        `other` is the target of a colocation that keeps a resource off the node. If it is already there, the colocation
+        may be one that keeps the two apart.
+        """
         leaf = next(other.leaves(), None)
         if leaf is None:
             return
@@ -251,18 +258,23 @@ class CandidateGenerator:
             yield from self.suggest_for_resource(leaf, node)
 
     def _remove_promotion_constraints(self, resource: Resource, node: Node) -> Iterator[RemedyChange]:
-        """Yield changes that remove the location constraints that favor promoting a resource on another node."""
-        instances = {child.id for child in resource.walk()}
+        """Yield changes that remove the location constraints that may keep a resource from being promoted on `node`.
+
+        These are the constraints that lower its promotion score on `node`, and all that apply to another node without
+        lowering the score there. They are only candidates, which the search verifies with the scheduler.
+        """
+        instance_ids = {child.id for child in resource.walk()}
         for record in self.cluster.records:
+            # Allocation scores name the scheduler function that computed them. Promotion scores do not.
             is_promotion_score = not record.function
-            if not is_promotion_score or record.resource not in instances:
+            if not is_promotion_score or record.resource not in instance_ids:
                 continue
             for cause in record.causes:
                 if record.node == node.name:
-                    favors_other_node = cause.score < 0
+                    may_favor_other_node = cause.score < 0
                 else:
-                    favors_other_node = cause.score >= 0
-                if cause.kind is CauseKind.LOCATION and favors_other_node:
+                    may_favor_other_node = cause.score >= 0
+                if cause.kind is CauseKind.LOCATION and may_favor_other_node:
                     yield from self._remove_constraint(cause.id)
 
     def _fix_ticket(self, id: str) -> Iterator[RemedyChange]:
@@ -295,6 +307,7 @@ class CandidateGenerator:
             holder = clone.configured_id
             if clone.clone_max < len(self.cluster.nodes):
                 yield changes.set_meta_attribute(holder, "clone-max", str(clone.clone_max + 1))
+            # Only a globally unique clone can run more than one instance on a node.
             if clone.unique or not clone.clone_node_max:
                 yield changes.set_meta_attribute(holder, "clone-node-max", str(clone.clone_node_max + 1))
 
@@ -311,7 +324,10 @@ class CandidateGenerator:
     def _outscore_winner(
         self, leaf: Primitive, node: Node, score: int, causes: tuple[ScoreCause, ...]
     ) -> Iterator[RemedyChange]:
-        """Yield changes for a resource that is allowed on the node but not assigned to it."""
+        """Yield changes for a resource that is allowed on the node but not assigned to it.
+
+        `score` is its score on `node`, and `causes` are the terms of that score. The winner is the node chosen instead.
+        """
         winner = leaf.assigned
         if winner is None or winner is node:  # There is no other node to outscore.
             entry = leaf.scores.get(node)
@@ -327,8 +343,8 @@ class CandidateGenerator:
         if -INFINITY < score < INFINITY and best_score < INFINITY:
             yield self.suggest_preference(leaf, node, best_score - score + 1)
         yield changes.move(top.configured_id, node.name)
-        if leaf.in_clone is None and leaf.active_on:  # Forcing bans only a node that runs the resource.
-            yield changes.move(top.configured_id, node.name, winner.name)
+        if leaf.in_clone is None and leaf.active_on:  # A forced move also bans the node that runs the resource.
+            yield changes.move(top.configured_id, node.name, away_from=winner.name)
         yield changes.ban(top.configured_id, winner.name)
         yield from self._remove_preferences(best.causes, leaf)
         yield from self._fix_negative_scores(causes, leaf, node)

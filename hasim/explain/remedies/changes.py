@@ -214,6 +214,7 @@ def prefer_node(resource: str, node: str, score: str, is_taken: Callable[[str], 
     element = cib_edits.build_location(id_, resource, node, score)
     edit = partial(cib_edits.put_constraint, constraint=element)
     fields = {"resource": resource, "node": node, "score": score}
+    # The command templates of crm, pcs and the low-level tools each take the constraint in a different form.
     arguments = {"id": id_, "score": score.lower(), "pair": f"{node}={score}", "xml": write_xml_line(element)}
     return _build("allow" if score == "0" else "prefer", "remedy.location", edit, fields, target=resource, **arguments)
 
@@ -378,7 +379,8 @@ def power_off(node: str) -> RemedyChange:
 def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
     """Add a node to a fence device's host list or host map, or return None if the device has neither.
 
-    A new map entry reuses the port of the node's short name.
+    A new map entry reuses the plug of the node's short name: for node1.example.com, the map "node1:1;node2:2" gains
+    "node1.example.com:1". Without such an entry, the user has to replace the placeholder PLUG.
     """
     element = cib.by_id(device)
     if element is None:
@@ -473,6 +475,7 @@ def make_promotable(cib: Cib, resource: str, clone: str) -> RemedyChange:
         names = ("promotable", "notify")
         steps = [_build("option", "remedy.meta", keep_cib, {}, target=clone, name=name, value="true") for name in names]
         return _join_steps("option.promotable", steps, fields)
+    # Older releases call a promotable clone a master resource.
     verb = "remedy.master" if infer_dialect(cib).has_master_role_names else "remedy.promotable"
     id_ = cib_edits.find_free_id(cib, f"{resource}-clone")
     return _build("option.promotable", verb, keep_cib, fields, target=resource, id=id_)
@@ -481,7 +484,10 @@ def make_promotable(cib: Cib, resource: str, clone: str) -> RemedyChange:
 def add_dependency(
     cib: Cib, resource: str, other: str, missing: Collection[str], failed: str, cleanup: CibEdit
 ) -> RemedyChange:
-    """Add the `missing` constraints that make `resource` depend on `other`, then clean up the resource `failed`."""
+    """Add the `missing` constraints that make `resource` depend on `other`, then clean up the resource `failed`.
+
+    `missing` holds "rsc_colocation", "rsc_order" or both. `cleanup` is the edit that clears the failures in a CIB.
+    """
     constraints = {
         "colocation": (f"{resource}-with-{other}", {"rsc": resource, "with-rsc": other, "score": "INFINITY"}),
         "order": (f"{other}-then-{resource}", {"first": other, "then": resource, "kind": "Mandatory"}),

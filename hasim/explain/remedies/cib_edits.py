@@ -41,7 +41,10 @@ def build_location(id: str, resource: str, node: str, score: str) -> Element:
 
 
 def set_nvpair(cib: Cib, holder: Element, tag: str, name: str, value: str, set_id: str) -> Cib:
-    """Set a name-value pair in the `tag` attribute sets of `holder`, creating the pair or set if necessary."""
+    """Set a name-value pair in the `tag` attribute sets of `holder`, creating the pair or set if necessary.
+
+    `tag` is the kind of set, such as "meta_attributes". `set_id` is used only if a new set is needed.
+    """
     # Sets that depend on a rule, or only refer to another set, are left alone.
     blocks = [block for block in holder.all(tag) if block.first("rule") is None and not block.get("id-ref")]
     for block in blocks:
@@ -121,7 +124,10 @@ def override_node_attribute(cib: Cib, node: str, name: str, value: str | None) -
 
 
 def _add_transient_attribute(state: Element, name: str, value: str) -> Element:
-    """Return a ``node_state`` with one more transient attribute, creating the enclosing elements if necessary."""
+    """Return a ``node_state`` with one more transient attribute, creating the enclosing elements if necessary.
+
+    The nesting is node_state > transient_attributes > instance_attributes > nvpair.
+    """
     block = state.first("transient_attributes") or Element("transient_attributes", {"id": state.id})
     attributes = block.first("instance_attributes") or Element("instance_attributes", {"id": f"status-{state.id}"})
     pair = Element("nvpair", {"id": f"{attributes.id}-{name}", "name": name, "value": value})
@@ -169,7 +175,11 @@ def _remove_fail_counts(block: Element, resources: Iterable[str]) -> Element:
 
 
 def _remove_failed_calls(histories: Element, active: Mapping[str, bool], failed: Iterable[Element]) -> Element:
-    """Return a node's histories without the `failed` entries. A stopped resource loses its whole history."""
+    """Return a node's histories without the `failed` entries. A stopped resource loses its whole history.
+
+    `histories` is the ``lrm_resources`` element, with one child per resource. `active` maps the resources that are
+    being cleaned up to whether they are running.
+    """
     failed_calls = {_identify_call(entry) for entry in failed}
     kept = []
     for history in histories.children:
@@ -229,11 +239,16 @@ def add_expected_attributes(cib: Cib, node: str) -> Cib:
 
 
 def _predict_attributes(cib: Cib, node: str) -> dict[str, str]:
-    """Return the transient attributes that a node will probably have once it runs its clone instances."""
+    """Return the transient attributes that a node will probably have once it runs its clone instances.
+
+    These are the values that all online peers share, such as pingd=100. An attribute that no peer has gets the value
+    that its agent sets on a healthy node.
+    """
     peers = _list_online_peers(cib, node)
     reported = {name for state in peers for name in _read_transient_attributes(state)}
     healthy = {}
     for attribute in iter_published_attributes(cib):
+        # `stopped` is None if the agent deletes the attribute when it stops, which would explain its absence.
         if attribute.name not in reported and attribute.stopped is None:
             healthy[attribute.name] = attribute.healthy
     return healthy | _find_common_attributes(peers)
@@ -331,9 +346,11 @@ def remove_idle_histories(cib: Cib) -> Cib:
 
     def is_needed(history: Element) -> bool:
         entries = history.all("lrm_rsc_op")
+        # A probe is recorded as a monitor, and the exit status 7 means "not running".
         is_idle = len(entries) == 1 and entries[0].get("operation") == "monitor" and entries[0].get("rc-code") == "7"
         if not is_idle:
             return True
+        # Keep the history of a clone instance, such as ping:0, and of a resource that is no longer configured.
         name, _, _ = history.id.partition(":")
         return name in cloned or cib.by_id(history.id) is None
 

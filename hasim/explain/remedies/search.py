@@ -149,6 +149,8 @@ class _RemedySearch:
             raise KeyError(f"no such resource: {resource}")
         if self._start.cluster.node(node) is None:
             raise KeyError(f"no such node: {node}")
+
+        # The budget is counted in trials, which run only the assignment phase. A full scheduler run costs several.
         self._trials_left = count_affordable_runs(self._start.cluster, _WORK_LIMIT, _MIN_TRIALS, _MAX_TRIALS)
         self._trial_count = 0
         is_large = measure_size(self._start.cluster) > _LARGE_SIZE
@@ -162,6 +164,8 @@ class _RemedySearch:
             self._run_scheduler(self._start)
         if self._start.decision is not None and self._can_start(self._start):
             return RemedySearchResult(self._resource, self._node, is_satisfied=True)
+
+        # Start without the constraints that earlier moves and bans left behind. None means that this was enough.
         cleared = self._remove_leftovers()
         frontier = [cleared] if cleared is not None else []
         seen = {state.key for state in frontier}
@@ -238,7 +242,7 @@ class _RemedySearch:
         if node is None:
             return
         yield from list_candidates(state.cluster, self._resource, node)
-        if state.decision is not None:
+        if state.decision is not None:  # The full scheduler is run only once the assignment is right.
             generator = CandidateGenerator(state.cluster)
             for leaf in list_instances(state.cluster, self._resource):
                 # The decision has its own copies of the resources.
@@ -278,6 +282,7 @@ class _RemedySearch:
         decision = state.decision
         assert decision is not None
         leaves = list_instances(decision.cluster, self._resource)
+        # The transition may name a clone instance with or without its number, as ping:0 or ping.
         names = {name for leaf in leaves for name in (leaf.id, leaf.attribute_name)}
         # The operations that the transition runs for the resource on the node.
         tasks = set()
@@ -286,7 +291,7 @@ class _RemedySearch:
                 continue
             if action.primitive.id in names or action.primitive.long_id in names:
                 tasks.add(action.operation)
-        if tasks & {"start", "migrate_from"}:
+        if tasks & {"start", "migrate_from"}:  # migrate_from runs on the destination of a live migration.
             return True
         if "stop" in tasks:
             return False

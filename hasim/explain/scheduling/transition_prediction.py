@@ -88,6 +88,7 @@ class TransitionPrediction:
         self._action_ids: dict[str, dict[tuple[str, str], int]] = {}
         for action in self._graph.list_executable_actions():
             if action.primitive is not None:
+                # A clone instance may have its full id, such as ping:0, in long_id.
                 name = action.primitive.long_id or action.primitive.id
                 self._action_ids.setdefault(name, {})[action.operation, action.node] = action.id
 
@@ -96,13 +97,13 @@ class TransitionPrediction:
         leaves = select_instances(self.cluster, name)
         current: list[tuple[str, Role]] = []
         planned: list[tuple[str, Role]] = []
-        actions: dict[tuple[str, str], int] = {}
+        actions: dict[tuple[str, str], int] = {}  # The action ids by (operation, node).
         for leaf in leaves:
             if leaf.role > Role.STOPPED:
                 current += [(node.name, leaf.role) for node in leaf.active_on]
             planned += self._predict_roles(leaf).items()
             actions |= self._get_action_ids(leaf)
-        tasks = {task for task, _ in actions} - {"monitor", "notify", "cancel"}
+        tasks = {task for task, _ in actions} - {"monitor", "notify", "cancel"}  # These change no role.
         starts = [action_id for (task, _), action_id in actions.items() if task in ("start", "promote")]
         return PredictedResourceRoles(
             current=_select_highest_roles(current),
@@ -183,6 +184,7 @@ def count_expected_instances(cluster: WorkingSet, leaves: Iterable[Resource]) ->
             promoted = clone.promoted_max if clone.promotable else 0
             return clone.clone_max, promoted
         if isinstance(leaf.bundle, Bundle) and isinstance(leaf, Primitive) and leaf.replica is not None:
+            # Of a replica's parts, only the resource inside the container can be promoted.
             promoted = leaf.bundle.promoted_max if leaf.replica.child is leaf else 0
             return len(leaf.bundle.replicas), promoted
     return 1, 0
