@@ -476,10 +476,12 @@ class Replay:
         run = self._sampler.run_step if self._sampler else run_step
         step = run(self.world, session_input)
         fingerprint = cluster_status.compute_fingerprint(step.world)
+        # A saved checksum looks like "0.1.0 5c1f0a22". That of a new input is empty.
         saved_version, _, saved_fingerprint = session_input.checksum.rpartition(" ")
         has_diverged = saved_fingerprint and saved_fingerprint != fingerprint
         if has_diverged and self._mismatch is None:
             self._mismatch = ReplayMismatch(len(self._steps) + 1, saved_version)
+
         checked_input = replace(session_input, checksum=f"{__version__} {fingerprint}")
         checked = replace(step, input=checked_input)
         checked._derived.update(step._derived)  # `replace` does not copy the cached samples.
@@ -569,7 +571,9 @@ class Replay:
         previous = self.__copy__()
         previous._before_adoption = self._before_adoption
         previous._undone_adoption = self._undone_adoption
-        if not has_same_start(self._header, other._header):  # Otherwise, this header has the newer metadata.
+
+        # If both have the same initial world, keep this header, whose metadata (such as answers) is newer.
+        if not has_same_start(self._header, other._header):
             self._header = dict(other._header)
         self._scenario_world = other._scenario_world
         self._initial_world = other._initial_world
@@ -586,7 +590,7 @@ class Replay:
         if self._before_adoption is None:
             return None
         earlier, adopted = self._before_adoption
-        # Ticks are ignored, because a running clock replaces its last wait with a longer one.
+        # It was the last action if the history still has the same steps, apart from the waits of a running clock.
         adopted_ids = [id(step) for step in adopted if not step.input.is_tick]
         current_ids = [id(step) for step in self._steps if not step.input.is_tick]
         return earlier if adopted_ids == current_ids else None

@@ -55,7 +55,10 @@ class Sandbox:
 
 
 def resolve_inputs(world: World, inputs: Sequence[Mapping[str, Any]], tools: str) -> list[dict[str, Any]]:
-    """Replace each Board action with the input that performs it, if the inputs are applied to `world` in order."""
+    """Replace each Board action with the input that performs it, if the inputs are applied to `world` in order.
+
+    For example, ``{"kill": "httpd"}`` becomes a command on the node that runs httpd at that point.
+    """
     resolved = []
     sandbox = Sandbox(world)
     for count, entry in enumerate(inputs, 1):

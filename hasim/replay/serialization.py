@@ -63,7 +63,7 @@ def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | 
         for count, (line_number, data) in enumerate(rows, 1):
             try:
                 session.apply(data)
-                spend()
+                spend()  # This raises if the execution budget is used up.
             except SessionError as error:
                 raise ReplayError(f"line {line_number}: {error}", session) from None
             except (BudgetExceeded, WorkLimitExceeded):

@@ -186,6 +186,7 @@ class AlternativeBuilder(Generic[ReplayT]):
     def __init__(self, original: ReplayT, changes: Sequence[SettingChange], *, logs: bool = True) -> None:
         self.original = original
         self._lang = original.lang
+        # Choose the nodes first, because the value of another change can name one.
         nodes = list(original.nodes)
         for change in changes:
             self._check_names(change)
@@ -193,6 +194,7 @@ class AlternativeBuilder(Generic[ReplayT]):
                 total = NODE_COUNT.convert(change.value, (), self._lang)
                 nodes = choose_nodes(original.nodes, total)
         self.changes = [self._convert(change, nodes) for change in changes]
+
         self.commands: list[str] = []
         self.actions: list[AlignedAction] = []
         self.skipped: list[SkippedAction] = []
@@ -200,16 +202,17 @@ class AlternativeBuilder(Generic[ReplayT]):
         self._added_nodes = nodes[len(original.nodes) :]
         self._removed_nodes = original.nodes[len(nodes) :]
         # The primitives, or "" for a property, for which each change has come into force.
-        self._applied_to: dict[SettingChange, set[str]] = {
+        self._in_force_for: dict[SettingChange, set[str]] = {
             change: set() for change in self.changes if change.name in get_settings()
         }
         self._pending_commands = [change.value for change in self.changes if change.name == COMMAND]
         self._command_failure = ""
-        self._is_delayed = False  # Whether the reaction to the changes has shifted the actions against the monitors.
-        self._checked_configuration: object = None
-        self._failure = ""
+        # Whether the reaction to the changes has shifted the actions against the monitors.
+        self._is_shifted = False
+        self._up_to_date_configuration: object = None
+        self._setting_failure = ""
         self._sampler = StateSampler(logs=logs)
-        self._repeated: list[Step] = []
+        self._repeated_steps: list[Step] = []
         self._initial_count = count_initial(original.history)
         self.alternative = self._create_start(nodes)
         self.alternative._sampler = self._sampler
@@ -236,42 +239,42 @@ class AlternativeBuilder(Generic[ReplayT]):
     def can_continue(self) -> bool:
         """Whether `build` can catch up with the original, because none of the repeated inputs has been undone."""
         history = self.original.history
-        done = len(self._repeated)
+        done = len(self._repeated_steps)
         if len(history) < done or count_initial(history) != self._initial_count:
             return False
-        return not done or history[done - 1] is self._repeated[-1]
+        return not done or history[done - 1] is self._repeated_steps[-1]
 
     def build(self) -> Iterator[tuple[int, int]]:
         """Repeat the remaining actions, yielding (inputs done, total inputs) after each. Raises SessionError."""
         history = self.original.history
         # The initial cluster may be complete already, because it is shared with the original.
-        if len(self._repeated) == self._initial_count:
+        if len(self._repeated_steps) == self._initial_count:
             self._finish_start()
-        while len(self._repeated) < len(history):
-            index = len(self._repeated)
+        while len(self._repeated_steps) < len(history):
+            index = len(self._repeated_steps)
             positions = find_action_steps(history, index)
             before = history[index - 1].world if index else self.original.replay.initial_world
             steps = history[index : positions.stop]
             action = describe_action(before, history, positions, self._sampler)
             self._repeat(before, steps, action)
-            self._repeated += steps
+            self._repeated_steps += steps
             if index >= self._initial_count:
-                self._apply_changes(steps)
-                if _list_lines(steps):  # They may have created what a pending command needs.
+                self._enforce_settings(steps)
+                if _list_command_lines(steps):  # They may have created what a pending command needs.
                     self._run_pending_commands(is_initial=False)
-            elif len(self._repeated) >= self._initial_count:  # These were the last steps of the initial cluster.
+            elif len(self._repeated_steps) >= self._initial_count:  # These were the last steps of the initial cluster.
                 self._finish_start()
-            yield len(self._repeated), len(history)
+            yield len(self._repeated_steps), len(history)
         self._check_all_applied()
 
     def _check_all_applied(self) -> None:
         """Raise SessionError if a change has never come into force."""
         if self._pending_commands:
             raise VerbError(self._command_failure)
-        for change, applied_to in self._applied_to.items():
-            if not applied_to:
+        for change, in_force_for in self._in_force_for.items():
+            if not in_force_for:
                 key = "what_if.no_resource" if self.alternative.cib() else "session.cluster_down"
-                raise self._build_setting_error(change.name, self._failure or translate(key, self._lang))
+                raise self._build_setting_error(change.name, self._setting_failure or translate(key, self._lang))
 
     def _build_setting_error(self, name: str, reason: str) -> SessionError:
         """Return the error that says why a setting cannot be changed in this cluster."""
@@ -285,9 +288,9 @@ class AlternativeBuilder(Generic[ReplayT]):
             # With the same nodes, go back to the initial cluster, or to before it if it must be built again.
             start = original.fork()
             start.replay.seek(self._initial_count)
-            if any(self._affects_first_placement(change, start.world) for change in self._applied_to):
+            if any(self._affects_first_placement(change, start.world) for change in self._in_force_for):
                 start.replay.seek(0)
-            self._repeated = list(start.history)
+            self._repeated_steps = list(start.history)
             return start.fork()  # A fork has no undone inputs.
         # Other nodes need a new session.
         obstacle = _find_node_count_obstacle(original, len(nodes))
@@ -313,14 +316,15 @@ class AlternativeBuilder(Generic[ReplayT]):
         """Make the changes to the initial cluster, and let it react."""
         session = self.alternative
         start = len(session.history)
-        self._apply_changes(())
+        self._enforce_settings(steps=())
         self._run_pending_commands(is_initial=True)
         if len(session.history) == start:  # Nothing had to be changed.
             return
         seconds = _measure_reaction(session.world)
         if seconds:
+            # The wait is part of the initial cluster, and is undone together with the changes.
             session.apply({"wait": seconds, INITIAL_KEY: True, JOINED_KEY: True})
-            self._is_delayed = True
+            self._is_shifted = True  # Later actions now fall at another point of the monitor interval.
 
     def _run_pending_commands(self, *, is_initial: bool) -> None:
         """Run the commands that have not succeeded yet. One that fails leaves no trace, and stays pending."""
@@ -334,7 +338,8 @@ class AlternativeBuilder(Generic[ReplayT]):
                 self._command_failure = str(error)
                 return
             self.commands.append(self._pending_commands.pop(0))
-            self._apply_changes(() if is_initial else session.history[start:])
+            # The command may have created a resource or overwritten a setting.
+            self._enforce_settings(() if is_initial else session.history[start:])
 
     def _create_editor(self, *, is_initial: bool) -> ConfigEditor:
         """Return an editor whose commands take no simulated time, and are undone with the previous input."""
@@ -360,45 +365,53 @@ class AlternativeBuilder(Generic[ReplayT]):
                 if other != node and machines[other].on:
                     editor.run(other, line)
 
-    def _apply_changes(self, steps: Sequence[Step]) -> None:
-        """Configure the changed settings after the `steps` of an action, which are empty for the initial cluster."""
+    def _enforce_settings(self, steps: Sequence[Step]) -> None:
+        """Run the commands that give the changed settings their new values, wherever they have other ones.
+
+        This is repeated after each action, which may have created a resource or overwritten a setting. `steps` are the
+        steps of that action, or empty for the initial cluster.
+        """
         session = self.alternative
         cib = session.cib()
-        if cib is None or not cib.root.get("dc-uuid"):  # The cluster has not formed yet.
+        if cib is None or not cib.root.get("dc-uuid"):  # The cluster has not elected a DC yet.
             return
-        if cib.configuration is self._checked_configuration:
-            return
-        start = len(session.history)
+        if cib.configuration is self._up_to_date_configuration:
+            return  # Nothing was configured since the last successful call.
+
+        history_length = len(session.history)
         editor = self._create_editor(is_initial=not steps)
         # Fencing comes first, because the quorum policy "suicide" depends on it.
-        changes = sorted(self._applied_to, key=lambda each: each.name != "fencing")
+        changes = sorted(self._in_force_for, key=lambda each: each.name != "fencing")
         try:
-            editor.commit(self._extend_host_map(cib))
+            editor.commit(self._extend_host_map(cib))  # Lets the power switch fence any added nodes.
             for change in changes:
-                self._apply_change(editor, change, steps)
-            self._checked_configuration = editor.cib.configuration
+                self._enforce_setting(editor, change, steps)
+            self._up_to_date_configuration = editor.cib.configuration
         except VerbError as error:  # A cluster that is still forming may accept the command later.
-            self._failure = str(error)
-        self.commands += _list_lines(session.history[start:])
+            self._setting_failure = str(error)
+        self.commands += _list_command_lines(session.history[history_length:])
 
-    def _apply_change(self, editor: ConfigEditor, change: SettingChange, steps: Sequence[Step]) -> None:
-        """Configure a change where it is not in force, and note the user's command if that has overridden it."""
-        values = read_setting(self.alternative.world, change.name, change.resource)
-        differing = {name for name, value in values.items() if value != change.value}
-        was_in_force = not differing.isdisjoint(self._applied_to[change])
+    def _enforce_setting(self, editor: ConfigEditor, change: SettingChange, steps: Sequence[Step]) -> None:
+        """Configure a change where it is not in force, and note the user's command if that has overridden it.
+
+        `steps` are those of the last action, or empty for the initial cluster.
+        """
+        values_by_primitive = read_setting(self.alternative.world, change.name, change.resource)
+        differing = {name for name, value in values_by_primitive.items() if value != change.value}
+        was_in_force = not differing.isdisjoint(self._in_force_for[change])
         # An instant command comes from an earlier alternative, not from the user.
         is_users_action = bool(steps) and not steps[0].input.is_instant
         # The value was in force and no longer is, so something has overridden it.
         if is_users_action and was_in_force:
-            lines = _list_lines(self._repeated)
-            # Without such a command, another node's CIB has replaced the changed one.
+            lines = _list_command_lines(self._repeated_steps)
+            # If the last command used no cluster tool, the cause is another node's CIB, not the user.
             if lines and re.search(r"\b(crm|pcs|cibadmin)", lines[-1]):
                 self.overrides.setdefault(change, lines[-1])
         if differing:
             editor.configure(change.resource, {change.name: change.value})
         # Remember for which primitives the change is now in force.
-        if values:
-            self._applied_to[change] = set(values)
+        if values_by_primitive:
+            self._in_force_for[change] = set(values_by_primitive)
 
     def _replace_settings(self, call: Mapping[str, Any], steps: Sequence[Step]) -> dict[str, Any]:
         """Return the settings of a call that creates or configures a resource, with the changes in their place.
@@ -408,7 +421,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         """
         settings = dict(call["settings"])
         target = call["target"]
-        for change in self._applied_to:
+        for change in self._in_force_for:
             is_property = get_settings()[change.name].scope == "property"
             if not is_property and change.resource not in (None, target):
                 continue  # The change is for another resource.
@@ -420,11 +433,14 @@ class AlternativeBuilder(Generic[ReplayT]):
             elif change.name in settings:
                 settings[change.name] = change.value
                 if not steps[0].input.is_initial:
-                    self.overrides.setdefault(change, "; ".join(_list_lines(steps)))
+                    self.overrides.setdefault(change, "; ".join(_list_command_lines(steps)))
         return settings
 
     def _extend_host_map(self, cib: Cib) -> Cib:
-        """Return the CIB with the added nodes in the host map of the power switch, so that they can be fenced."""
+        """Return the CIB with the added nodes in the host map of the power switch, so that they can be fenced.
+
+        The map gives each node its outlet. For example, "node1:1;node2:2" becomes "node1:1;node2:2;node3:3".
+        """
         switches = [primitive for primitive in cib.resources.all("primitive") if primitive.get("type") == SWITCH_AGENT]
         if not switches:
             return cib
@@ -438,18 +454,23 @@ class AlternativeBuilder(Generic[ReplayT]):
     # Actions
 
     def _repeat(self, before: World, steps: Sequence[Step], action: HistoryAction | None) -> None:
-        """Repeat the steps of one action. If that is not possible, let their time pass instead."""
+        """Repeat the steps of one action. If that is not possible, let their time pass instead.
+
+        `before` is the original's world before the steps. `action` is None if they only waited, looked, or built the
+        cluster.
+        """
         session = self.alternative
         first = steps[0]
         inputs = [step.input.to_json() for step in steps]
         skipped = read_skipped(first.input)
-        if skipped:  # The action may be possible in this cluster.
+        if skipped:  # An earlier what-if run had to skip the action, but it may be possible in this cluster.
             inputs = [skipped["input"], *skipped.get("more", ())]
         if action:
-            if self._is_delayed and _is_resource_kill(before, action):
+            if self._is_shifted and _is_resource_kill(before, action):
                 self._align_with_monitor(before, action.targets[0])
-            positions = len(self._repeated), len(session.history)
+            positions = len(self._repeated_steps), len(session.history)
             self.actions.append(AlignedAction(action, before, session.world, positions))
+
         start = len(session.history)
         try:
             self._repeat_inputs(inputs, before, steps, action)
@@ -466,7 +487,10 @@ class AlternativeBuilder(Generic[ReplayT]):
     def _repeat_inputs(
         self, inputs: list[dict[str, Any]], before: World, steps: Sequence[Step], action: HistoryAction | None
     ) -> None:
-        """Apply the inputs of one action, adapted to the alternative. Raises SessionError if that is not possible."""
+        """Apply the inputs of one action, adapted to the alternative. Raises SessionError if that is not possible.
+
+        `steps` are the original's steps for the action, and `before` is its world before them.
+        """
         if self._repeat_call(inputs[0], steps):
             return
         if is_link_fault(steps[0]) and self.alternative.nodes != self.original.nodes:
@@ -474,27 +498,35 @@ class AlternativeBuilder(Generic[ReplayT]):
         elif action and _is_resource_kill(before, action):
             self._repeat_kill(inputs[0], action)
         else:
+            # A command that failed in the original may fail here, too.
             has_succeeded = action is not None and not steps[0].result.exit
             for data in inputs:
                 self._repeat_input(data, before, must_succeed=has_succeeded)
 
-    def _align_with_monitor(self, before: World, name: str) -> None:
-        """Wait until a resource's next monitor is as far away as in the original, if it has the same interval."""
-        self._is_delayed = False
+    def _align_with_monitor(self, before: World, resource: str) -> None:
+        """Wait until a resource's next monitor is as far away as in the original, if it has the same interval.
+
+        A kill is then detected equally fast in both sessions. `before` is the original's world before the kill.
+        """
+        self._is_shifted = False
         world = self.alternative.world
-        if read_setting(before, "monitor_interval", name) != read_setting(world, "monitor_interval", name):
+        if read_setting(before, "monitor_interval", resource) != read_setting(world, "monitor_interval", resource):
             return
-        old = _find_victim(before, name)
-        new = _find_victim(world, name)
-        if old is None or new is None:
+        original_victim = _find_victim(before, resource)
+        alternative_victim = _find_victim(world, resource)
+        if original_victim is None or alternative_victim is None:
             return
-        offset = measure_time_to_mid_interval(before, old)
-        seconds = measure_time_to_mid_interval(world, new, after=offset)
+        # Wait until the middle of the interval is as many seconds away as it is in the original.
+        offset = measure_time_to_mid_interval(before, original_victim)
+        seconds = measure_time_to_mid_interval(world, alternative_victim, after=offset)
         if seconds:
             self.alternative.apply({"wait": seconds, PAUSE_KEY: True, JOINED_KEY: True})
 
     def _repeat_call(self, data: dict[str, Any], steps: Sequence[Step]) -> bool:
-        """Repeat the click or method call that recorded an input. Return False if there is none to repeat."""
+        """Repeat the click or method call that recorded an input. Return False if there is none to repeat.
+
+        `data` is the first input of the original `steps`. Its call looks like ``{"verb": "kill", "target": "httpd"}``.
+        """
         session = self.alternative
         if CALL_KEY not in data:
             return False
@@ -503,6 +535,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         verb = call.get("verb")
         if verb not in (*REPEATABLE_VERBS, "pause") or steps[0].result.exit:
             return False
+
         # Adapt the node and the settings of the call to this cluster.
         if verb in ("kill", "pause"):
             self._follow_resource(call)
@@ -510,6 +543,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             self._check_not_removed([call["target"], call.get("node")])
         if verb in ("create", "configure"):
             call["settings"] = self._replace_settings(call, steps)
+
         # The editor writes these two keys anew.
         metadata = {key: value for key, value in recorded.metadata.items() if key not in (CALL_KEY, DEFAULTS_KEY)}
         editor = ConfigEditor(session, metadata)
@@ -519,8 +553,8 @@ class AlternativeBuilder(Generic[ReplayT]):
         else:
             editor.perform(call)
         has_replaced_settings = call.get("settings") != recorded.call.get("settings")
-        if has_replaced_settings:
-            self.commands += _list_lines(session.history[start:])
+        if has_replaced_settings:  # Report these commands among those that made the changes.
+            self.commands += _list_command_lines(session.history[start:])
         return True
 
     def _check_not_removed(self, names: Sequence[str | None]) -> None:
@@ -539,7 +573,10 @@ class AlternativeBuilder(Generic[ReplayT]):
             call["node"] = nodes[0]
 
     def _repeat_kill(self, data: Mapping[str, Any], action: HistoryAction) -> None:
-        """Kill the same resources wherever they now run, with the user's own command if it has that effect there."""
+        """Kill the same resources wherever they now run, with the user's own command if it has that effect there.
+
+        `data` is the original input, such as ``{"at": "node1", "run": "pkill httpd"}``.
+        """
         world = self.alternative.world
         known = read_resources(world)
         targets: list[RunningPrimitive] = []
@@ -552,9 +589,10 @@ class AlternativeBuilder(Generic[ReplayT]):
         host = data["at"] if data.get("at") in hosts else hosts[0]
         if self._try_own_command(data, action, host):
             return
-        if action.verb == "freeze":
+        if action.verb == "freeze":  # The fallback below can only kill.
             raise VerbError(translate("what_if.no_effect", self._lang))
-        # For example, the command has a process ID that is not valid here.
+
+        # Fall back on a generated command. The user's own may have a process ID that is not valid here.
         commands = [build_kill_command(world, target) for target in targets if target.node == host]
         nodes, lines = zip(*commands, strict=True)
         # Keep the pauses of the user's command, so that the same time passes.
@@ -562,14 +600,17 @@ class AlternativeBuilder(Generic[ReplayT]):
         self.alternative.apply({**data, "at": nodes[0], "run": "; ".join([*lines, *pauses])})
 
     def _try_own_command(self, data: Mapping[str, Any], action: HistoryAction, host: str) -> bool:
-        """Run the user's command on its own node or on `host`. Keep it and return True if it has the same effect."""
+        """Run the user's command on its own node or on `host`. Keep it and return True if it has the same effect.
+
+        `data` is the original input, whose node is under "at". `host` runs the resource in the alternative.
+        """
         session = self.alternative
         before = session.world
         for node in dict.fromkeys([data.get("at"), host]):
             if node not in before.machines:
                 continue
             step = session.apply({**data, "at": node})
-            repeated = describe_action(before, [step], range(1), self._sampler)
+            repeated = describe_action(before, history=[step], steps=range(1), sampler=self._sampler)
             has_same_effect = repeated and (repeated.verb, repeated.targets) == (action.verb, action.targets)
             # From another node, the command can reach the host only through ssh.
             if has_same_effect and (node == host or "ssh " in data["run"]):
@@ -586,13 +627,17 @@ class AlternativeBuilder(Generic[ReplayT]):
         return viewpoint.node if viewpoint else node
 
     def _repeat_input(self, data: dict[str, Any], before: World, *, must_succeed: bool) -> None:
-        """Apply an input again. Raises VerbError if its node is missing, or if it must succeed but fails."""
+        """Apply an input again. Raises VerbError if its node is missing, or if it must succeed but fails.
+
+        `data` is a line of a session file, such as ``{"at": "node1", "run": "crm resource stop web"}``.
+        """
+        # A cluster-wide command can run on another node if Pacemaker is down on its own.
         if _CLUSTER_COMMAND.match(data.get("run", "")):
             data = {**data, "at": self._choose_node(data["at"], before)}
         self._check_not_removed([data.get("at"), data.get("node"), *data.get("between", ())])
         if DEFAULTS_KEY in data:
             # The defaults that the input keeps for later resources must reflect the changes, too.
-            changed = {change.name: change.value for change in self._applied_to if change.resource is None}
+            changed = {change.name: change.value for change in self._in_force_for if change.resource is None}
             defaults = {name: changed.get(name, value) for name, value in data[DEFAULTS_KEY].items()}
             data = {**data, DEFAULTS_KEY: defaults}
         result = self.alternative.apply(data).result
@@ -666,7 +711,7 @@ def _list_edited_nodes(before: World, after: World) -> list[str]:
     ]
 
 
-def _list_lines(steps: Sequence[Step]) -> list[str]:
+def _list_command_lines(steps: Sequence[Step]) -> list[str]:
     """Return the shell lines that the steps ran."""
     return [step.input.action.line for step in steps if isinstance(step.input.action, RunAction)]
 

@@ -47,9 +47,10 @@ def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
     """
     history = session.history
     has_settled = not history or isinstance(history[-1].input.action, SettleAction)
+    # After a wait or any other input, the user has chosen the moment.
     if session.replay.header.get(CLUSTER_KEY) and has_settled:
         with suppress(SessionError):  # The kill reports that there is no target.
-            ConfigEditor(session, {}).pause({"verb": "pause", "target": resource, "node": node})
+            ConfigEditor(session, metadata={}).pause({"verb": "pause", "target": resource, "node": node})
 
 
 class ConfigEditor:
@@ -67,7 +68,10 @@ class ConfigEditor:
         self._has_begun = False
 
     def perform(self, call: Mapping[str, Any]) -> None:
-        """Record the commands for a call with one of the `REPEATABLE_VERBS`."""
+        """Record the commands for a call with one of the `REPEATABLE_VERBS`.
+
+        An example of a call is ``{"verb": "move", "target": "web", "node": "node2"}``.
+        """
         session = self._session
         verb, target = call["verb"], call["target"]
         self.begin(call)
@@ -135,7 +139,10 @@ class ConfigEditor:
         return cib
 
     def commit(self, cib: Cib) -> None:
-        """Run the commands that produce the configuration of `cib`."""
+        """Run the commands that produce the configuration of `cib`.
+
+        They use crmsh, pcs, or the low-level tools such as cibadmin.
+        """
         session = self._session
         node = require_admin_node(session.world, session.lang)
         wanted_tools = self._call.get("tools") or session.replay.tools or CRM
@@ -161,6 +168,7 @@ class ConfigEditor:
         if values.get("fencing") and not has_fence_device(self.cib):
             self.commit(add_fence_device(self.cib, self._session.world))
         cib = write_settings(self.cib, values, resource)
+        # With "suicide", nodes without quorum fence themselves, which requires fencing.
         is_contradictory = read_property(cib, "no_quorum_policy") == "suicide" and not read_property(cib, "fencing")
         if is_contradictory and ("no_quorum_policy" in values or "fencing" in values):
             raise VerbError(translate("setting.suicide", self._session.lang))
@@ -193,11 +201,14 @@ class ConfigEditor:
         if element in self.cib.resources.all("group"):
             self._dissolve_group(element)
             return
+
+        # A group or clone cannot be empty, so delete it with its only member. Inner ones are checked first.
         for parent in reversed(list(self.cib.resources.walk())):
             is_only_member = list(parent.all("primitive", "group")) == [element]
-            if is_only_member and parent.tag != "resources":  # A group or clone cannot be empty.
+            if is_only_member and parent.tag != "resources":
                 element = parent
-        # Otherwise, stopping the resource would also stop those that depend on it.
+
+        # Remove the constraints first, or stopping the resource would also stop those that depend on it.
         self._remove_references({part.id for part in element.walk()})
         self.commit(write_setting(self.cib, _TARGET_ROLE, "Stopped", element.id))
         self.settle()  # crmsh does not delete a running resource.

@@ -75,7 +75,7 @@ def _starts_on_other_nodes(builder: AlternativeBuilder[Any], primitives: Collect
         old_world, new_world = builder.original.world, builder.alternative.world
     old_nodes, new_nodes = find_running(old_world), find_running(new_world)
     for name in primitives:
-        is_clone = len(old_nodes.get(name, ())) > 1  # Its instances only follow the number of nodes.
+        is_clone = len(old_nodes.get(name, ())) > 1  # A clone differs whenever the number of nodes does.
         if not is_clone and old_nodes.get(name) != new_nodes.get(name):
             return True
     return False
@@ -89,7 +89,8 @@ def _find_differing_decisions(
     only_new = _find_unmatched(new, old)
     if not only_old and not only_new:
         return None, None
-    # Decisions can repeat, as in a fence loop. Prefer the first position that differs, if it has two of one kind.
+    # Decisions can repeat, as in a fence loop. If the first pair that differs is of one kind, such as the
+    # fencing of node1 and that of node2, it shows the difference better than the unmatched ones.
     for old_decision, new_decision in zip(old, new, strict=False):
         if old_decision.key != new_decision.key:
             if old_decision.kind == new_decision.kind:
@@ -125,10 +126,12 @@ def _group_by_action(
 def _list_decisions(episode: Episode, primitives: Collection[str]) -> Iterator[ObservedDecision]:
     """Yield the fencings of an episode, and its decisions about the primitives."""
     for fencing in episode.fencings:
-        if fencing.request:
-            # It matters whether a delay or chance has decided a fence race.
+        if fencing.request:  # Otherwise, an administrator only declared the node to be off.
+            # Winning a fence race because the opposite request was delayed differs from winning it by chance.
             race = "delayed" if fencing.rival and fencing.rival.delays else ""
             yield ObservedDecision(("fenced", fencing.node, race), fencing.request.time, episode, fencing)
+
+    # A failed start is dated at the time when the operation began.
     begin_times = {}
     for record in episode.records:
         if isinstance(record, OperationStartRecord):
@@ -138,6 +141,7 @@ def _list_decisions(episode: Episode, primitives: Collection[str]) -> Iterator[O
             time = begin_times.get((record.resource, record.node), record.time)
             if name in primitives:
                 yield ObservedDecision(("failed", name, record.node), time, episode, record)
+
     for outcome in episode.outcomes:
         if outcome.resource in primitives and not _is_preparation(outcome):
             # Only the destination of a start matters.
@@ -149,6 +153,7 @@ def _is_preparation(outcome: Outcome) -> bool:
     """Return whether a stop or a demotion is only the first step of a restart or a move."""
     if outcome.kind not in ("stopped", "demoted"):
         return False
+    # Each row summarizes the scheduler's plan for one resource with a verb, such as "Move" or "Stop".
     for row in outcome.decision.actions:
         if strip_instance_number(row.resource) == outcome.resource and row.origin == outcome.node:
             return row.verb not in ("Stop", "Demote")

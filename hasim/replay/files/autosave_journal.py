@@ -124,19 +124,21 @@ def parse_journal(text: str) -> JournalContents | None:
     if not complete.strip():
         return None
     header, rows = parse_session_file(complete)
-    extra = header.get(AUTOSAVE_KEY)
-    if not isinstance(extra, dict):
-        extra = {}
-    current = str(extra.get("branch", ""))
+    # The rows are the applied inputs of the current branch. Undone inputs and other branches are in the header.
+    autosave_data = header.get(AUTOSAVE_KEY)
+    if not isinstance(autosave_data, dict):
+        autosave_data = {}
+    current = str(autosave_data.get("branch", ""))
     done = tuple(data for _, data in rows)
     # Move the checksums out of the inputs. An invalid input is left for the replay to report.
     checksums = tuple(data.pop(CHECKSUM_KEY, "") if isinstance(data, dict) else "" for data in done)
-    branches = {current: (done, _get_list(extra, "undone"))}
-    for other in _get_list(extra, "others"):
+    branches = {current: (done, _get_list(autosave_data, "undone"))}
+    for other in _get_list(autosave_data, "others"):
         if isinstance(other, dict):
             branch_name = str(other.get("name", ""))
             branch_inputs = _get_list(other, "done"), _get_list(other, "undone")
             branches.setdefault(branch_name, branch_inputs)
+
     session_header = {name: value for name, value in header.items() if name != AUTOSAVE_KEY}
     is_truncated = complete != text
     return JournalContents(
@@ -144,7 +146,7 @@ def parse_journal(text: str) -> JournalContents | None:
         current_name=current,
         branches=branches,
         is_truncated=is_truncated,
-        predictions=_get_list(extra, "predictions"),
+        predictions=_get_list(autosave_data, "predictions"),
         checksums=checksums,
     )
 
@@ -192,8 +194,11 @@ class AutosaveJournal:
         """The length and checksum of the file at the last read or write, or None if the file did not exist."""
 
     def save(self, state: SavedState) -> None:
-        """Update the file. Raises JournalConflictError if it has changed since it was last read or written."""
-        signature = self._read_signature()
+        """Update the file. Raises JournalConflictError if it has changed since it was last read or written.
+
+        If only inputs were added, they are appended. Any other change rewrites the file.
+        """
+        signature = self._read_signature()  # None if the file does not exist.
         if signature is not None and signature != self._signature:
             raise JournalConflictError(self.path)
         header = state.build_header()

@@ -49,7 +49,10 @@ def recompute_digests(before: Cib, after: Cib) -> Cib:
 def _replace_digests(
     element: Element, operation_digests: dict[_RecordedDigest, str], device_digests: dict[str, str], node: str = ""
 ) -> Element:
-    """Return a status element with new digests in it and its descendants. It is in the state of `node`."""
+    """Return a status element with new digests in it and its descendants.
+
+    Both dictionaries map old digests to new ones. `node` is the name in the enclosing ``node_state`` element.
+    """
     if element.tag == "node_state":
         node = element.get("uname") or element.id
     changes = {}
@@ -57,6 +60,8 @@ def _replace_digests(
         if attribute in DIGESTS:
             recorded = _RecordedDigest(node, element.id, attribute, value)
             changes[attribute] = operation_digests.get(recorded, PLACEHOLDER_DIGEST)
+
+    # The node attributes "#digests-all" and "#digests-secure" list "DEVICE:AGENT:DIGEST" for each unfencing device.
     name = element.get("name") or ""
     if element.tag == "nvpair" and name.startswith("#digests-"):
         entries = (element.get("value") or "").split(",")
@@ -66,7 +71,7 @@ def _replace_digests(
 
 
 def _replace_device_digest(entry: str, device_digests: dict[str, str]) -> str:
-    """Return the new form of a "DEVICE:DIGEST" entry."""
+    """Return a "DEVICE:AGENT:DIGEST" entry with its new digest, or with a placeholder if it has none."""
     if entry in device_digests:
         return device_digests[entry]
     if not entry:
@@ -76,7 +81,10 @@ def _replace_device_digest(entry: str, device_digests: dict[str, str]) -> str:
 
 
 def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[_RecordedDigest, str]]:
-    """Yield each recorded digest that remains valid, with its value after masking."""
+    """Yield each recorded digest that remains valid, with its value after masking.
+
+    A digest is a hash of an operation's parameters. `old` and `new` are the cluster before and after masking.
+    """
     for old_history, new_history in zip(old.histories, new.histories, strict=True):
         for operation in old_history.operations:
             before = _resolve_parameters(old_history, operation)
@@ -97,7 +105,11 @@ def _iter_operation_digests(old: WorkingSet, new: WorkingSet) -> Iterator[tuple[
 
 
 def _list_digest_options(operation: HistoryEntry, parameters: dict[str, str]) -> list[tuple[str, dict[str, Any]]]:
-    """Return pairs of a digest attribute name and the keyword arguments for computing that digest."""
+    """Return pairs of a digest attribute name and the keyword arguments for computing that digest.
+
+    "op-digest" covers all parameters, "op-restart-digest" those whose change forces a restart, and "op-secure-digest"
+    those that are not private. The last can be computed in several ways, so each variant is listed.
+    """
     recurring = {"recurring": operation.interval_ms > 0}
     restart_names = operation.other.get("op-force-restart")
     only = None if restart_names is None else restart_names.split()

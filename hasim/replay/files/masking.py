@@ -107,6 +107,7 @@ class _ValueMasker:
         value = element.attributes[attribute]
         if not value or is_masked(value):
             return value
+        # Free text could contain anything. The "options" of a bundle's storage mapping are only mount options.
         if attribute in _FREE_TEXT_ATTRIBUTES and element.tag != "storage-mapping":
             return MASK
         if attribute != "value":
@@ -119,7 +120,8 @@ class _ValueMasker:
         name = element.get("name") or ""
         if element.tag != "nvpair" or name in self._rule_attributes or "utilization" in ancestors:
             return value
-        if "nodes" in ancestors or "status" in ancestors:  # A rule that is added later can read any node attribute.
+        if "nodes" in ancestors or "status" in ancestors:
+            # Keep node attributes, which a later rule could read. Those with "#" are Pacemaker's own.
             return value if name.startswith("#") else _keep_first_word(value)
         return self._mask_option(name, value, is_parameter=ancestors[-1] == "instance_attributes")
 
@@ -139,6 +141,7 @@ class _ValueMasker:
             return value
         if name not in self._varying_parameters:
             return MASK
+        # A rule can change this parameter, which restarts the resource, so different values need different masks.
         number = self._mask_numbers.setdefault(value, len(self._mask_numbers) + 1)  # Equal values share a number.
         return f"{MASK}{number}"
 
@@ -212,10 +215,10 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
         If `MAX_REPLAYS` replays do not suffice.
     """
     inputs = _map_texts(inputs, truncate_hashes)
-    found = _locate_secrets(inputs)
+    spans_by_text = _locate_secrets(inputs)
     occurrences: list[str] = []
     checksums: set[str] = set()
-    for text, spans in found.items():
+    for text, spans in spans_by_text.items():
         occurrences += [text[start:end] for start, end in spans]
         checksums.update(find_checksums(text))
     values = list(dict.fromkeys(occurrences))
@@ -223,7 +226,7 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
 
     def apply(secrets: Collection[_Secret]) -> list[Any]:
         """Return the inputs with only these secrets masked."""
-        return _map_texts(inputs, lambda text: _replace_secrets(text, found[text], secrets, placeholders))
+        return _map_texts(inputs, lambda text: _replace_secrets(text, spans_by_text[text], secrets, placeholders))
 
     # Try all candidates at once, and halve each group that changes the outcome.
     pending = [_list_candidates(values)]
@@ -238,6 +241,7 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
             middle = len(group) // 2
             pending += [group[middle:], group[:middle]]
         elif not group[0].is_repeat and group[0].value not in POWER_SWITCH_LOGIN:
+            # The replay depends on this single value, so it stays unmasked.
             _warn_about_kept_secret(inputs, apply(group))
     raise SessionError("too many commands depend on values that look like passwords; share the session file instead")
 
@@ -245,7 +249,10 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
 def _replace_secrets(
     text: str, spans: list[Span], secrets: Collection[_Secret], placeholders: Mapping[str, str]
 ) -> str:
-    """Return a text with placeholders for the `secrets`. `spans` are the parts of it that look like a secret."""
+    """Return a text with placeholders for the `secrets`. `spans` are the parts of it that look like a secret.
+
+    The spans are replaced first, and then any other word that repeats a secret.
+    """
 
     def replace(value: str, is_repeat: bool) -> str:
         return placeholders[value] if _Secret(value, is_repeat) in secrets else value
@@ -268,10 +275,11 @@ def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
     found: dict[str, list[Span]] = {}
     # This call only visits the texts, to fill `found`.
     _map_texts(inputs, lambda text: found.setdefault(text, find_secrets(text, programs)))
+
     for row in inputs:
         if "run" in row or not _SECRET_PATH.search(str(row.get("write"))):
             continue
-        # A file such as those of cibsecret contains nothing but the secret.
+        # If a file with a name such as "db.pass" has a single line, that whole line is the secret.
         content = row.get("text", "")
         only_line = re.fullmatch(r"\s*+(.++)\s*+", content)
         if only_line:
@@ -283,7 +291,7 @@ def _list_candidates(values: Sequence[str]) -> list[_Secret]:
     """Return what to mask: each value where it looks like a secret, and a distinctive one everywhere else, too."""
     candidates = [_Secret(value, is_repeat=False) for value in values]
     for value in values:
-        # A short or plain word, such as the password "hacluster", has other meanings elsewhere.
+        # A short value, a lowercase word such as "hacluster", or a path has other meanings elsewhere.
         if len(value) >= 6 and not re.fullmatch(r"[a-z]+|/.*", value):
             candidates.append(_Secret(value, is_repeat=True))
     return candidates
@@ -300,6 +308,7 @@ def _choose_placeholders(values: Sequence[str], checksums: Collection[str]) -> d
         checksum = compute_checksum(password)
         return checksum if checksum in checksums else ""
 
+    # A checksum has only one byte, so counting up soon finds a name that matches.
     names = (f"REDACTED{number}" for number in count(1))
     placeholders = {}
     for value in values:
@@ -322,7 +331,7 @@ def _map_texts(inputs: Sequence[dict[str, Any]], convert: Callable[[str], Any]) 
     for row in inputs:
         text_keys: tuple[str, ...] = ()
         if "run" in row:
-            text_keys = ("run", "typed")
+            text_keys = ("run", "typed")  # The command line, and the replies to its prompts.
         elif "write" in row:
             text_keys = ("text",)
         converted.append({key: visit(value) if key in text_keys else value for key, value in row.items()})

@@ -62,6 +62,7 @@ def encode_link(session_file: str) -> str:
         row.pop(CHECKSUM_KEY, None)
     lines = [json.dumps(row, ensure_ascii=False, separators=(",", ":")) + "\n" for row in (header, *inputs)]
     compact = "".join(lines).encode()
+    # A negative `wbits` omits zlib's own header and checksum.
     compressor = zlib.compressobj(level=9, wbits=-zlib.MAX_WBITS, memLevel=9, zdict=_DICTIONARY)
     data = compressor.compress(compact) + compressor.flush()
     text = f"hasim{VERSION}.{_encode_base64(data)}.{_compute_checksum(data)}"
@@ -113,6 +114,7 @@ def _inflate(data: bytes) -> str:
     except zlib.error:
         raise LinkError("the link's content is damaged") from None
     if not decompressor.eof:
+        # Input is left over only if decompression stopped at the size limit.
         size = f"more than {MAX_BYTES // 1024} KiB" if decompressor.unconsumed_tail else "an incomplete text"
         raise LinkError(f"the link is too large to open: it unpacks to {size}")
     try:

@@ -123,6 +123,7 @@ class WaitInterval(NamedTuple):
 def list_waits(before: World, step: Step, sampler: StateSampler) -> list[WaitInterval]:
     """Return the periods of a step that the user chose to wait, with a call, a click, or a typed ``sleep``."""
     recorded = step.input
+    # Skip the waits that hasim added, or whose length it chose.
     if recorded.is_initial or recorded.is_tick or recorded.is_pause:
         return []
     if SKIPPED_KEY in recorded.metadata or NEXT_EVENT_KEY in recorded.metadata:
@@ -140,6 +141,7 @@ def find_action_steps(history: Sequence[Step], start: int) -> range:
     """Return the positions of the steps of one call, or of simultaneous link faults, that begin at `start`."""
     for end in range(start + 1, len(history)):
         step = history[end]
+        # The first input of a click or method call stores that call. Its later inputs store True instead.
         continues_partition = is_link_fault(history[start]) and is_link_fault(step) and not step.input.call
         continues_call = step.input.metadata.get(CALL_KEY) is True
         if not continues_partition and not continues_call:
@@ -219,13 +221,13 @@ def _list_victims(before: World, step: Step, sampler: StateSampler) -> list[str]
     """Return up to three resources that a command took down without the cluster's knowledge."""
     start = sampler.sample_start(before, step)
     samples, _ = sampler.sample_step(before, step)
-    # Killing a volume also takes down its file system, and the order does not tell which one was meant.
+    # Collect all that stop running at once, such as a volume and its file system. Any could be the intended target.
     names = []
     for name, node in start.roles:
         is_gone = (name, node) not in samples[0].roles
         if is_gone and step.world.machines[node].on:
             names.append(name)
-    if not names:  # The kill may have followed a pause.
+    if not names:  # The kill may have followed a pause, as in "sleep 5; pkill httpd".
         (effects,) = list_effects(before, [step])
         names = [effect.resources[0] for effect in effects if effect.kind == "killed.resource"]
     # A fence device has no process, and disappears only together with Pacemaker.
@@ -237,7 +239,10 @@ def _list_victims(before: World, step: Step, sampler: StateSampler) -> list[str]
 
 
 def _name_fault(fault: FaultAction, after: World, *, is_single: bool) -> Sequence[str]:
-    """Return the verb and targets of a fault, or of the partition that it creates together with other faults."""
+    """Return the verb and targets of a fault, or of the partition that it creates together with other faults.
+
+    An example is ``("power-off", "node1")``. `is_single` is False if the fault is part of a call or of a series.
+    """
     sides = () if is_single else read_sides(after)
     if sides:
         return _name_partition(sides, after)
@@ -263,7 +268,10 @@ def _name_partition(sides: Sides, after: World) -> Sequence[str]:
 
 
 def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
-    """Return the verb and targets of a click or a method call."""
+    """Return the verb and targets of a click or a method call.
+
+    For example, ``{"verb": "move", "target": "web", "node": "node2"}`` gives ``("move", "web", "node2")``.
+    """
     verb, target = call["verb"], call["target"]
     if verb == "kill" and target:
         return verb, target
@@ -282,7 +290,10 @@ def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
 
 
 def _name_command(before: World, step: Step, victims: Sequence[str], sampler: StateSampler) -> Sequence[str]:
-    """Return the verb and targets of a typed command line. `victims` are the resources that it took down."""
+    """Return the verb and targets of a typed command line. `victims` are the resources that it took down.
+
+    An example is ``("kill", "httpd")``. Only the programs that changed something count.
+    """
     programs = [program for program in sampler.list_programs(before, step) if program.has_intervened]
     commands = [format_command_name(program.name, program.arguments, before.dialect) for program in programs]
     resources = sampler.sample_start(before, step).catalog.members
@@ -298,8 +309,8 @@ def _name_command(before: World, step: Step, victims: Sequence[str], sampler: St
     if label:
         return label
 
-    # Do its programs always mean the same?
-    if all(command in _EDITORS for command in commands):  # The shell itself only writes files.
+    # Does the command alone tell the verb, as "vi" or "poweroff" does?
+    if all(command in _EDITORS for command in commands):  # This includes a redirection without a program.
         return "edit", *victims
     last_program = programs[-1]
     last_command = commands[-1]
@@ -338,7 +349,7 @@ def _name_signal(before: World, step: Step, victims: Sequence[str], resources: C
     if signal is None:
         return ()
     if victims and signal.verb == "kill" and not signal.is_cluster_daemon:
-        return ()  # The user knows the resources better than their processes.
+        return ()  # The caller names the killed resources instead of the process.
     if signal.process in resources:
         return signal.verb, signal.process
     return signal.verb, signal.process, signal.node
@@ -355,7 +366,9 @@ def _find_signal(before: World, step: Step) -> _Signal | None:
     """Return the signal with which a daemon was killed, or a process was frozen or resumed."""
     for record in step.records:
         if isinstance(record, records.KillRecord):
+            # Only the record for a web server has a PID.
             return _Signal("kill", record.process, record.node, is_cluster_daemon=record.pid is None)
+    # SIGSTOP and SIGCONT are found by comparing the processes before and after the step.
     for node, machine in before.machines.items():
         for pid, old in machine.processes.by_pid.items():
             new = step.world.machines[node].processes.by_pid.get(pid, old)
@@ -365,7 +378,10 @@ def _find_signal(before: World, step: Step) -> _Signal | None:
 
 
 def _name_cluster_control(command: str, effects: Sequence[Effect]) -> Sequence[str]:
-    """Return the verb and targets of a command that started, stopped, or restarted the cluster software, or ()."""
+    """Return the verb and targets of a command that started, stopped, or restarted the cluster software, or ().
+
+    For example, "pcs cluster stop" gives ``("stop", "cluster", "node1")``. The node is omitted if there are several.
+    """
     verb = command.split()[-1]
     kinds = ("software.started", "software.stopped", "software.restarted")
     nodes = [effect.nodes[0] for effect in effects if effect.kind in kinds]
@@ -384,7 +400,7 @@ def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
         if not matching:
             continue
         effect = matching[0]
-        if verb == "move" and effect.resources in banned:
+        if verb == "move" and effect.resources in banned:  # A forced move also bans the resource from its old node.
             return "force-move", *effect.resources, *effect.nodes
         if verb in ("move", "ban"):
             return verb, *effect.resources, *effect.nodes
@@ -394,7 +410,10 @@ def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
 
 
 def _name_configuration(effects: Sequence[Effect], before: World, after: World) -> Sequence[str]:
-    """Return the verb and targets of a new constraint, or else of the first configuration change, or ()."""
+    """Return the verb and targets of a new constraint, or else of the first configuration change, or ().
+
+    Examples are ``("colocation", "httpd", "vip")`` and ``("configure", "stonith-enabled")``.
+    """
     for effect in effects:
         if effect.kind == "constraint.added":
             return effect.values["kind"], *_list_constraint_ends(after, effect.values["id"])
@@ -405,7 +424,7 @@ def _name_configuration(effects: Sequence[Effect], before: World, after: World) 
             return ["maintenance-on"]
         if effect.kind == "maintenance.off":
             return ["maintenance-off"]
-        if effect.category not in _MACHINE_CATEGORIES:
+        if effect.category not in _MACHINE_CATEGORIES:  # Any other change to the configuration.
             resource = effect.resources[0] if effect.resources else ""
             subject = effect.values.get("id") or resource or effect.values.get("name")
             if subject:

@@ -133,17 +133,18 @@ def classify_reset(record: records.PanicRecord | records.WatchdogRecord) -> str:
 def _get_step_effects(before: World, step: Step) -> Sequence[Effect]:
     """Return the effects of a step, which are cached in it."""
     if "effects" not in step._derived:
-        make = partial(Effect, time=before.time, event_count=1 if step.records else None)
-        found = tuple(_find_changes(before, step, make))
+        # By default, an effect dates from the start of the step, and is visible after its first event record.
+        make_effect = partial(Effect, time=before.time, event_count=1 if step.records else None)
+        found = tuple(_find_changes(before, step, make_effect))
         # Other changes, such as a new parameter or a stopped service, are better explanations of a dead resource.
         if not found:
-            found = tuple(_find_kills(before, step, make))
+            found = tuple(_find_kills(before, step, make_effect))
         step._derived["effects"] = found
     effects: Sequence[Effect] = step._derived["effects"]
     return effects
 
 
-def _find_kills(before: World, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+def _find_kills(before: World, step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:
     """Yield the resources that a command took down without the cluster's knowledge, unless a record reports it."""
     after = step.world
     if not isinstance(step.input.action, RunAction):
@@ -151,20 +152,24 @@ def _find_kills(before: World, step: Step, make: _EffectFactory) -> Iterator[Eff
     if any(isinstance(record, records.KillRecord) for record in step.records):
         return
     was_running = find_running(before)
-    for name, nodes in find_running(after).items():
+    for name, current_nodes in find_running(after).items():
         for node in was_running.get(name, ()):
-            if node in nodes or not _has_died(before, after, name, node):
+            if node in current_nodes or not _has_died(before, after, name, node):
                 continue
             statuses = read_statuses(after).values()
             is_reported_running = any(node in status.settled.get(name, ()) for status in statuses)
             if not is_reported_running:
                 continue  # The cluster has stopped it, or is doing so.
             time, count = _find_kill_time(before, step, name, node)
-            yield make("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
+            yield make_effect("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
 
 
 def _find_kill_time(before: World, step: Step, resource: str, node: str) -> tuple[int, int | None]:
-    """Return the `time` and the `event_count` of a kill. In a long command line, it may have followed a pause."""
+    """Return when a resource was killed, in milliseconds, and the number of the first event record after that.
+
+    Records count from 1, and None stands for the end of the step. A short command is taken to kill at its start. A long
+    one, such as ``sleep 30; pkill httpd``, is sampled.
+    """
     if step.world.time - before.time <= MAX_COMMAND_MS:
         return before.time, None
     samples, _ = StateSampler().sample_step(before, step)
@@ -193,64 +198,67 @@ def _has_died(before: World, after: World, resource: str, node: str) -> bool:
         return False
     for primitive in primitive_lookup.list_primitives(cib):
         if primitive.id == resource:
-            part = read_part(after, cib, primitive, ())
+            part = read_part(after, cib, primitive, instances=())
             if part and part.is_serving(new):  # For example, a daemon that has only lost its PID file.
                 return False
     return True
 
 
-def _find_changes(before: World, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+def _find_changes(before: World, step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:
     """Yield the effects of a step: its fault, or its changes to the machines and the configuration."""
     action = step.input.action
     after = step.world
     if isinstance(action, FaultAction):
         if action.kind in RESOURCE_FAULTS:
-            yield from _describe_crash_loop(before, action, step, make)
+            yield from _describe_crash_loop(before, action, step, make_effect)
         elif _has_effect(before, action, after):
-            yield from _describe_fault(before, action, after, make)
-    yield from _find_restarts(before, step, make)
+            yield from _describe_fault(before, action, after, make_effect)
+    yield from _find_restarts(before, step, make_effect)
     if not isinstance(action, RunAction):
         return
-    yield from _find_freezes(before, action, after, make)
-    yield from _find_node_changes(before, step, make)
+    yield from _find_freezes(before, action, after, make_effect)
+    yield from _find_node_changes(before, step, make_effect)
     quorate = tuple(name for name in after.nodes if _has_gained_quorum_in_place(before, after, name))
     if quorate:
-        yield make("quorum.gained", nodes=quorate)
-    yield from _find_cib_changes(before, step, action.node, make)
+        yield make_effect("quorum.gained", nodes=quorate)
+    yield from _find_cib_changes(before, step, action.node, make_effect)
 
 
-def _find_node_changes(before: World, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+def _find_node_changes(before: World, step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:
     """Yield the changes to each node's machine and cluster software, except those that a kill caused."""
     after = step.world
     kills = [record for record in step.records if isinstance(record, records.KillRecord)]
+    # The kill of a cluster daemon is recorded without a PID.
     nodes_with_dead_daemon = {kill.node for kill in kills if kill.pid is None}
     killed_processes = {(kill.node, kill.process) for kill in kills}
     shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
+
     for name in after.nodes:
         old, new = before.machines[name], after.machines[name]
-        if old is not new and name not in shutting_down:
-            for effect in _find_machine_changes(name, old, new, make):
+        if old is not new and name not in shutting_down:  # A shutdown is reported as a whole.
+            for effect in _find_machine_changes(name, old, new, make_effect):
                 is_killed = effect.kind == "service.stopped" and (name, effect.values["service"]) in killed_processes
                 if not is_killed:
                     yield effect
         # The exit of a daemon has its own record, and systemd may restart the service.
         if name not in nodes_with_dead_daemon:
-            yield from _find_software_changes(before, after, name, make)
+            yield from _find_software_changes(before, after, name, make_effect)
 
 
-def _find_software_changes(before: World, after: World, node: str, make: _EffectFactory) -> Iterator[Effect]:
+def _find_software_changes(before: World, after: World, node: str, make_effect: _EffectFactory) -> Iterator[Effect]:
     """Yield an effect if Pacemaker was started, stopped, or restarted on a node."""
+    # The launcher is pacemakerd, which starts the other daemons. It is None while Pacemaker is stopped.
     old, new = before.stacks[node].launcher, after.stacks[node].launcher
     is_on = after.machines[node].on
     if not old and new and is_on:
-        yield make("software.started", nodes=(node,))
+        yield make_effect("software.started", nodes=(node,))
     elif old and not new and is_on:
-        yield make("software.stopped", nodes=(node,))
+        yield make_effect("software.stopped", nodes=(node,))
     elif old and new and old.pid != new.pid:
-        yield make("software.restarted", nodes=(node,))
+        yield make_effect("software.restarted", nodes=(node,))
 
 
-def _find_cib_changes(before: World, step: Step, typed_on: str, make: _EffectFactory) -> Iterator[Effect]:
+def _find_cib_changes(before: World, step: Step, typed_on: str, make_effect: _EffectFactory) -> Iterator[Effect]:
     """Yield the changes to the configuration of the main partition, or else of the node that ran the command."""
     viewpoint = find_viewpoint(before)
     main_node = viewpoint.node if viewpoint else typed_on
@@ -258,12 +266,13 @@ def _find_cib_changes(before: World, step: Step, typed_on: str, make: _EffectFac
     for node in (main_node, typed_on):
         old, new = _read_cib(before, node), _read_cib(step.world, node)
         if old is not None and new is not None and old.configuration is not new.configuration:
+            # If the change cannot reach all nodes, the effect names a node that has it.
             side = node if _is_cut_off(step.world, node) else ""
-            yield from _find_timed_changes(before, step, node, old, new, partial(make, side=side))
+            yield from _find_timed_changes(before, step, node, old, new, partial(make_effect, side=side))
             return
 
 
-def _find_freezes(before: World, command: RunAction, after: World, make: _EffectFactory) -> Iterator[Effect]:
+def _find_freezes(before: World, command: RunAction, after: World, make_effect: _EffectFactory) -> Iterator[Effect]:
     """Yield an effect for each program in `FREEZES` that a command froze or resumed."""
     for node, old in before.machines.items():
         new = after.machines[node]
@@ -273,10 +282,10 @@ def _find_freezes(before: World, command: RunAction, after: World, make: _Effect
             old_pids = _find_frozen_pids(old, program)
             new_pids = _find_frozen_pids(new, program)
             if new_pids - old_pids:
-                yield make(frozen_kind, nodes=(node,), values={"process": program})
-            # A resumed process exits if the cluster has tried to stop it, so only the signal tells this from a kill.
+                yield make_effect(frozen_kind, nodes=(node,), values={"process": program})
+            # A resumed process may exit at once, like a killed one, so look for SIGCONT in the command line.
             elif old_pids - new_pids and "CONT" in command.line:
-                yield make(resumed_kind, nodes=(node,), values={"process": program})
+                yield make_effect(resumed_kind, nodes=(node,), values={"process": program})
 
 
 def _find_frozen_pids(machine: Machine, program: str) -> set[int]:
@@ -284,7 +293,10 @@ def _find_frozen_pids(machine: Machine, program: str) -> set[int]:
 
 
 def _describe_partition(before: World, after: World, sides: Sides) -> Effect | None:
-    """Return the combined effect of simultaneous link faults, or None if they concern only one pair of nodes."""
+    """Return the combined effect of simultaneous link faults, or None if they concern only one pair of nodes.
+
+    `sides` are the groups of nodes that the cuts leave connected, such as ``(("node1",), ("node2", "node3"))``.
+    """
     # Collect the pairs of nodes that were cut or healed, each with its link.
     changed = []
     for old_link, new_link in zip(before.network.links, after.network.links, strict=True):
@@ -292,15 +304,15 @@ def _describe_partition(before: World, after: World, sides: Sides) -> Effect | N
     node_pairs = {pair for _, pair in changed}
     if len(node_pairs) < 2:
         return None
-    make = partial(Effect, time=after.time)
+    make_effect = partial(Effect, time=after.time)
     if len(sides) > 2:
-        return make("fault.cut.multiple", values={"number": len(sides)})
+        return make_effect("fault.cut.multiple", values={"number": len(sides)})
     if len(sides) == 2:
-        return make("fault.cut.sides", values={"one": sides[0], "other": sides[1]})
+        return make_effect("fault.cut.sides", values={"one": sides[0], "other": sides[1]})
     # Only one side is left, so the partition has healed. Another fault may still keep nodes apart.
     if all(link.is_connected(*pair) for link, pair in changed):
-        return make("fault.heal.all")
-    return make("fault.heal.all.masked")
+        return make_effect("fault.heal.all")
+    return make_effect("fault.heal.all.masked")
 
 
 def _is_cut_off(world: World, node: str) -> bool:
@@ -316,18 +328,18 @@ def _is_cut_off(world: World, node: str) -> bool:
 
 
 def _find_timed_changes(
-    before: World, step: Step, node: str, old: Cib, new: Cib, make: _EffectFactory
+    before: World, step: Step, node: str, old: Cib, new: Cib, make_effect: _EffectFactory
 ) -> Iterator[Effect]:
     """Yield the changes from a node's `old` to its `new` CIB, each with the time at which it was made.
 
     In a long command line, a change gets the time of the first transition that saw it. The changes that no transition
     saw come last. A change that a transition saw but the final CIB lacks is marked as transient.
     """
-    undated = _find_config_changes(old, new, make)
+    undated = _find_config_changes(old, new, make_effect)
     reported: list[Effect] = []
     for count, record in _list_transitions_with_new_config(step, node, old):
         is_late = record.time - before.time > MAX_COMMAND_MS
-        for effect in _find_config_changes(old, record.cib, make):
+        for effect in _find_config_changes(old, record.cib, make_effect):
             if effect in reported:
                 continue
             reported.append(effect)
@@ -345,11 +357,11 @@ def _find_timed_changes(
         yield from undated
         return
 
-    # No transition saw these changes, so they may have followed the last event.
+    # No transition saw these changes, so replay the step to learn which of them were made after its last event.
     last_count = len(step.records)
     snapshots = replay_snapshots(before, step.input, [last_count])
     cib_at_last_event = _read_cib(snapshots.get(last_count, step.world), node) or new
-    already_visible = _find_config_changes(old, cib_at_last_event, make)
+    already_visible = _find_config_changes(old, cib_at_last_event, make_effect)
     for effect in undated:
         if effect in already_visible:
             yield effect
@@ -399,26 +411,30 @@ def _is_quorum_device(world: World, host: str) -> bool:
     return any(device and device.host == host for device in devices)
 
 
-def _describe_crash_loop(before: World, fault: FaultAction, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+def _describe_crash_loop(
+    before: World, fault: FaultAction, step: Step, make_effect: _EffectFactory
+) -> Iterator[Effect]:
     """Yield an effect if a crash loop began or ended, unless the step already has a record of a crash."""
     node = fault.where["node"]
     has_changed = before.machines[node].crash_loops != step.world.machines[node].crash_loops
     if has_changed and not any(isinstance(record, records.CrashRecord) for record in step.records):
         kind = "crash_loop" if fault.kind == "crash-loop" else "crash_loop.end"
-        yield make(kind, resources=(fault.where["resource"],), nodes=(node,))
+        yield make_effect(kind, resources=(fault.where["resource"],), nodes=(node,))
 
 
-def _describe_fault(before: World, fault: FaultAction, after: World, make: _EffectFactory) -> Iterator[Effect]:
-    """Yield the effect of a fault or its repair.
+def _describe_fault(before: World, fault: FaultAction, after: World, make_effect: _EffectFactory) -> Iterator[Effect]:
+    """Yield the effect of a fault or its repair, unless it makes no difference to the node.
 
-    The kind is "fault.KIND", with the suffix ".gateway" or ".qdevice" for such a host, ".link" for one of two links,
-    or ".masked" for a repair that restores nothing. Nothing is yielded if a host becomes reachable or unreachable for
-    a node that is off, or becomes unreachable when it already was.
+    The kind of the effect selects its caption. For example, the fault "host-down" gives "fault.host-down", or
+    "fault.host-down.gateway" if the host is the gateway.
     """
-    where = fault.where
+    where = fault.where  # For example, {"node": "node1"} or {"between": ["node1", "node2"], "link": 1}.
     kind = f"fault.{fault.kind}"
     nodes = (where["node"],) if "node" in where else tuple(where.get("between", ()))
     link = where.get("link") or 0
+    has_two_links = before.network.second is not None
+
+    # Say which host or link was hit.
     values = {}
     if "host" in where:
         values["host"] = where["host"]
@@ -426,22 +442,24 @@ def _describe_fault(before: World, fault: FaultAction, after: World, make: _Effe
             kind += ".gateway"
         elif fault.kind in HOST_FAULTS and _is_quorum_device(after, where["host"]):
             kind += ".qdevice"
-    elif fault.kind in ("cut", "heal", "unplug", "plug") and before.network.second is not None:
+    elif fault.kind in ("cut", "heal", "unplug", "plug") and has_two_links:
         values["link"] = link
         kind += ".link"
+
+    # A repair is "masked" if it restores nothing, as when another fault still blocks the connection.
     if fault.kind == "heal" and not after.network.links[link].is_connected(*nodes):
         kind = "fault.heal.masked"
     elif fault.kind in ("unreachable", "reachable"):
         node = where["node"]
         host = where["host"]
         if not after.machines[node].on:
-            return
-        is_masked = _can_reach(before, node, host) == _can_reach(after, node, host)
-        if is_masked and fault.kind == "unreachable":
-            return
-        if is_masked:
+            return  # A node that is not running notices nothing.
+        is_unchanged = _can_reach(before, node, host) == _can_reach(after, node, host)
+        if is_unchanged and fault.kind == "unreachable":
+            return  # The host was already unreachable.
+        if is_unchanged:
             kind = "fault.reachable.masked"
-    yield make(kind, nodes=nodes, values=values)
+    yield make_effect(kind, nodes=nodes, values=values)
 
 
 def _can_reach(world: World, node: str, host: str) -> bool:
@@ -450,39 +468,39 @@ def _can_reach(world: World, node: str, host: str) -> bool:
     return world.network.is_connected(node, other) if other else world.network.is_host_reachable(node, host)
 
 
-def _find_config_changes(before: Cib, after: Cib, make: _EffectFactory) -> list[Effect]:
+def _find_config_changes(before: Cib, after: Cib, make_effect: _EffectFactory) -> list[Effect]:
     """Return the differences between two configurations as effects."""
-    resource_effects = _find_resource_changes(before, after, make)
-    described = (_describe_change(change, after, make) for change in diff_configurations(before, after))
+    resource_effects = _find_resource_changes(before, after, make_effect)
+    described = (_describe_change(change, after, make_effect) for change in diff_configurations(before, after))
     others = [effect for effect in described if effect]
     # Many changes are summed up as one, unless all of them add, or all of them remove, a constraint.
     kinds = {effect.kind for effect in others}
     can_be_counted = kinds in ({"constraint.added"}, {"constraint.removed"})
     if len(others) > MAX_DESCRIBED_CHANGES and not can_be_counted:
-        others = [make("changed")]
+        others = [make_effect("changed")]
     if resource_effects or any(effect.kind == "operation.set" for effect in others):
         # These effects already tell what the vague "changed" stands for.
         others = [effect for effect in others if effect.kind != "changed"]
     return resource_effects + others
 
 
-def _find_resource_changes(before: Cib, after: Cib, make: _EffectFactory) -> list[Effect]:
+def _find_resource_changes(before: Cib, after: Cib, make_effect: _EffectFactory) -> list[Effect]:
     """Return the effects for the primitives that were removed, added, or put into a group, clone, or bundle."""
     old, new = _find_parents(before), _find_parents(after)
     effects = []
     removed = tuple(name for name in old if name not in new)
     if removed:
-        effects.append(make("removed", resources=removed))
+        effects.append(make_effect("removed", resources=removed))
     added = tuple(name for name in new if name not in old)
     if added:
-        effects.append(make("added", resources=added))
+        effects.append(make_effect("added", resources=added))
     nested: dict[str, list[str]] = {}
     for name, parents in new.items():
         # An existing primitive is nested if its innermost container is new to it.
         if name in old and parents and parents[-1] not in old[name]:
             nested.setdefault(parents[-1], []).append(name)
     for id, members in nested.items():
-        effects.append(make("nested", resources=tuple(members), values={"id": id}))
+        effects.append(make_effect("nested", resources=tuple(members), values={"id": id}))
     return effects
 
 
@@ -502,6 +520,7 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
     if fault.kind in ("disk-lost", "disk-found"):
         return before.storage != after.storage
     if fault.kind not in ("power-off", "power-on", "broken"):
+        # The remaining faults concern the network.
         return before.network != after.network
     machine = before.machines[fault.where["node"]]
     if fault.kind == "broken":
@@ -511,15 +530,15 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
     return machine.power == "off"
 
 
-def _find_restarts(before: World, step: Step, make: _EffectFactory) -> Iterator[Effect]:
+def _find_restarts(before: World, step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:
     """Yield an effect for each machine that the user rebooted or shut down."""
-    forced = _list_forced_nodes(step)
+    crashed_or_fenced = _list_forced_nodes(step)
     for name, new in step.world.machines.items():
         old = before.machines.get(name)  # A bundle adds a machine for each container.
-        if name in forced or old is None or not old.on or _is_same_boot(old, new):
+        if name in crashed_or_fenced or old is None or not old.on or _is_same_boot(old, new):
             continue
         kind = "machine.off" if new.power == "off" else "machine.restarted"
-        effect = make(kind, nodes=(name,))
+        effect = make_effect(kind, nodes=(name,))
         for count, record in enumerate(step.records, 1):
             # Date it at the moment when the node left the cluster.
             if isinstance(record, records.MembershipRecord) and name in record.left:
@@ -540,49 +559,51 @@ def _list_forced_nodes(step: Step) -> set[str]:
     return nodes
 
 
-def _find_machine_changes(name: str, old: Machine, new: Machine, make: _EffectFactory) -> Iterator[Effect]:
+def _find_machine_changes(name: str, old: Machine, new: Machine, make_effect: _EffectFactory) -> Iterator[Effect]:
     """Yield the effects for installed packages, switched interfaces, and started or stopped services."""
     if old.on and _is_same_boot(old, new):
         was_up = {interface.name: interface.up for interface in old.interfaces}
         for interface in new.interfaces:
             if was_up.get(interface.name, interface.up) != interface.up:
                 kind = "interface.up" if interface.up else "interface.down"
-                yield make(kind, nodes=(name,), values={"device": interface.name})
+                yield make_effect(kind, nodes=(name,), values={"device": interface.name})
     if new.packages.keys() - old.packages.keys():
-        yield make("packages", nodes=(name,))
+        yield make_effect("packages", nodes=(name,))
     if _is_same_boot(old, new):
         for unit, service in SERVICES.items():
             is_active = _is_unit_active(new, unit)
             if is_active != _is_unit_active(old, unit):
                 kind = "service.started" if is_active else "service.stopped"
-                yield make(kind, nodes=(name,), values={"service": service})
+                yield make_effect(kind, nodes=(name,), values={"service": service})
 
 
 def _is_unit_active(machine: Machine, unit: str) -> bool:
     return unit in machine.units and machine.units[unit].active == "active"
 
 
-def _describe_change(change: changes.Change, after: Cib, make: _EffectFactory) -> Effect | None:
+def _describe_change(change: changes.Change, after: Cib, make_effect: _EffectFactory) -> Effect | None:
     """Return the effect of one configuration change, or None if it is not worth mentioning."""
     match change:
         case changes.AttributeChange():
-            return _describe_option(change, after, make)
+            return _describe_option(change, after, make_effect)
         case changes.ObjectCreation("constraints", element):
-            return _describe_constraint(element, make, is_added=True)
+            return _describe_constraint(element, make_effect, is_added=True)
         case changes.ObjectDeletion("constraints", element):
-            return _describe_constraint(element, make, is_added=False)
+            return _describe_constraint(element, make_effect, is_added=False)
         case changes.ObjectReplacement("constraints", _, element) if is_clearable(element):
-            return _describe_constraint(element, make, is_added=True)
+            # A repeated move or ban replaces the constraint of the earlier one.
+            return _describe_constraint(element, make_effect, is_added=True)
         case changes.OperationChange(resource, old, new) if new is not None:
-            return _describe_operation(resource, old, new, make)
+            # An operation was added or edited. A removed one gets the generic effect below.
+            return _describe_operation(resource, old, new, make_effect)
         case changes.ConstraintClearing(resource):
-            return make("cleared", resources=(resource,))
+            return make_effect("cleared", resources=(resource,))
         case changes.ObjectCreation("nodes") | changes.ObjectDeletion("nodes"):
             return None
-    return make("changed")
+    return make_effect("changed")
 
 
-def _describe_operation(resource: str, old: Element | None, new: Element, make: _EffectFactory) -> Effect:
+def _describe_operation(resource: str, old: Element | None, new: Element, make_effect: _EffectFactory) -> Effect:
     """Return the effect of a changed operation. It has details only for a single changed option or a new monitor."""
     edited: dict[str, str | None] = {}
     if old is not None:
@@ -591,15 +612,15 @@ def _describe_operation(resource: str, old: Element | None, new: Element, make: 
     elif new.get("name") == "monitor":  # A monitor with another interval also counts as a new one.
         edited = {"interval": new.get("interval")}
     if len(edited) != 1:
-        return make("changed")
+        return make_effect("changed")
     name, value = edited.popitem()
     values = {"operation": new.get("name"), "name": name, "value": value}
-    return make("operation.set", resources=(resource,), values=values)
+    return make_effect("operation.set", resources=(resource,), values=values)
 
 
-def _describe_constraint(element: Element, make: _EffectFactory, *, is_added: bool) -> Effect:
+def _describe_constraint(element: Element, make_effect: _EffectFactory, *, is_added: bool) -> Effect:
     """Return the effect of adding or removing a constraint."""
-    # The node is named either directly or in a rule.
+    # The node is named either directly or in a rule such as "#uname eq node1".
     rule_nodes = (child.get("value") for child in element.walk() if child.get("attribute") == "#uname")
     node = element.get("node") or next(rule_nodes, None)
     # A constraint for the promoted role does not say where the resource runs.
@@ -608,14 +629,16 @@ def _describe_constraint(element: Element, make: _EffectFactory, *, is_added: bo
     if is_clearable(element) and node and is_for_placement:
         resources = (element.get("rsc") or "",)
         if element.id.startswith(BAN_PREFIX):
-            return make("ban" if is_added else "ban_removed", resources=resources, nodes=(node,))
+            return make_effect("ban" if is_added else "ban_removed", resources=resources, nodes=(node,))
         if is_added:
-            return make("move_requested", resources=resources, nodes=(node,))
+            return make_effect("move_requested", resources=resources, nodes=(node,))
     kind = element.tag.removeprefix("rsc_")
-    return make("constraint.added" if is_added else "constraint.removed", values={"kind": kind, "id": element.id})
+    return make_effect(
+        "constraint.added" if is_added else "constraint.removed", values={"kind": kind, "id": element.id}
+    )
 
 
-def _describe_option(change: changes.AttributeChange, after: Cib, make: _EffectFactory) -> Effect | None:
+def _describe_option(change: changes.AttributeChange, after: Cib, make_effect: _EffectFactory) -> Effect | None:
     """Return the effect of a changed option, or None if it is not worth mentioning.
 
     The first of these that applies is used: a stop, a start, or a switch such as standby; a removed option; an option
@@ -638,14 +661,14 @@ def _describe_option(change: changes.AttributeChange, after: Cib, make: _EffectF
         nodes = (node_name or change.owner,)
     kind = _classify_role_change(change) or _classify_switch(change)
     if kind:
-        return make(kind, resources=resources, nodes=nodes)
+        return make_effect(kind, resources=resources, nodes=nodes)
     if change.new is None:
-        return make(f"{prefix}unset", resources=resources, nodes=nodes, values={"name": name})
+        return make_effect(f"{prefix}unset", resources=resources, nodes=nodes, values={"name": name})
     if not _is_known_option(change, owner):
         kind = "set.unknown_parameter" if change.kind is changes.AttributeKind.PARAMETER else "set.unknown"
-        return make(kind, resources=resources, values={"name": name})
+        return make_effect(kind, resources=resources, values={"name": name})
     values = {"name": name, "value": mask_value(name, change.new)}
-    return make(f"{prefix}set", resources=resources, nodes=nodes, values=values)
+    return make_effect(f"{prefix}set", resources=resources, nodes=nodes, values=values)
 
 
 def _is_target_role(change: changes.AttributeChange) -> bool:
@@ -671,25 +694,28 @@ def _classify_role_change(change: changes.AttributeChange) -> str:
 
 
 def _classify_switch(change: changes.AttributeChange) -> str:
-    """Return the kind of effect if an option in `SWITCHES` was turned on or off, or else ""."""
+    """Return the kind of effect if an option in `SWITCHES` was turned on or off, or else "".
+
+    For example, setting the node attribute ``standby=on`` gives "node.standby.on".
+    """
     if (change.kind, change.name) not in SWITCHES:
         return ""
-    default, (off_key, on_key) = SWITCHES[change.kind, change.name]
+    default, (off_kind, on_kind) = SWITCHES[change.kind, change.name]
     was_on = default if change.old is None else parse_boolean(change.old)
     is_on = default if change.new is None else parse_boolean(change.new)
     if was_on is None:  # The old value was invalid.
         was_on = default
     if is_on is None or is_on == was_on:
         return ""
-    return on_key if is_on else off_key
+    return on_kind if is_on else off_kind
 
 
 def _is_known_option(change: changes.AttributeChange, owner: Element | None) -> bool:
     """Return False if neither Pacemaker nor the OCF agent has an option with this name where it was set."""
     scope = SCOPES.get(change.kind)
-    if scope:
+    if scope:  # Pacemaker defines the names of properties, defaults, and meta-attributes.
         return SettingUse(scope, change.name, change.new or "").find_setting() is not None
-    # Otherwise, only the parameters of an OCF agent whose parameters are on record can be checked.
+    # Otherwise, only the parameters of an OCF agent whose parameters are in the "agents" data file can be checked.
     if change.kind is not changes.AttributeKind.PARAMETER or not owner:
         return True
     agent = ":".join(owner.get(part) or "" for part in ("class", "provider", "type"))

@@ -158,9 +158,13 @@ class Episode:
         return [record for record in self.records if isinstance(record, types)]
 
     def find_triggers(self, outcome: Outcome) -> list[Effect]:
-        """Return the triggers that the scheduler knew of when it decided on an outcome, and had not yet acted on."""
+        """Return the triggers that the scheduler knew of when it decided on an outcome, and had not yet acted on.
+
+        If it had acted on all of them, all are returned.
+        """
         known = []
         for trigger in self.triggers:
+            # Some triggers, such as an expired failure, are recorded only after the decision that they explain.
             deadline = outcome.time if trigger.kind in _LATE_TRIGGERS else outcome.decision.time
             if trigger.time <= deadline:
                 known.append(trigger)
@@ -175,25 +179,31 @@ class Episode:
 
     def is_failover(self, outcome: Outcome) -> bool:
         """Return whether a start replaced an instance on a node that was lost, or where it or its group had failed."""
-        hosts = self._find_previous_hosts(outcome) - {outcome.node}
-        if any(self._was_lost(host, outcome) for host in hosts):
+        previous_hosts = self._find_previous_hosts(outcome) - {outcome.node}
+        if any(self._was_lost(host, outcome) for host in previous_hosts):
             return True
-        related = _find_group_members(outcome.decision.cib, outcome.resource)
+
+        # Look for an earlier failure of the group on one of those nodes. Failed monitors have their own records.
+        group_members = _find_group_members(outcome.decision.cib, outcome.resource)
         operations = [record for record in self.select(records.OperationRecord) if record.operation != "monitor"]
         for result in (*self.select(records.MonitorFailureRecord), *operations):
             failed_earlier = result.failed and result.time < outcome.time
-            if failed_earlier and result.resource in related and result.node in hosts:
+            if failed_earlier and result.resource in group_members and result.node in previous_hosts:
                 return True
         return False
 
     def _was_lost(self, host: str, start: Outcome) -> bool:
-        """Return whether `host` was fenced, reset, or cut off before the primitive of `start` was stopped on it."""
+        """Return whether `host` was fenced, reset, or cut off before the primitive of `start` was stopped on it.
+
+        `start` is the start of the primitive on its new node, and `host` is where it ran before.
+        """
         for stop in self.outcomes:
             is_stop_on_host = (stop.resource, stop.kind, stop.node) == (start.resource, "stopped", host)
             if is_stop_on_host and stop.time < start.time:
                 cib = stop.decision.cib
                 if not is_outside_partition(cib, host) and not is_outside_partition(cib, start.node):
                     return False  # It was an orderly move within one partition.
+
         resets: list[Fencing | EventRecord] = [*self.fencings]
         resets += self.select(records.PanicRecord, records.WatchdogRecord)
         was_reset = any(reset.node == host and reset.time <= start.time for reset in resets)
@@ -248,6 +258,7 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
         if not isinstance(record, records.OperationRecord):
             continue
         name = strip_instance_number(record.resource)
+        # A live migration ends with migrate_from on the new node, which counts as the start there.
         operation = "start" if record.operation == "migrate_from" else record.operation
         plan = plans.pop((name, record.node, operation), None)
         since_start.setdefault(name, []).append(record)
@@ -260,14 +271,15 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
         if operation != "start":
             yield Outcome(name, _OUTCOME_KINDS[operation], record.node, record.time, plan.decision)
             continue
+
         # Find where it ran before: according to the plan, or else where it was last stopped.
         origin = plan.row.origin
         last_stop = stopped_on.pop(name, "")
         results = since_start.pop(name)
-        is_clone_instance = ":" in plan.row.resource
+        is_clone_instance = ":" in plan.row.resource  # As in "ping:0".
         if not is_clone_instance:  # In a clone, the last stop may have been that of another instance.
             origin = _correct_origin(origin or last_stop, record, plan.decision, results)
-        if (name, origin) in failed_starts:  # It has only been tried there.
+        if (name, origin) in failed_starts:  # It never ran there, so this is not a move.
             origin = ""
         yield _describe_start(name, record, plan.decision, origin)
 
@@ -283,15 +295,15 @@ def _correct_origin(
     The scheduler stops a primitive on every node where it may be active, but its plan names only one as the origin.
     """
     stopped_on = [result.node for result in results if result.operation == "stop" and result.time >= decision.time]
-    if len(set(stopped_on)) < 2:
+    if len(set(stopped_on)) < 2:  # The planned `origin` is unambiguous.
         return origin
     sources = [result.node for result in results if result.operation == "migrate_to"]
     if sources:
         return sources[-1]  # A failed live migration is stopped at both ends.
     # ``crm_resource --fail`` also reports a failure on a node that does not run the primitive.
-    reported = _find_manually_failed_nodes(decision.cib, start.resource)
-    hosts = [node for node in stopped_on if node not in reported] or stopped_on
-    if start.node in hosts:
+    manually_failed = _find_manually_failed_nodes(decision.cib, start.resource)
+    hosts = [node for node in stopped_on if node not in manually_failed] or stopped_on
+    if start.node in hosts:  # It was restarted in place.
         return start.node
     return origin if origin in hosts else hosts[0]
 
@@ -301,6 +313,7 @@ def _find_manually_failed_nodes(cib: Cib, resource: str) -> set[str | None]:
     nodes = set()
     for node_state in cib.status.children:
         for entry in node_state.walk():
+            # That command records an "asyncmon" operation as the resource's last non-recurring result.
             if entry.id == f"{resource}_last_0" and entry.get("operation") == "asyncmon":
                 nodes.add(node_state.get("uname"))
     return nodes
@@ -332,7 +345,11 @@ def _describe_start(name: str, start: EventRecord, decision: records.TransitionR
 
 
 def _list_planned_operations(row: ResourceRow) -> Iterator[tuple[str, str, str]]:
-    """Yield the (primitive, node, operation) triples that a row of a transition summary can involve."""
+    """Yield the (primitive, node, operation) triples that a row of a transition summary can involve.
+
+    For example, "Move web (node1 -> node2)" can involve a stop and a demotion on node1, and a start and a promotion on
+    node2.
+    """
     name = strip_instance_number(row.resource)
     if row.origin:
         yield name, row.origin, "stop"
@@ -343,7 +360,10 @@ def _list_planned_operations(row: ResourceRow) -> Iterator[tuple[str, str, str]]
 
 
 def list_fencings(events: Iterable[EventRecord]) -> Iterator[Fencing]:
-    """Yield each completed fencing with the request and the transition behind it."""
+    """Yield each completed fencing with the request and the transition behind it.
+
+    The action "on" is unfencing, and is ignored.
+    """
     # The last transition by DC, the last request by target, and the open requests by (asker, target).
     last_transitions: dict[str, records.TransitionRecord] = {}
     requested: dict[str, Fencing] = {}
@@ -353,7 +373,7 @@ def list_fencings(events: Iterable[EventRecord]) -> Iterator[Fencing]:
             last_transitions[record.node] = record
         elif isinstance(record, records.FenceRequestRecord) and record.action != "on":
             decision = last_transitions.get(record.asker) if is_requested_by_cluster(record) else None
-            requested[record.target] = Fencing(record.target, record.time, record, decision)
+            requested[record.target] = Fencing(record.target, record.time, request=record, decision=decision)
             pending[record.asker, record.target] = record
         elif isinstance(record, records.FenceResultRecord) and record.action != "on":
             fencing = requested.pop(record.target, Fencing(record.target, record.time))
@@ -440,7 +460,7 @@ class _EpisodeBuilder:
         if is_only_monitoring(Simulation(before)):
             # The cluster was at rest before this step, so the current episode is over.
             command = None if effects else _find_waking_command(before, step)
-            self._update(is_closed=True, command=command)
+            self._update_episode(is_closed=True, command=command)
         pending_effects = sorted(effects, key=lambda effect: effect.time)
         for record in step.records:
             while pending_effects and pending_effects[0].time <= record.time:
@@ -449,18 +469,21 @@ class _EpisodeBuilder:
         for effect in pending_effects:
             self._add_effect(effect)
 
-    def _update(self, **fields: object) -> None:
+    def _update_episode(self, **fields: object) -> None:
         self.episodes[-1] = replace(self.episodes[-1], **fields)  # type: ignore[arg-type]
 
     def _is_finished(self) -> bool:
-        """Return whether the cluster has finished reacting to the current episode."""
+        """Return whether the cluster has finished reacting to the current episode.
+
+        It has if it came to rest, which closes the episode, or if it has acted and its last transition is complete.
+        """
         current = self.episodes[-1]
         transition_records = current.select(records.TransitionRecord, records.TransitionEndRecord)
         last = transition_records[-1] if transition_records else None
         is_complete = isinstance(last, records.TransitionEndRecord) and last.end == "complete"
         return current.is_closed or (is_complete and current.has_reacted)
 
-    def _begin(self, time: int) -> None:
+    def _begin_episode(self, time: int) -> None:
         """Begin an episode, which replaces the current one if that is empty."""
         if self.episodes[-1].is_empty:
             self.episodes.pop()
@@ -469,25 +492,25 @@ class _EpisodeBuilder:
     def _begin_unexplained(self, time: int) -> None:
         """Begin an episode without a known cause. A recent command, if there is one, becomes its trigger."""
         command = self.episodes[-1].command
-        self._begin(time)
+        self._begin_episode(time)
         if command and time - command.time <= QUIET_MS:
-            self._continue(command)
+            self._reopen_episode(command)
 
-    def _continue(self, *triggers: Effect) -> None:
+    def _reopen_episode(self, *triggers: Effect) -> None:
         """Reopen the current episode, and add any triggers to it."""
-        self._update(triggers=(*self.episodes[-1].triggers, *triggers), is_closed=False)
+        self._update_episode(triggers=(*self.episodes[-1].triggers, *triggers), is_closed=False)
 
     def _add_trigger(self, trigger: Effect, time: int) -> None:
         """Add a trigger to the current episode or, if that is finished or empty, to a new one that begins at `time`."""
         if self._is_finished() or self.episodes[-1].is_empty:
-            self._begin(time)
-        self._continue(trigger)
+            self._begin_episode(time)
+        self._reopen_episode(trigger)
 
     def _replace_trigger(self, index: int, trigger: Effect) -> None:
         """Replace one trigger of the current episode."""
         triggers = [*self.episodes[-1].triggers]
         triggers[index] = trigger
-        self._update(triggers=tuple(triggers))
+        self._update_episode(triggers=tuple(triggers))
 
     def _add_effect(self, effect: Effect) -> None:
         """Add the effect of an input as a trigger, unless it only completes a shutdown or a fencing."""
@@ -495,7 +518,7 @@ class _EpisodeBuilder:
         if effect.category == "crash_loop":  # The cluster reacts only to the crashes.
             return
         if effect.category == "machine":
-            # A machine goes down only after the cluster has reacted to the announcement of its shutdown, or fenced it.
+            # The machine was powered off or rebooted. If it announced that, refine the existing "shutdown" trigger.
             for index, trigger in enumerate(current.triggers):
                 if (trigger.kind, trigger.nodes) == ("shutdown", effect.nodes):
                     self._replace_trigger(index, replace(trigger, kind=effect.kind))
@@ -523,6 +546,7 @@ class _EpisodeBuilder:
             case records.MonitorFailureRecord():
                 self._add_failure(record)
             case records.AttributeRecord(name="terminate") if record.value:
+                # This node attribute asks the scheduler to fence the node.
                 self._add_trigger(Effect("fence_requested", nodes=(record.node,), time=record.time), record.time)
             case records.AttributeRecord(name="shutdown"):
                 self._add_shutdown(record)
@@ -536,7 +560,7 @@ class _EpisodeBuilder:
                 trigger = self._find_crash_or_fencing(record)
                 if trigger:
                     self._add_trigger(trigger, record.time)
-        self._update(records=(*self.episodes[-1].records, record))
+        self._update_episode(records=(*self.episodes[-1].records, record))
 
     def _find_crash_or_fencing(self, record: EventRecord) -> Effect | None:
         """Return the trigger for a crash, a manual fencing, or a reset that no earlier loss of a node explains."""
@@ -548,6 +572,7 @@ class _EpisodeBuilder:
             case records.FenceRequestRecord() if is_requested_by_admin(record):
                 kind, node = "fence_requested", record.target
             case records.FenceSuccessRecord(devices=[]) if is_requested_by_admin(record):
+                # No device was used, so the administrator has only declared the node to be off.
                 kind, node = "fenced.confirmed", record.target
             case records.PanicRecord() | records.WatchdogRecord() if not self._has_node_loss():
                 kind, node = classify_reset(record), record.node
@@ -564,7 +589,7 @@ class _EpisodeBuilder:
         """Add a trigger for a process that died by itself, or for a daemon or another process that was killed."""
         if record.died:
             kind = "died"
-        elif record.pid is None:
+        elif record.pid is None:  # The kill of a cluster daemon is recorded without a PID.
             kind = "killed.daemon"
         else:
             kind = "killed"
@@ -598,7 +623,7 @@ class _EpisodeBuilder:
             self._replace_trigger(-1, replace(previous, resources=resources, nodes=nodes))
         elif (previous.nodes, previous.values) != (trigger.nodes, trigger.values):
             # Another process or node was hit at about the same time.
-            self._continue(trigger)
+            self._reopen_episode(trigger)
 
     def _add_failure(self, failure: records.MonitorFailureRecord) -> None:
         """Add the trigger for a failed monitor: the kill that it detected, or else the failure itself."""
@@ -606,14 +631,14 @@ class _EpisodeBuilder:
         name = strip_instance_number(failure.resource)
         kill = self._find_undetected_kill(name, failure.node)
         if kill in current.triggers:  # This episode already has the cause.
-            self._continue()
+            self._reopen_episode()
         elif kill:  # The kill belongs to an earlier episode, but the reaction begins only now.
             self._add_trigger(kill, failure.time)
         else:
             trigger = Effect("monitor_failed", resources=(name,), nodes=(failure.node,), time=failure.time)
             follows_fault = any(earlier.category in ("fault", "interface") for earlier in current.triggers)
             if follows_fault and not current.has_reacted:  # It counts as the first consequence of that fault.
-                self._continue(trigger)
+                self._reopen_episode(trigger)
             else:
                 self._add_trigger(trigger, failure.time)
 
@@ -636,7 +661,10 @@ class _EpisodeBuilder:
         return None
 
     def _add_attribute(self, record: records.AttributeRecord) -> None:
-        """Add a trigger for a changed node attribute that a rule reads, unless it only reports a network fault."""
+        """Add a trigger for a changed node attribute that a rule reads, unless it only reports a network fault.
+
+        For example, a ping resource lowers its attribute after a cable is unplugged. The trigger is then the cable.
+        """
         if record.value is None or not self._is_read_by_rule(record.name):
             return
         current = self.episodes[-1]
@@ -645,6 +673,7 @@ class _EpisodeBuilder:
             return
         values = {"name": record.name, "value": record.value}
         trigger = Effect("attribute", nodes=(record.node,), values=values, time=record.time)
+        # A fault without nodes, such as a gateway that is down, concerns every node.
         follows_fault = any(record.node in fault.nodes or not fault.nodes for fault in faults)
         if not follows_fault:
             self._add_trigger(trigger, record.time)
@@ -653,9 +682,9 @@ class _EpisodeBuilder:
         changed_earlier = {change.name for change in current.select(records.AttributeRecord)}
         if current.outcomes and record.name not in changed_earlier:
             # The fault has had another consequence first, which the attribute did not cause.
-            self._continue(trigger)
+            self._reopen_episode(trigger)
         else:  # The fault is the trigger, and the attribute only reports it.
-            self._continue()
+            self._reopen_episode()
 
     def _is_read_by_rule(self, attribute: str) -> bool:
         """Return whether a rule in a constraint tests a node attribute."""
@@ -665,7 +694,10 @@ class _EpisodeBuilder:
         return any(element.get("attribute") == attribute for element in cib.constraints.walk())
 
     def _is_side_effect(self, change: records.AttributeRecord, *, has_faults: bool) -> bool:
-        """Return whether the change of a node attribute is only a side effect of the reaction that is under way."""
+        """Return whether the change of a node attribute is only a side effect of the reaction that is under way.
+
+        `has_faults` is whether the episode has a network fault, which could also have changed the attribute.
+        """
         current = self.episodes[-1]
         if current.is_closed:
             return False
@@ -692,7 +724,7 @@ class _EpisodeBuilder:
             values = {"others": tuple(record.left)}
             loss = Effect("contact_lost", nodes=(record.node,), values=values, time=record.time)
             self._add_trigger(loss, record.time)
-        elif record.joined and current.is_closed:
+        elif record.joined and current.is_closed:  # A node joins a cluster that was at rest.
             self._begin_unexplained(record.time)
             return
         self._add_rejoin(record, current.triggers)
@@ -705,4 +737,4 @@ class _EpisodeBuilder:
         was_rebooted = any(trigger.kind == "machine.restarted" and node in trigger.nodes for trigger in triggers)
         joined_peers = set(record.joined) - {node}
         if joined_peers and (was_rebooted or self._was_fenced(node)):
-            self._continue(Effect("joined", nodes=(node,), time=record.time))
+            self._reopen_episode(Effect("joined", nodes=(node,), time=record.time))

@@ -58,7 +58,7 @@ class NodeStateReader:
             own_cib = cibs.get(name)
             report = reports.get(id(own_cib or main_cib))
             reported = report.states.get(name, "offline") if report else "offline"
-            if not machine.on:
+            if not machine.on:  # It is powered off or has not finished booting.
                 states[name] = "off" if machine.power == "off" else "offline"
             elif own_cib is None:  # It has no CIB, so rely on what the main partition reports about it.
                 states[name] = reported if reported in ("online", "standby", "maintenance") else "offline"
@@ -75,11 +75,13 @@ class NodeStateReader:
         return reports
 
     def _get_report(self, cib: Cib, world: World | Simulation) -> _Report:
-        """Return the report of a CIB, reusing that of the same or an equivalent CIB while it holds."""
+        """Return the node states according to a CIB. Unpacking is slow, so a valid earlier report is reused."""
         now = int(world.now)
         for last_cib, last_report in self._last_read:
             if last_cib is cib and last_report.is_valid_at(now):
                 return last_report
+
+        # The operation history affects nodes only in some configurations, such as those with on-fail=standby.
         if cib.configuration is not self._configuration:
             self._configuration = cib.configuration
             self._needs_history = any(map(_affects_nodes, cib.configuration.walk()))
@@ -102,10 +104,12 @@ def _unpack(root: Element, now: int, timezone: str) -> _Report:
         states[node.name] = read_node_state(node)
         if cluster.options.maintenance_mode and states[node.name] == "online":
             states[node.name] = "maintenance"
+
+    # A standby caused by on-fail=standby ends when the failure expires. This enters that time in `recheck_by`.
     in_standby = [node for node in cluster.nodes if node.standby]
     for leaf, node in product(cluster.leaves(), in_standby):
-        apply_failure_timeout(leaf, node)  # Unpacking alone does not tell when on-fail=standby ends.
-    return _Report(root, states, now, cluster.recheck_by or inf)
+        apply_failure_timeout(leaf, node)
+    return _Report(root, states, start=now, end=cluster.recheck_by or inf)
 
 
 def _find_quorate_partitions(world: World | Simulation) -> dict[str, set[str]]:

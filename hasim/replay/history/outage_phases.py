@@ -86,6 +86,7 @@ def split_outage(episodes: Sequence[Episode], primitives: Collection[str], start
     end_ms = round(end * 1000)
     first = _find_first_episode(episodes, primitives, start_ms)
     last = bisect_left(episodes, end_ms, key=attrgetter("start"))
+    # `first` is -1 if the outage began before all episodes. Otherwise, that episode is always included.
     overlapping = episodes[max(first, 0) : max(last, first + 1)]
 
     # Find what set the outage off. Only a failure has to be detected, unlike a planned stop.
@@ -135,13 +136,13 @@ def _find_first_episode(episodes: Sequence[Episode], primitives: Collection[str]
     """Return the index of the episode in which an outage began, or -1 if it began before all of them."""
     first = bisect_left(episodes, start_ms, key=attrgetter("start"))
     stop = bisect_right(episodes, start_ms, key=attrgetter("start"))
-    # A kill leaves the cluster at rest, so another episode can begin in the same millisecond.
+    # Several episodes can begin exactly at `start_ms`. Prefer one with a kill that may have hit the primitives.
     for index in range(first, stop):
         for trigger in episodes[index].triggers:
             may_have_hit = not trigger.resources or any(name in primitives for name in trigger.resources)
             if trigger.kind in KILLS and may_have_hit:
                 return index
-    return stop - 1
+    return stop - 1  # The last episode that began at or before `start_ms`.
 
 
 def _acts_on(record: EventRecord, primitives: Collection[str]) -> bool:
@@ -163,7 +164,7 @@ def _is_planned(episode: Episode, primitives: Collection[str], start_ms: int) ->
     for record in episode.select(records.TransitionRecord, records.TransitionEndRecord):
         if record.time <= start_ms and _acts_on(record, primitives):
             acting_dcs.add(record.node)
-        elif record.time < start_ms:
+        elif record.time < start_ms:  # That DC's transition has ended or was replaced.
             acting_dcs.discard(record.node)
     return bool(acting_dcs)
 
@@ -179,7 +180,10 @@ def _find_plan_triggers(episode: Episode, primitives: Collection[str], start_ms:
 def _find_detection(
     episodes: Sequence[Episode], primitives: Collection[str], start_ms: int, end_ms: int
 ) -> tuple[int, EventRecord | None]:
-    """Return when the cluster noticed a failure, and the event that revealed it, or None if no event did."""
+    """Return when the cluster noticed a failure, and the event that revealed it, or None if no event did.
+
+    `episodes` overlap the outage of the `primitives`, which lasted from `start_ms` to `end_ms`.
+    """
     hosts = _find_hosts(episodes[0], primitives, start_ms)
     if not hosts:  # It was not running, so nothing failed.
         return start_ms, None
@@ -195,7 +199,7 @@ def _find_detection(
             continue
         if _reveals_failure(record, primitives, hosts):
             return record.time, record
-        if not observers:
+        if not observers:  # The last node went down, which ends the detection phase.
             return record.time, None
     if observers:  # The failure went unnoticed until the end.
         return end_ms, None
@@ -254,7 +258,7 @@ def _list_activities(episode: Episode) -> Iterator[tuple[int, str]]:
     acting_dcs: set[str] = set()
     next_transition_ms = -1
     for record in episode.records:
-        if isinstance(record, records.FenceRequestRecord) and record.action != "on":
+        if isinstance(record, records.FenceRequestRecord) and record.action != "on":  # "on" is unfencing.
             open_requests.add((record.asker, record.target))
         elif isinstance(record, records.FenceResultRecord):
             open_requests = {(asker, target) for asker, target in open_requests if target != record.target}
@@ -267,6 +271,7 @@ def _list_activities(episode: Episode) -> Iterator[tuple[int, str]]:
             open_requests = {(asker, target) for asker, target in open_requests if asker != lost}
             acting_dcs.discard(lost)
 
+        # After an abort or an event such as a failed monitor, the time until the next transition counts as recovery.
         is_aborted = isinstance(record, records.TransitionEndRecord) and record.end != "complete"
         if is_aborted or isinstance(record, _SCHEDULER_EVENTS):
             next_transition_ms = max(next_transition_ms, _find_next_transition(transitions, record))
@@ -281,10 +286,11 @@ def _list_activities(episode: Episode) -> Iterator[tuple[int, str]]:
 
 def _find_next_transition(transitions: Sequence[records.TransitionRecord], event: EventRecord) -> int:
     """Return the milliseconds at which the scheduler reacted to an event, or -1 if it did not."""
+    # A transition more than `QUIET_MS` after the event is not a reaction to it.
     first = bisect_left(transitions, event.time, key=attrgetter("time"))
     last = bisect_right(transitions, event.time + QUIET_MS, key=attrgetter("time"))
     for transition in transitions[first:last]:
-        # Each partition has its own DC.
+        # Each partition has its own DC, so only a DC among the members reacts to a new membership.
         if not isinstance(event, records.MembershipRecord) or transition.node in event.members:
             return transition.time
     return -1

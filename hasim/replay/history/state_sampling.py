@@ -140,22 +140,24 @@ class StateSampler:
         self._configuration: Element | None = None
         self._catalog = SampledConfiguration()
         self._has_date_rules = False
-        self._machines: dict[str, _Inspection] = {}
-        self._node_states = NodeStateReader()
+        self._inspections: dict[str, _Inspection] = {}
+        self._node_state_reader = NodeStateReader()
+
+        # Each result below is cached with its sources, and is computed again when they change.
         self._cluster_sources: list[object] = []
         self._read_at = 0.0
-        self._counts: dict[tuple[str, str], int] = {}
-        self._states: dict[str, str] = {}
+        self._fail_counts: dict[tuple[str, str], int] = {}
+        self._node_states: dict[str, str] = {}
         self._response_sources: list[object] = []
         self._response: ClientResponse | None = None
-        self._assessed: object = None
+        self._service_sources: object = None
         self._down: dict[str, str] = {}
         self._providers: dict[str, tuple[str, ...]] = {}
 
     @property
     def recheck_by(self) -> float:
         """The epoch time at which the last sample can become outdated without an event, or inf."""
-        return self._node_states.recheck_by
+        return self._node_state_reader.recheck_by
 
     def sample(self, world: World | Simulation) -> StateSample:
         """Return the current state. Most events change only a part of it, so the rest is reused."""
@@ -192,9 +194,9 @@ class StateSampler:
             time=world.time / 1000,
             catalog=catalog,
             roles=roles,
-            fail_counts=self._counts,
+            fail_counts=self._fail_counts,
             down=self._down,
-            node_states=self._states,
+            node_states=self._node_states,
             providers=self._providers,
             response=self._response,
             workers=workers,
@@ -214,11 +216,12 @@ class StateSampler:
         self._cluster_sources = sources
         self._read_at = sim.now
         self._update_catalog(sim)
-        self._counts = read_fail_counts(sim)
-        self._states = self._node_states.read(sim)
+        self._fail_counts = read_fail_counts(sim)
+        self._node_states = self._node_state_reader.read(sim)
 
     def _update_response(self, sim: Simulation, inspections: Mapping[str, _Inspection]) -> None:
         """Request the website, unless everything that the response depends on is unchanged."""
+        # These objects are immutable, so comparing their identities detects any change.
         sources: list[object] = [self._configuration, self._catalog, sim.network, sim.storage, find_last_response(sim)]
         for node, machine in sim.machines.items():
             sources += (inspections[node].activity, machine.zones, machine.selinux)
@@ -236,9 +239,9 @@ class StateSampler:
         """
         catalog = self._catalog
         response = self._response
-        if self._assessed == (activity, roles, unplugged, response):
+        if self._service_sources == (activity, roles, unplugged, response):
             return
-        self._assessed = activity, roles, unplugged, response
+        self._service_sources = activity, roles, unplugged, response
         self._down, self._providers = {}, {}  # Earlier samples keep the old mappings.
         # Each partition may run its own fence device.
         node_counts = Counter(name for name, _ in roles if name not in catalog.fence_devices)
@@ -300,7 +303,7 @@ class StateSampler:
         """Store the samples that `sim` took during a step in that step, followed by a sample of the final state."""
         step._derived["programs"] = sim.programs
         sim.detect_intervention()
-        self._machines.clear()  # Inspect every machine for the final state, including those that appear unchanged.
+        self._inspections.clear()  # Inspect every machine for the final state, including those that appear unchanged.
         last = self.sample(step.world)
         samples = [sample for sample in sim.samples if sample.time < last.time]
         if not samples or samples[-1] != last:  # Samples are equal if their states are, whatever their times.
@@ -325,24 +328,25 @@ class StateSampler:
         # What was inspected and assessed for another configuration is no longer valid.
         if catalog != self._catalog:
             self._catalog = catalog
-            self._machines = {}
-            self._assessed = None
+            self._inspections = {}
+            self._service_sources = None
 
     def _inspect(self, machine: Machine) -> _Inspection:
         """Return what runs on a machine, reusing the last result if the machine has the same resources."""
-        cached = self._machines.get(machine.name)
+        cached = self._inspections.get(machine.name)
         if cached is not None and cached.machine is machine:
             return cached
         if cached is not None and has_same_resources(cached.machine, machine):
             activity = cached.activity
             running = cached.running
         else:
+            # Fence devices and other resources that exist only inside Pacemaker leave nothing to inspect.
             parts = [part for part in self._catalog.parts if not part.agent.in_executor]
             activity = read_activity(machine, parts)
             serving = (part for part in parts if part.id in activity.serving and part.id in self._catalog.primitives)
             running = frozenset(part.id for part in serving if part.is_running(machine))
         inspection = _Inspection(machine, activity, running)
-        self._machines[machine.name] = inspection
+        self._inspections[machine.name] = inspection
         return inspection
 
 
@@ -366,6 +370,7 @@ def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfigu
     for part in catalog.parts:
         parameters = part.get_instances(node)[0]
         device = parameters.get("device", "")
+        # Only a path such as "/dev/sdb1" is checked, not an NFS export such as "server:/data".
         if device.startswith("/") and not can_reach(sim, node, get_volume_key(sim, node, device)):
             diskless.add(part.id)
     return diskless
@@ -382,20 +387,21 @@ def _is_bypassed(
     service: Service, served: ServiceState, activity: Mapping[str, ServingPrimitives], catalog: SampledConfiguration
 ) -> bool:
     """Return whether the website's cloned server runs only on nodes that do not have the website's address."""
+    serving_nodes = served.by
     is_server = service.clone and catalog.members[service.name] == catalog.members.get(catalog.website)
-    if not (is_server and served.by and catalog.website_address):
+    if not (is_server and serving_nodes and catalog.website_address):
         return False
-    return all(catalog.website_address not in activity[node].serving for node in served.by)
+    return all(catalog.website_address not in activity[node].serving for node in serving_nodes)
 
 
 def _explain_outage(service: Service, activity: Mapping[str, ServingPrimitives]) -> str:
     """Return why a service is unavailable, by finding the condition without which it would be served."""
     without_firewall = {name: state._replace(is_firewalled=False) for name, state in activity.items()}
-    # Would it be served without firewalls and unplugged cables?
-    if assess_service(service, without_firewall, ()).by:
+    # Would it be served without firewalls and unplugged cables? `by` lists the nodes that would serve it.
+    if assess_service(service, without_firewall, unplugged=()).by:
         return "unreachable"
     # Would it be served if, in addition, it needed no promoted instance?
-    if assess_service(replace(service, promoted=0), without_firewall, ()).by:
+    if assess_service(replace(service, promoted=0), without_firewall, unplugged=()).by:
         return "not promoted"
     return "not running"
 
@@ -425,10 +431,11 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         top_members = _list_members(top)
         if promoted:
             promotable.update(top_members)
+        # A part is None if its agent is not installed, in which case it is assumed to have clients.
         may_have_clients = any(part is None or part.has_clients for part in map(parts.get, top_members))
         if may_have_clients:
             services.append(top.id)
-            if top_members[0] not in enabled:
+            if top_members[0] not in enabled:  # Stopping a group's first member stops the rest.
                 disabled.add(top.id)
     catalog = SampledConfiguration(
         primitives=tuple(dict.fromkeys(primitive.id for primitive in list_primitives(cib))),
@@ -447,10 +454,13 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
 def _read_parts(
     cib: Cib, cluster: WorkingSet, world: World | Simulation
 ) -> tuple[dict[str, ServicePart | None], set[str]]:
-    """Return the parts of all resources by ID, and the IDs of those whose target role is not Stopped."""
-    unique = read_unique_instances(cib, int(world.now), world.timezone)
+    """Return the parts of all resources by ID, and the IDs of those whose target role is not Stopped.
+
+    A part holds the agent and the parameters of a primitive. It is None if the agent is not installed.
+    """
+    unique_instances = read_unique_instances(cib, int(world.now), world.timezone)
     parts = {
-        primitive.id: read_part(world, cib, primitive, unique.get(primitive.id, ()))
+        primitive.id: read_part(world, cib, primitive, unique_instances.get(primitive.id, ()))
         for primitive in list_primitives(cib)
     }
     enabled = {leaf.configured_id for leaf in cluster.leaves() if leaf.target_role is not Role.STOPPED}
@@ -529,6 +539,7 @@ class _SampledWorld(Simulation):
 
     @time.setter
     def time(self, value: int) -> None:
+        # Sample the state before the clock moves. Sampling does not count against the input's work budget.
         while value != self._time:
             with BudgetPause():
                 sample = self._sampler.sample(self)
@@ -539,9 +550,12 @@ class _SampledWorld(Simulation):
             self._time = round(min(value, self._time + recheck_in_ms))
 
     def step(self) -> bool:
-        """Process the next event, without counting its changes as those of the user's command."""
+        """Process the next event, without counting its changes as those of the user's command.
+
+        The command's changes are found by comparing with a baseline, so compare before the event and renew it after.
+        """
         self.detect_intervention()
-        self._depth += 1
+        self._depth += 1  # Programs that the event runs were not typed by the user.
         try:
             stepped = super().step()
         finally:
@@ -556,11 +570,16 @@ class _SampledWorld(Simulation):
 
     @contextmanager
     def observe_program(self, node: str, arguments: Sequence[str]) -> Iterator[None]:
-        """Add the program that runs in a ``with`` block to `programs`, if the user typed it."""
+        """Add the program that runs in a ``with`` block to `programs`, if the user typed it.
+
+        Whether it changed anything is found by comparing the state after it with a baseline from before it.
+        """
+        # Only a command line has a start sample. At a depth above 0, another program or an event is the caller.
         is_typed_by_user = self.start_sample is not None and not self._depth
         if not is_typed_by_user or arguments[0] in _WRAPPERS:
             yield
             return
+
         start = self.time / 1000
         self.detect_intervention()
         if self._baseline is None and len(self.programs) < _MAX_WATCHED_PROGRAMS:

@@ -55,41 +55,47 @@ class TimelineBuilder:
 
     def __init__(self) -> None:
         self._sampler = StateSampler()
-        self._origin: World | None = None
+        self._start_world: World | None = None
         self._traces: list[_StepTrace] = []
-        self._cached: dict[int | None, tuple[World, Timeline]] = {}
+        self._timelines_by_action_count: dict[int | None, tuple[World, Timeline]] = {}
 
     def copy(self) -> TimelineBuilder:
         """Return an independent builder that starts with the samples taken so far."""
         other = TimelineBuilder()
-        other._origin = self._origin
+        other._start_world = self._start_world
         other._traces = list(self._traces)
         return other
 
     def build(
         self, world: World, setup: Sequence[Step], history: Sequence[Step], first: int, actions: int | None
     ) -> Timeline:
-        """Build the timeline starting at `world`, or a part of it that has at least the last `actions` actions.
+        """Build the timeline of a session, reusing the work of earlier calls.
 
-        The `setup` steps of an exercise get no action markers. The steps of `history` before `first` are left out.
+        It starts at `world`, and covers the `setup` steps that prepared an exercise, followed by ``history[first:]``.
+        If `actions` is a number, it is cut to a recent part with at least that many of the user's actions.
         """
-        if world is not self._origin:
-            self._origin = world
+        if world is not self._start_world:  # The caches hold only for the same start.
+            self._start_world = world
             self._traces = []
-            self._cached = {}
+            self._timelines_by_action_count = {}
+
         steps = (*setup, *history[first:])
         last_world = steps[-1].world if steps else world
-        if actions in self._cached:
-            cached_world, timeline = self._cached[actions]
-            if cached_world is last_world:
+        if actions in self._timelines_by_action_count:
+            cached_world, timeline = self._timelines_by_action_count[actions]
+            if cached_world is last_world:  # The session has not changed since.
                 return timeline
+
+        # A trace holds the sampled states of one step.
         traces = self._update_traces(world, setup, history, first)
         if actions is not None:
             traces = traces[_find_recent_start(traces, actions) :]
+
+        # The episodes (disturbances and the cluster's reactions) exclude the setup, and are never cut.
         after_setup = setup[-1].world if setup else world
         episodes = list_episodes(after_setup, history[first:])
         timeline = replace(_assemble(traces, last_world), episodes=episodes)
-        self._cached[actions] = last_world, timeline
+        self._timelines_by_action_count[actions] = last_world, timeline
         return timeline
 
     def _update_traces(
@@ -106,6 +112,7 @@ class TimelineBuilder:
             sample = self._sampler.sample(world)
             enabled = frozenset(sample.catalog.resources) - sample.catalog.disabled
             traces.append(_StepTrace(step=None, samples=[sample], started=enabled))
+        # An action can span several steps. This is the index in `history` at which the next one begins.
         next_action_at = first
         for index, step in enumerate(steps, 1):
             if index == len(traces) or traces[index].step is not step:
@@ -122,25 +129,26 @@ class TimelineBuilder:
     def _add_action(self, trace: _StepTrace, before: World, history: Sequence[Step], positions: range) -> _StepTrace:
         """Return the trace of an action's first step with that action and its waits. `positions` are its steps."""
         last_step = history[positions[-1]]
-        if trace.described is last_step:  # It is up to date, unless a partition has gained a link fault.
+        if trace.described is last_step:  # The action has gained no steps since it was described.
             return trace
         action = describe_action(before, history, positions, self._sampler)
         waits = list_waits(before, history[positions.start], self._sampler)
         return trace._replace(action=action, waits=waits, described=last_step)
 
-    def _trace(self, before: World, step: Step, earlier: _StepTrace) -> _StepTrace:
-        """Return the trace of a step, without its action. `earlier` is that of the previous step."""
+    def _trace(self, before: World, step: Step, previous: _StepTrace) -> _StepTrace:
+        """Return the trace of a step, without its action. `previous` is that of the previous step."""
         samples, _ = self._sampler.sample_step(before, step)
-        # Add the resources that started during the previous step, and their downtime.
-        started = earlier.started
-        downtime = dict(earlier.earlier_downtime)
-        for sample, following in pairwise([*earlier.samples, samples[0]]):
+        # Carry the total downtime forward over the previous step. A resource counts only once it has started.
+        started = previous.started
+        downtime = dict(previous.earlier_downtime)
+        for sample, following in pairwise([*previous.samples, samples[0]]):
             newly_started = _list_started(sample) - started
             if newly_started:
                 started |= newly_started
             for name in started.intersection(sample.down):
                 downtime[name] = downtime.get(name, 0) + following.time - sample.time
-        fail_counts = list(_diff_fail_counts(earlier.samples[-1], samples, step))
+
+        fail_counts = list(_diff_fail_counts(previous.samples[-1], samples, step))
         successes = (record for record in step.records if isinstance(record, FenceSuccessRecord))
         fencings = [FenceEvent(record.time / 1000, record.target) for record in successes]
         return _StepTrace(step, samples, started, fail_counts, fencings, downtime)
@@ -159,13 +167,18 @@ def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
 
 
 def _find_outage_start(traces: Sequence[_StepTrace], start: int) -> int:
-    """Return the index of the trace before the outages that are under way at index `start` and end later."""
-    outages: list[Iterable[str]] = []
+    """Move the index `start` back, so that a timeline that begins there does not cut an outage in two.
+
+    Outages that last until the end of the traces are ignored.
+    """
+    down_per_sample: list[Iterable[str]] = []
     for trace in traces[start:]:
-        outages += [_list_outages(sample).keys() for sample in trace.samples]
-    down_at_start = set(outages[0])
-    down_throughout = down_at_start.intersection(*outages)
+        down_per_sample += [_list_outages(sample).keys() for sample in trace.samples]
+    down_at_start = set(down_per_sample[0])
+    down_throughout = down_at_start.intersection(*down_per_sample)
     ending = down_at_start - down_throughout
+
+    # Go back until none of these outages has begun yet.
     while start:
         ending &= set(_list_outages(traces[start].samples[0]))
         if not ending:
@@ -244,6 +257,7 @@ def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], l
     changed = [next(same) for _, same in groupby(all_samples)]
     by_identity = {id(sample.catalog): sample.catalog for sample in reversed(changed)}
     configurations = list(by_identity.values())
+    # Count a web server's earlier outages for its present group, and drop the time before each first start.
     backdated = _backdate_website(changed, latest=configurations[0])
     return list(_exclude_first_starts(backdated, traces[0].started)), configurations
 
@@ -315,6 +329,7 @@ def _list_fail_counts(first: StateSample, traces: Sequence[_StepTrace]) -> tuple
     rows = [
         FailCountChange(first.time, node, name, count, "initial") for (name, node), count in first.fail_counts.items()
     ]
+    # The initial rows already include the changes up to the first sample.
     rows += [change for change in traces[0].fail_counts if change.time > first.time]
     for trace in traces[1:]:
         rows += trace.fail_counts
@@ -322,10 +337,13 @@ def _list_fail_counts(first: StateSample, traces: Sequence[_StepTrace]) -> tuple
 
 
 def _backdate_website(samples: Iterable[StateSample], latest: SampledConfiguration) -> Iterator[StateSample]:
-    """Yield the samples, with the web server's outages also counted for the group that it was later added to."""
+    """Yield the samples, with the web server's outages also counted for the group that it was later added to.
+
+    For example, if "httpd" was down before it joined the group "web", then "web" counts as down at that time.
+    """
     members = {part.id for part in latest.resources[latest.website].parts} if latest.website else set()
     for sample in samples:
-        server = sample.catalog.website
+        server = sample.catalog.website  # The top-level resource that served the website at that time.
         predates_group = server in members and latest.website not in sample.catalog.resources
         if predates_group and server in sample.down:
             yield replace(sample, down={**sample.down, latest.website: sample.down[server]})
@@ -358,8 +376,8 @@ def _rank_service(service: Service) -> tuple[bool, ...]:
     kinds = {part.kind for part in service.parts}
     has_address = ServicePartKind.ADDRESS in kinds
     return (
-        has_address and len(kinds) > 1,
-        service.promoted > 0,
+        has_address and len(kinds) > 1,  # An IP address together with something to serve.
+        service.promoted > 0,  # A promotable clone, such as a database.
         ServicePartKind.DATA in kinds,
         has_address,
         not service.clone,
@@ -367,7 +385,7 @@ def _rank_service(service: Service) -> tuple[bool, ...]:
 
 
 def find_service_spans(samples: Sequence[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
-    """Return the periods of a resource, or of `WEBSITE`."""
+    """Return the periods in which the same nodes provided a resource or `WEBSITE`. An open one ends at `end_ms`."""
     spans = []
     for _, provider, start, end in find_intervals(_read_providers(samples, resource)):
         is_current = end is None
@@ -407,6 +425,8 @@ def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[
     """Convert (time, mapping) pairs to (key, value, start, end) rows.
 
     If several states have the same time, only the last is used. The initial state is always kept.
+
+    For example, ``[(0, {"a": 1}), (5, {"a": 2})]`` gives ``[("a", 1, 0, 5), ("a", 2, 5, None)]``.
     """
     initial, *later = states
     last_by_time = dict(later)
@@ -432,11 +452,12 @@ def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[
 
 def _read_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, Mapping[str, str]]]:
     """Yield the time of each sample, and the reason for each outage by resource or `WEBSITE`."""
-    was_down = True
+    was_down = True  # The website may already be down at the first sample.
     for sample in samples:
         reasons = _list_outages(sample)
         # Without a response to judge by, the website stays down for as long as its server does.
         if was_down and sample.response is None and sample.catalog.website in reasons:
+            # `catalog.website` is the resource that contains the web server.
             reasons = {**reasons, WEBSITE: reasons[sample.catalog.website]}
         was_down = WEBSITE in reasons
         yield sample.time, reasons
@@ -445,7 +466,7 @@ def _read_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, Mappi
 def _keep_first_reasons(samples: Iterable[StateSample]) -> Iterator[tuple[float, dict[str, str]]]:
     """Yield each sample's outages with their initial reasons, so that a change of reason does not split an outage."""
     initial, *later = samples
-    # As in `find_intervals`, a state that lasts no time ends no outage.
+    # Of simultaneous samples, keep only the last, so that a recovery of zero length does not end an outage.
     last_by_time = {sample.time: sample for sample in later}
     down: dict[str, str] = {}
     for sample in (initial, *last_by_time.values()):

@@ -96,6 +96,8 @@ def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
     """Convert a Board action to the one input that performs it on `world`. Return any other input unchanged.
 
     The input's own ``tools`` key overrides `tools`. Raises SessionError if the action is not possible.
+
+    For example, ``{"power": "node1", "on": False}`` becomes ``{"fault": "power-off", "node": "node1"}``.
     """
     action = find_board_action(data)
     if not action:
@@ -117,7 +119,10 @@ def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
 
 
 def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str, str]:
-    """Return the node and the command line for a call whose verb is a Board action. Raises SessionError."""
+    """Return the node and the command line for a call whose verb is a Board action. Raises SessionError.
+
+    An example of a call is ``{"verb": "move", "target": "web", "node": "node2", "tools": "pcs"}``.
+    """
     action = call["verb"]
     name = call["target"]
     node = call.get("node")

@@ -27,7 +27,10 @@ _KEYWORDS: dict[str, tuple[str, ...]] = {
 
 
 def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) -> FaultAction:
-    """Build and validate a fault action. Unlike in a session file, unknown keys are rejected."""
+    """Build and validate a fault action. Unlike in a session file, unknown keys are rejected.
+
+    `where` holds its keyword arguments, such as ``{"between": ["node1", "node2"], "link": 1}`` for a "cut".
+    """
     check_name("fault", kind, _KEYWORDS, lang)
     for keyword in where:
         check_name("keyword", keyword, _KEYWORDS[kind], lang)
@@ -37,8 +40,9 @@ def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) ->
             raise SessionError(translate("session.missing_keyword", lang, fault=kind, name=keyword))
         if keyword in where and keyword in choices:
             check_name(keyword, where[keyword], choices[keyword], lang)
-    if where.get("link") and world.network.second is None:
+    if where.get("link") and world.network.second is None:  # Link 1 is the second network.
         raise SessionError(translate("session.single_link", lang))
+
     if "between" not in where:
         return FaultAction(kind, where)
     pair = where["between"]
@@ -54,8 +58,8 @@ def check_crash_loop(world: World, action: inputs.InputAction, lang: str) -> Non
     if not isinstance(action, FaultAction) or action.kind not in inputs.RESOURCE_FAULTS:
         return
     name = action.where["resource"]
-    if name in world.machines[action.where["node"]].crash_loops:  # The fault outlives a deleted resource.
-        return
+    if name in world.machines[action.where["node"]].crash_loops:
+        return  # An existing crash loop can be ended even if its resource has been deleted.
     resource = get_resource(world, name, lang)
     if not isinstance(resource, Primitive) or resource.is_fence_device:
         raise SessionError(translate("session.crash_loop", lang, resource=name))
@@ -71,7 +75,7 @@ def build_partition_faults(world: World, partitions: Sequence[Sequence[str]]) ->
             is_cut = frozenset((one, other)) in link.cuts
             if is_apart != is_cut:
                 where: dict[str, Any] = {"between": [one, other]}
-                if link_number:
+                if link_number:  # Link 0 is the default.
                     where["link"] = link_number
                 faults.append(FaultAction("cut" if is_apart else "heal", where))
     return faults
@@ -79,8 +83,9 @@ def build_partition_faults(world: World, partitions: Sequence[Sequence[str]]) ->
 
 def _list_hosts(world: World, kind: str) -> list[str]:
     """Return the addresses on which a fault of this kind has an effect."""
-    hosts = set(world.network.hosts)
+    hosts = set(world.network.hosts)  # The hosts outside the cluster, such as the gateway.
     if kind in inputs.REACH_FAULTS:
+        # "unreachable" and "reachable" also accept the address of a machine, or one that is already blocked.
         hosts.update(world.network.addresses.values())
         for machine in world.machines.values():
             hosts.update(machine.addresses)

@@ -151,7 +151,10 @@ class SessionInput:
 
     @property
     def call(self) -> Mapping[str, Any]:
-        """The call that begins with this input, or an empty mapping."""
+        """The click or method call that begins with this input, or an empty mapping.
+
+        An example is ``{"verb": "kill", "target": "httpd"}``. "create" and "configure" also need "settings".
+        """
         call: Mapping[str, Any] = self.metadata.get(CALL_KEY, {})
         match call:
             case {"verb": "create" | "configure", "target": str() | None, "settings": dict()}:
@@ -206,7 +209,10 @@ def parse_input(data: Any, nodes: Iterable[str]) -> SessionInput:
 
 
 def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], InputAction]:
-    """Return the keys that describe the action of an input, and that action."""
+    """Return the keys that describe the action of an input, and that action.
+
+    For example, ``{"wait": 5, "joined": True}`` gives ``({"wait"}, WaitAction(5))``.
+    """
     if "run" in data:
         typed = _parse_replies(data["typed"]) if "typed" in data else None
         return {"at", "run", "typed"}, RunAction(_parse_node(data, "at", nodes), _parse_text(data, "run"), typed)
@@ -223,7 +229,10 @@ def _parse_action(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str
 
 
 def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str], InputAction]:
-    """Return the keys that describe a fault, and that fault. Its kind decides which keys are required."""
+    """Return the keys that describe a fault, and that fault. Its kind decides which keys are required.
+
+    An example of `data` is ``{"fault": "cut", "between": ["node1", "node2"]}``.
+    """
     kind = data["fault"]
     if kind in NODE_FAULTS:
         where: dict[str, Any] = {"node": _parse_node(data, "node", nodes)}
@@ -243,6 +252,8 @@ def _parse_fault(data: dict[str, Any], nodes: tuple[str, ...]) -> tuple[set[str]
     else:
         known = (*NODE_FAULTS, *PATH_FAULTS, *REACH_FAULTS, *HOST_FAULTS, *DISK_FAULTS, *RESOURCE_FAULTS)
         raise SessionError(f"unknown fault {kind!r}; choose from: {', '.join(known)}")
+
+    # These keys are optional.
     if "link" in data and kind in (*LINK_FAULTS, *PATH_FAULTS):
         if data["link"] not in (0, 1):
             raise SessionError(f'"link" is {data["link"]!r}, expected 0 or 1')

@@ -22,7 +22,10 @@ class PartitionChange(NamedTuple):
 
 
 def read_sides(world: World) -> Sides:
-    """Return the sides that the cut links form, or () if some nodes are only partly separated."""
+    """Return the sides that the cut links form, or () if some nodes are only partly separated.
+
+    For example, cutting node1 off from two other nodes gives ``(("node1",), ("node2", "node3"))``.
+    """
     sides = []
     for link in world.network.links:
         for node in world.nodes:

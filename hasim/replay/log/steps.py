@@ -114,10 +114,14 @@ _MAX_MERGED_EVENTS: Final = 2000
 
 
 def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
-    """Merge two consecutive ticks that start at `before` into one step, or return None if they cannot be merged."""
+    """Merge two consecutive ticks that start at `before` into one step, or return None if they cannot be merged.
+
+    A tick is a wait that the running clock recorded. One that was interrupted is not `settled`, and stays separate.
+    """
     if not (first.input.is_tick and first.settled and second.settled):
         return None
-    if second.world.number - before.number > _MAX_MERGED_EVENTS:
+    event_count = second.world.number - before.number
+    if event_count > _MAX_MERGED_EVENTS:
         return None
     seconds = (second.world.time - before.time) / 1000
     wait = replace(second.input, action=WaitAction(seconds))
@@ -178,7 +182,7 @@ def replay_snapshots(world: World, session_input: SessionInput, counts: Collecti
             apply_input(sim, session_input)
         sim.take_snapshots()
     except (_SnapshotsComplete, BudgetExceeded):
-        pass
+        pass  # The replay ends early after the last snapshot, or at the limit of its budget.
     return sim.snapshots
 
 
@@ -250,7 +254,7 @@ def run_setup_steps(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]
         session_input = parse_input(resolve_input(data, world), world.machines)
         steps.append(run_step(world, session_input))
         world = steps[-1].world
-        spend()
+        spend()  # This raises if the execution budget is used up.
     if steps:
         steps[-1] = replace(steps[-1], world=_clear_shell_histories(world))
     return tuple(steps)

@@ -58,10 +58,11 @@ def _rejects_parameters(resource: Primitive, agent: ResourceAgent, cluster: Work
         return False
     meta = format_meta_attributes(resource.meta)
     for node in cluster.nodes:
-        parameters = merge_operation_parameters(resource, node, "start", 0)
+        parameters = merge_operation_parameters(resource, node, "start", interval=0)
         values = merge_values(agent.checks, parameters, meta)
         failed_rules = iter_failed_rules(agent.checks, "validate-all", values)
-        if all(rule.method for rule in failed_rules):  # A rule with a method cannot be decided without running it.
+        # The node passes if no rule fails for certain. One with a `method` is decided only when the agent runs.
+        if all(rule.method for rule in failed_rules):
             return False
     return True
 
@@ -81,7 +82,7 @@ def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
     if not isinstance(agent, DelayAgent):
         return False
     for action, parameter in (("start", "startdelay"), ("stop", "stopdelay"), ("monitor", "mondelay")):
-        options = read_op_options(resource, action, 0)
+        options = read_op_options(resource, action, interval=0)
         timeout_ms = parse_duration(options.get("timeout")) or DEFAULT_TIMEOUT_MS
         uses_default = parameter not in get_parameters(resource)
         if uses_default and int(agent.defaults[parameter]) * 1000 >= timeout_ms:
@@ -91,6 +92,7 @@ def _has_other_defaults(resource: Primitive, agent: ResourceAgent) -> bool:
 
 def _awaits_reload(instance: RecordedInstance) -> bool:
     """Return whether the recorded agent supports reloading and the running resource's parameters have changed."""
+    # Pacemaker records "op-force-restart" only for an agent that can reload.
     starts = [entry for entry in instance.operations if "op-force-restart" in entry.other and not entry.interval_ms]
     if not starts or not instance.is_active:
         return False

@@ -42,10 +42,12 @@ def format_corosync_conf(
     a nodelist has `expected_votes`, because pcs does not update that value when it adds a node or a quorum device.
     """
     templates = load_table("texts", "corosync.conf")
+    # Corosync 3 needs the knet transport for a second link.
     is_knet = bool(second) and not dialect.has_corosync_2
     nodelist = _format_nodelist(addresses, second or {}, is_knet=is_knet)
     name_line = f"        cluster_name: {cluster_name}\n" if cluster_name else ""
     quorum = _format_quorum(len(addresses), has_expected_votes=dialect.has_corosync_2 and not for_pcs)
+
     if dialect.has_corosync_2:
         totem = templates["totem_multicast"] % _get_network_address(addresses, prefix)
         if second:
@@ -55,6 +57,7 @@ def format_corosync_conf(
         if for_pcs:
             totem = totem.replace("        token:", f"{name_line}        token:", 1) + f"\n{nodelist}"
         return "\n".join((totem, templates["logging"], quorum))
+
     system = "system {\n        move_to_root_cgroup: no\n}\n"
     totem = templates["totem_nodelist"] % name_line
     if is_knet:
@@ -65,11 +68,15 @@ def format_corosync_conf(
 def format_default_conf(
     dialect: Dialect, links: Sequence[Mapping[str, str]], cluster_name: str, sbd: SbdSetup | None, prefix: int = 24
 ) -> str:
-    """Return a corosync.conf with the release's default timeouts, for a cluster imported without one."""
+    """Return a corosync.conf with the release's default timeouts, for a cluster imported without one.
+
+    `links` holds the node addresses on the first and on the second network.
+    """
     first, second = links
     text = format_corosync_conf(dialect, first, cluster_name, second, prefix)
     text = text.replace("        token: 1000\n", "")
     if sbd is not None and sbd.needs_tie_breaker(len(first)):
+        # Diskless SBD needs one side of an even split to lose quorum, so replace two_node with a tie-breaker.
         text = text.replace("        two_node: 1\n", "")
         text = text.replace("corosync_votequorum\n", "corosync_votequorum\n        auto_tie_breaker: 1\n")
     return text

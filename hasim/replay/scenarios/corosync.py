@@ -53,7 +53,8 @@ def read_imported_conf(text: str, dialect: Dialect) -> CorosyncConf:
     totem = tree.first("totem").keys
     transport = totem.get("transport", "")
     is_encrypted = totem.get("secauth") == "on" or totem.get("crypto_hash", "none") != "none"
-    # Only Corosync 3 has knet. The other signs point to Corosync 2.
+    # Only Corosync 3 (dialect 2.1) has knet. Only Corosync 2 (dialect 1.1) has rrp_mode, works without a nodelist,
+    # or encrypts other transports.
     if transport == "knet":
         dialect = Dialect.V2_1
     elif "rrp_mode" in totem or not list_node_sections(tree) or (transport and is_encrypted):
@@ -72,18 +73,19 @@ def read_imported_conf(text: str, dialect: Dialect) -> CorosyncConf:
 
 def match_entries(conf: CorosyncConf, nodes: Sequence[str], cib: Cib | None) -> dict[str, ConfSection]:
     """Return the nodelist entry of each node, matched by name, node id or position. Raises ConfError."""
+    # A multicast configuration may have no nodelist, so each node gets an empty entry.
     entries = list_node_sections(conf.tree) or [ConfSection("node") for _ in nodes]
-    ids: dict[str | None, str] = {}
+    cib_ids: dict[str | None, str] = {}
     if cib is not None:
-        ids = {node.get("uname"): node.id for node in cib.nodes.all("node")}
-    matched = _assign_entries(entries, nodes, ids)
+        cib_ids = {node.get("uname"): node.id for node in cib.nodes.all("node")}
+    matched = _assign_entries(entries, nodes, cib_ids)
     if not len(matched) == len(entries) == len(nodes):
         listed = ", ".join(_get_entry_name(entry.keys) for entry in entries)
         raise ConfError(f"its nodelist ({listed}) does not match the cluster nodes ({', '.join(nodes)})")
     has_ids = all("nodeid" in entry.keys for entry in matched.values())
-    node_ids = _choose_node_ids(nodes, ids)
+    new_ids = _choose_node_ids(nodes, cib_ids)
     # If any entry lacks an ID, all entries get new ones.
-    return {node: set_options(matched[node], {} if has_ids else {"nodeid": node_ids[node]}) for node in nodes}
+    return {node: set_options(matched[node], {} if has_ids else {"nodeid": new_ids[node]}) for node in nodes}
 
 
 def _assign_entries(
@@ -141,9 +143,10 @@ def _choose_totem_options(conf: CorosyncConf, dialect: Dialect) -> dict[str, str
         if conf.transport == "knet":  # Only Corosync 3 has knet.
             totem["transport"] = "udpu"
         if has_second_link and "rrp_mode" not in conf.tree.first("totem").keys:
-            totem["rrp_mode"] = "passive"
-    elif has_second_link or conf.encrypted:
+            totem["rrp_mode"] = "passive"  # Corosync 2 needs a redundant ring mode for a second link.
+    elif has_second_link or conf.encrypted:  # In Corosync 3, both require knet.
         totem["transport"] = "knet"
     if not conf.nodes:
-        totem["token_coefficient"] = "0"  # Corosync adds to the token timeout only if the file has a nodelist.
+        # The adapted file gains a nodelist, with which Corosync would lengthen the token timeout for larger clusters.
+        totem["token_coefficient"] = "0"
     return totem

@@ -187,7 +187,10 @@ def _parse_system_vg(header: Mapping[str, Any], lang: str) -> str:
 
 
 def _read_corosync_conf(header: Mapping[str, Any], scenario: str, dialect: Dialect) -> CorosyncConf | None:
-    """Return the header's parsed corosync.conf, or None if it has none. Raises ValueError."""
+    """Return the header's parsed corosync.conf, or None if it has none. Raises ValueError.
+
+    Only the scenario "own", which runs an imported cluster, accepts this file or SBD settings.
+    """
     text = _parse_text(header, "corosync_conf", "")
     if scenario != "own" and (text or header.get("sbd") is not None):
         raise ValueError('corosync_conf and sbd apply only to the scenario "own"')
@@ -202,6 +205,7 @@ def _build_corosync_conf(options: ScenarioOptions, cib: Cib, conf: CorosyncConf 
     links = options.members, options.second_addresses
     if conf is None:
         return format_default_conf(options.dialect, links, options.cluster_name, options.sbd, options.network.prefix)
+    # The timeout check does not apply to Pacemaker 1.1, the dialect with the legacy names.
     if options.sbd and conf.device and not options.dialect.uses_legacy_daemon_names:
         _check_watchdog_timeout(options.sbd, conf.device)
     if conf.links > options.links:

@@ -98,7 +98,10 @@ class HostRequirements:
         return frozenset(agent for agent in agents if not self._is_simulated(agent))
 
     def _is_simulated(self, agent: str) -> bool:
-        """Return whether the simulator can run every resource of an agent, so that it needs no stub."""
+        """Return whether the simulator can run every resource of an agent, so that it needs no stub.
+
+        `agent` is a full name, such as "ocf:heartbeat:IPaddr2" or "systemd:nginx".
+        """
         primitives = list(self._select_by_agent(agent))
         if agent in self._unsuitable or any(map(_launches_guest, primitives)):
             return False
@@ -107,7 +110,7 @@ class HostRequirements:
             return UNIT_NAME.fullmatch(name) is not None and not name.endswith(NON_SERVICE_SUFFIXES)
         if agent_class == "lsb":
             return UNIT_NAME.fullmatch(name) is not None
-        if agent in ADDRESS_AGENTS:
+        if agent in ADDRESS_AGENTS:  # Only IPv4 addresses are supported.
             return all(_parse_virtual_ips(primitive) is not None for primitive in primitives)
         if agent == APACHE:
             return all(map(_is_default_apache, primitives))
@@ -199,7 +202,7 @@ def _parse_virtual_ips(primitive: Element) -> list[VirtualIp] | None:
             network = IPv4Network(f"{text}/{mask or DEFAULT_PREFIX}", strict=False)
         except ValueError:
             return None
-        addresses.append(VirtualIp(ip, network, nic, bool(mask)))
+        addresses.append(VirtualIp(ip, network, nic, has_netmask=bool(mask)))
     return addresses
 
 

@@ -48,6 +48,8 @@ def build_imported(options: ScenarioOptions) -> World:
     status = unpack_recorded_status(options.cib, options.start)
     dc = "" if status is None else find_recorded_dc(status)
     world = start_cluster(options, dc, options.sbd)
+
+    # Add the software, addresses, and hosts that the configuration expects.
     reserved = {*find_addresses(options.cib), *options.addresses.values()}
     machines = {}
     for name, machine in world.machines.items():
@@ -60,20 +62,21 @@ def build_imported(options: ScenarioOptions) -> World:
     provisioned = replace(
         world, machines=machines, stacks=stacks, network=network, stub_agents=requirements.stub_agents
     )
+
     if status is None:
-        return apply_initial_config(provisioned, options, "")
+        return apply_initial_config(provisioned, options, default="")
     return restore_status(provisioned, options.cib, status)
 
 
 def _set_pacemaker_release(machine: Machine, cib: Cib) -> Machine:
     """Set the installed Pacemaker version to the CIB's ``dc-version``, or else to the dialect."""
     dc_version = read_first_property(cib, "dc-version")
-    match = re.match(r"\d+\.\d+\.\d+", dc_version)
+    match = re.match(r"\d+\.\d+\.\d+", dc_version)  # For example, "2.1.5" in "2.1.5-a3f44794f94".
     release = match[0] if match else str(machine.dialect)
     packages = dict(machine.packages)
     for name, version in machine.packages.items():
         if name.startswith("pacemaker"):
-            packages[name] = re.sub(r"^[\d.]+", release, version)
+            packages[name] = re.sub(r"^[\d.]+", release, version)  # Keeps a suffix such as "-1.el9".
     return replace(machine, packages=packages)
 
 
@@ -120,6 +123,7 @@ def _configure_remote_addresses(
         if port:
             machine = machine.append_to_file("/etc/sysconfig/pacemaker", f"PCMK_remote_port={port}\n", now=now)
         machines[name] = machine
+        # If the connection uses another host name, every machine must be able to resolve it.
         if server and not is_address(server) and server != name:
             hosts_line = f"{machine.addresses[0]} {server}\n"
             # The hosts entry goes first, because a former cluster node may have the same name.
@@ -156,7 +160,7 @@ def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str
     """Ensure that the machine has an interface that can hold a virtual IP address."""
     nic = virtual_ip.nic
     if nic and machine.find_interface(nic) is None:
-        machine = _add_interface(machine, nic, ())
+        machine = _add_interface(machine, nic, addresses=())
     if nic and virtual_ip.has_netmask:  # The agent needs nothing else.
         return machine
     if any(virtual_ip.required_network.subnet_of(existing) for existing in _list_networks(machine, nic)):
@@ -171,7 +175,8 @@ def _ensure_interface(machine: Machine, virtual_ip: VirtualIp, reserved: set[str
     address = InterfaceAddress(host_address, network.prefixlen, str(network.broadcast_address), permanent=True)
     if nic:
         return machine.with_address(nic, address)
-    return _add_interface(machine, f"ens{33 + len(machine.interfaces) - 1}", (address,))
+    new_nic = f"ens{33 + len(machine.interfaces) - 1}"  # Names count up from ens33, without the loopback interface.
+    return _add_interface(machine, new_nic, (address,))
 
 
 def _list_networks(machine: Machine, nic: str = "") -> Iterable[IPv4Network]:

@@ -34,16 +34,19 @@ def unpack_recorded_status(cib: Cib, now: int) -> WorkingSet | None:
 
 def _complete_pending(element: Element) -> Element:
     """Record success for the pending starts and promotions in a ``node_state``, as the scheduler assumes."""
+    # Descend to the lrm_resource elements, each of which holds the operation history of one resource.
     if element.tag in ("node_state", "lrm", "lrm_resources"):
         return element.with_children(map(_complete_pending, element.children))
     if element.tag != "lrm_resource":
         return element
     call_ids = [entry.get("call-id") or "" for entry in element.children]
     last_call = max((int(text) for text in call_ids if text.isdecimal()), default=0)
+    # The highest call ID makes the result the newest one.
     success = {"op-status": "0", "rc-code": "0", "call-id": str(last_call + 1)}
     entries = []
     for entry in element.children:
         if entry.get("op-status") == str(PENDING) and entry.get("operation") in ("start", "promote"):
+            # The transition magic has the form "OP_STATUS:RC_CODE;TRANSITION_KEY".
             entry = entry.with_attributes({**success, "transition-magic": f"0:0;{entry.get('transition-key')}"})
         entries.append(entry)
     return element.with_children(entries)
@@ -86,8 +89,9 @@ def read_transient_attributes(cluster: WorkingSet, node: Node) -> dict[str, str]
     instance numbers, so the score that applied on the node is stored without one.
     """
     values = {name: value for name, value in node.transient.items() if name not in DAEMON_ATTRIBUTES}
-    if is_shutting_down(cluster):
+    if is_shutting_down(cluster):  # A shutdown of the whole cluster is not restored.
         values.pop("shutdown", None)
+
     numbered = [match for match in map(_NUMBERED_SCORE.fullmatch, node.attributes) if match]
     if not numbered:
         return values
@@ -142,7 +146,7 @@ class RecordedInstance:
         if last.operation == "monitor":
             return last.rc != NOT_RUNNING
         if last.operation == "start":
-            return last.status == 0 and last.rc == OK
+            return last.status == 0 and last.rc == OK  # Status 0 means that the agent ran to completion.
         return True
 
     @property
@@ -159,6 +163,7 @@ class RecordedInstance:
         """The failed operations, excluding probes that found the resource active or stopped."""
         failures = []
         for entry in self.operations:
+            # Status 0 means that the agent ran to completion. An unknown expected code is -1, and counts as 0 (OK).
             has_failed = entry.status != 0 or entry.rc != max(entry.expected_rc, 0)
             is_probe = entry.operation == "monitor" and not entry.interval_ms
             if has_failed and not (is_probe and entry.rc in (OK, NOT_RUNNING, PROMOTED)):
@@ -166,7 +171,10 @@ class RecordedInstance:
         return failures
 
     def build_request(self, operation: str, interval: int = 0, key: str = "", call: int = 0) -> OperationRequest:
-        """Build the executor request that the cluster would send for an operation."""
+        """Build the executor request that the cluster would send for an operation.
+
+        `interval` is in milliseconds, `key` is the transition key, and `call` is the call ID.
+        """
         resource = self.resource
         values = merge_operation_parameters(resource, self.node, operation, interval)
         # The request keeps the meta-attributes apart from the agent's own parameters.

@@ -61,6 +61,8 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     instances = _list_restorable_instances(sim, cluster)
     nodes = [node for node in cluster.nodes if node.name in sim.nodes]
     lost = [node.name for node in nodes if _is_lost(cib, node)]
+
+    # Bring the machines into the recorded state before the session starts, which is at time 0.
     _stop_absent_nodes(sim, nodes, lost)
     settle(sim)
     for instance in instances:
@@ -69,6 +71,8 @@ def restore_status(world: World, cib: Cib, cluster: WorkingSet) -> World:
     settle(sim)
     _restore_lost_nodes(sim, lost)
     sim.run_until(0)
+
+    # Then give the cluster software the recorded configuration and status.
     _restore_quorum(sim, cib)
     sim.imported_status = ImportedStatus(
         failures=dict(_find_persistent_failures(instances)),
@@ -102,11 +106,11 @@ def _stop_absent_nodes(sim: Simulation, nodes: list[Node], lost: list[str]) -> N
 
 def _restore_resources(sim: Simulation, instances: list[RecordedInstance]) -> None:
     """Stop, start, and promote the resources as recorded."""
-    # This includes services that started at boot.
+    # An inactive resource needs a stop, because its service may have started at boot.
     _run_operations(sim, "stop", [instance for instance in instances if not instance.is_active])
     sim.imported_status = ImportedStatus(is_recorded=True)
     active = [instance for instance in instances if instance.is_active]
-    # A guest boots when its launcher starts, so its connection and its own resources come later.
+    # A guest node boots when its virtual machine or container starts. Its connection and its resources come later.
     _run_operations(sim, "start", [instance for instance in active if not instance.is_connection])
     _run_operations(sim, "start", [instance for instance in active if instance.is_connection])
     _run_operations(sim, "start", [instance for instance in active if instance.node.is_guest])
@@ -129,7 +133,7 @@ def _resume_shutdowns(sim: Simulation, cluster: WorkingSet, nodes: list[Node]) -
 
 def _is_lost(cib: Cib, node: Node) -> bool:
     """Return whether a node has to be fenced because it, or its controller, stopped responding."""
-    if not node.unclean:
+    if not node.unclean:  # "Unclean" is Pacemaker's term for a node that needs fencing.
         return False
     if node.is_remote:
         # A remote node is lost if its connection has failed, unless the connection's own host is unclean.
@@ -138,6 +142,7 @@ def _is_lost(cib: Cib, node: Node) -> bool:
         host = node.connection.current_node
         return not (host and host.unclean)
     state = status_edits.find_node_state(cib.status, node.id)
+    # "crmd" is the controller's state. Newer releases store the time at which it joined, or "0" if it is down.
     is_controller_down = state is not None and state.get("crmd") in (None, "offline", "0")
     return not node.online or is_controller_down
 
@@ -160,8 +165,8 @@ def _restore_ping_losses(sim: Simulation, instance: RecordedInstance) -> None:
 
 def _run_operations(sim: Simulation, operation: str, instances: list[RecordedInstance]) -> None:
     """Run an operation on all instances concurrently, bypassing the cluster."""
-    running = {name for name, machine in sim.machines.items() if machine.on}
-    reachable = [instance for instance in instances if instance.node.name in running]
+    powered_on = {name for name, machine in sim.machines.items() if machine.on}
+    reachable = [instance for instance in instances if instance.node.name in powered_on]
     calls = [AgentCall(sim, item.node.name, item.build_request(operation), started_at=sim.time) for item in reachable]
     while calls and sim.time < START_DEADLINE_MS:
         # Run each call until it has to wait, and then let the longest wait pass.
@@ -224,9 +229,13 @@ def _find_persistent_failures(
     """Yield the operations that failed and have not succeeded since. The simulation makes them fail again."""
     for instance in instances:
         for operation in instance.failures:
-            # An operation has since succeeded if the instance is in the state that it leads to.
-            reached = {"start": instance.is_active, "stop": not instance.is_active, "promote": instance.is_promoted}
-            if not operation.interval_ms and not reached.get(operation.operation, False):
+            # For example, a failed start has since succeeded if the instance is active. Recurring monitors are skipped.
+            has_succeeded_since = {
+                "start": instance.is_active,
+                "stop": not instance.is_active,
+                "promote": instance.is_promoted,
+            }
+            if not operation.interval_ms and not has_succeeded_since.get(operation.operation, False):
                 outcome = ImportedFailure(
                     operation.rc, operation.status, operation.exit_reason, max(operation.exec_ms, 0)
                 )
@@ -240,7 +249,8 @@ def _read_promotion_scores(cluster: WorkingSet, instances: list[RecordedInstance
     scores: dict[str, dict[str, str]] = {}
     for name, target in _read_attribute_targets(cluster).items():
         for node in cluster.nodes:
-            # With the target "host", the score of a guest is kept on the node that hosts it.
+            # With container-attribute-target=host, a guest node's score is kept on the node that runs its launcher,
+            # which is its container or virtual machine.
             is_kept_on_host = target == "host"
             holder = node
             if is_kept_on_host and node.launcher is not None:
@@ -262,22 +272,27 @@ def _read_attribute_targets(cluster: WorkingSet) -> dict[str, str]:
 
 
 def _restore_daemon_state(sim: Simulation, cib: Cib, cluster: WorkingSet, instances: list[RecordedInstance]) -> None:
-    """Install the configuration and the state of the controllers, executors and attribute daemons."""
-    first = find_first_online(sim)
-    dc = find_dc(sim, first)
-    recorded = {node.name: read_transient_attributes(cluster, node) for node in cluster.nodes}
-    attributes = _merge_attributes(sim, recorded)
+    """Install the configuration and the state of the controllers, executors and attribute daemons.
+
+    `cib` is the imported CIB, and `cluster` is its unpacked form.
+    """
+    online_node = find_first_online(sim)
+    dc = find_dc(sim, online_node)
+    recorded_attributes = {node.name: read_transient_attributes(cluster, node) for node in cluster.nodes}
+    attributes = _merge_attributes(sim, recorded_attributes)
     merged = adopt_config(sim, cib)
     status = merged.status.with_children((*merged.status.children, *cib.status.all("tickets")))
-    for name in dict.fromkeys((*sim.machines, *recorded)):  # A guest that has crashed has no machine.
+
+    # Write each node's history and attributes to the status section and, if it is up, to its daemons.
+    for name in dict.fromkeys((*sim.machines, *recorded_attributes)):  # A guest that has crashed has no machine.
         local_instances = [instance for instance in instances if instance.node.name == name]
         # Of several instances with the same name, an active one comes last and wins.
         active_last = sorted(local_instances, key=lambda instance: instance.is_active)
         histories = {instance.name: _rename_history(instance) for instance in active_last}
         is_up = has_controller(sim, name)
-        status, node_state = _find_node_state(status, cib, name)
+        status, node_state = _find_or_add_node_state(status, cib, name)
 
-        values: Mapping[str, str | None] = recorded.get(name, {})
+        values: Mapping[str, str | None] = recorded_attributes.get(name, {})
         if is_up:
             _resume_operations(sim, name, local_instances)
             _restore_node_daemons(sim, name, histories, attributes)
@@ -325,7 +340,7 @@ def has_controller(sim: Simulation, node: str) -> bool:
     return bool(host) and sim.stacks[host].controller is not None
 
 
-def _find_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, Element | None]:
+def _find_or_add_node_state(section: Element, cib: Cib, name: str) -> tuple[Element, Element | None]:
     """Return the status section and a node's ``node_state``. A missing remote node is first added from `cib`."""
     for state in section.all("node_state"):
         if state.get("uname") == name:
@@ -356,19 +371,24 @@ def _resume_recurring(sim: Simulation, node: str, instance: RecordedInstance, op
     results = [entry for entry in instance.operations if entry.operation_key == operation.operation_key]
     last_result = results[-1]
     rc = last_result.rc
-    expected_rc = max(operation.expected_rc, 0)
-    if rc == expected_rc and rc in (OK, PROMOTED):  # The entry may be older than the last change of role.
+    expected_rc = max(operation.expected_rc, 0)  # It is -1 if it was not recorded.
+    # A successful result may predate a promotion or demotion, so use the exit code of the current role.
+    if rc == expected_rc and rc in (OK, PROMOTED):
         rc = PROMOTED if instance.is_promoted else OK
         expected_rc = rc
 
     controller = get_controller(sim, find_router_node(sim, node))
+    # The form is ACTION:TRANSITION:EXPECTED_RC:CONTROLLER. No simulated transition has the number -1.
     transition_key = f"0:-1:{expected_rc}:{controller.uuid}"
     request = instance.build_request(operation.operation, operation.interval_ms, transition_key, operation.call_id)
     executor.resume_recurring(sim, node, replace(request, target=expected_rc), rc, last_result.status)
 
 
 def _rename_history(instance: RecordedInstance) -> Element:
-    """Return the history under the resource's executor name, without pending operations."""
+    """Return the history under the resource's executor name, without pending operations.
+
+    For example, the history of the anonymous clone instance "db:1" is renamed to "db".
+    """
     element = instance.history.element
     old_name = element.id
     entries = []
@@ -385,7 +405,10 @@ def _rename_history(instance: RecordedInstance) -> Element:
 
 
 def _merge_attributes(sim: Simulation, recorded: dict[str, dict[str, str]]) -> dict[str, TransientAttribute]:
-    """Combine the daemons' own attributes with the recorded attributes of running nodes."""
+    """Combine the daemons' own attributes with the recorded attributes of running nodes.
+
+    `recorded` is keyed by node and then by attribute. The result is keyed by attribute, with a value for each node.
+    """
     daemon = sim.stacks[find_first_online(sim)].attributes
     current = dict(daemon.attributes) if daemon is not None else {}
     merged = {name: current[name] for name in current if name in DAEMON_ATTRIBUTES}

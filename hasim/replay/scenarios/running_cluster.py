@@ -79,7 +79,7 @@ def _configure_corosync(machine: Machine, options: ScenarioOptions) -> tuple[Mac
         options.cluster_name,
         options.second_addresses,
         options.network.prefix,
-        for_pcs=bool(machine.os.name),
+        for_pcs=bool(machine.os.name),  # Only the default OS of the lessons has no name.
     )
     settings = read_conf(conf, options.dialect)
     machine = install(machine, (QDEVICE,), options.start)
@@ -94,7 +94,7 @@ def _configure_corosync(machine: Machine, options: ScenarioOptions) -> tuple[Mac
 
 def _configure_apache(machine: Machine, options: ScenarioOptions) -> Machine:
     """Return the machine with an Apache that serves a status page, and a page that names the machine."""
-    if machine.os.is_stock:
+    if machine.os.is_stock:  # A fresh installation lacks Apache, unlike the servers of the lessons.
         machine = install(machine, ("httpd",), options.start)
     apache = machine.os.apache
     if machine.os.family == "rhel":  # The packages of the other OS families already include both settings.
@@ -124,6 +124,7 @@ def build_two_servers(options: ScenarioOptions) -> World:
 def build_tutorial(options: ScenarioOptions) -> World:
     """Build a running cluster with the tutorial's configuration, adapted to the OS and the network."""
     network = options.network
+    # The trailing spaces keep an address from matching the beginning of a longer one.
     replacements = {
         DEFAULT_PROFILE.apache.config: options.os.apache.config,
         f"={VIRTUAL_ADDRESS} ": f"={network.find_virtual_address()} ",
@@ -149,7 +150,7 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
     start_time = options.start
     conf = options.corosync_conf
     machines = {name: _provision(machine, options) for name, machine in build_machines(options).items()}
-    world = replace(build_world(options, machines, -WARM_UP_MS), has_implicit_pcsd=True)
+    world = replace(build_world(options, machines, time=-WARM_UP_MS), has_implicit_pcsd=True)
     device = read_conf(conf, dialect).device if conf else None
     if device is not None:
         # The quorum device needs a reachable host.
@@ -157,12 +158,14 @@ def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | Non
     if sbd is not None:
         with_sbd = {name: reload_unit_files(enable_sbd(machines[name], sbd, start_time)) for name in options.members}
         world = replace(world, machines={**machines, **with_sbd}, disks={**world.disks, **sbd.build_disks()})
+
     sim = Simulation(world)
     _start_daemons(sim, options, dc, has_quorum_device=device is not None)
     settle(sim)
     if conf and sim.stacks[find_first_online(sim)].cib is None:
         raise CibError("Pacemaker does not start with these Corosync and SBD settings; check them on a real node")
     if sbd is not None:
+        # SBD_DELAY_START is set only now, so that it delays only later boots.
         for name in options.members:
             sim.machines[name] = set_start_delay(sim.machines[name], sbd, start_time)
     return sim.freeze()
@@ -184,7 +187,10 @@ def _start_daemons(sim: Simulation, options: ScenarioOptions, dc: str, *, has_qu
 
 
 def apply_initial_config(world: World, options: ScenarioOptions, default: str) -> World:
-    """Commit the header's configuration, or else `default`, and let the cluster settle."""
+    """Commit the header's configuration, or else `default`, and let the cluster settle.
+
+    `default` and `options.configure` are in crmsh syntax. The latter is loaded on top of `options.cib`.
+    """
     sim = Simulation(world)
     if options.cib is not None:
         commit_config(sim, adopt_config(sim, options.cib))
@@ -193,7 +199,8 @@ def apply_initial_config(world: World, options: ScenarioOptions, default: str) -
     elif default and options.cib is None:
         commit_config(sim, _load_crm_text(sim, default))
     settle(sim)
-    sim.run_until(0)
+    sim.run_until(0)  # The setup runs at negative times, and the session starts at 0.
+
     # Of the setup's records, keep only the transitions and the failed operations.
     kept = []
     for record in sim.records:
@@ -212,17 +219,17 @@ def find_first_online(sim: Simulation) -> str:
 
 def commit_config(sim: Simulation, cib: Cib) -> None:
     """Commit a configuration. Raises ValueError, CibError or Unsupported."""
-    first = find_first_online(sim)
-    if sim.stacks[first].cib is None or not find_dc(sim, first):
+    online_node = find_first_online(sim)
+    if sim.stacks[online_node].cib is None or not find_dc(sim, online_node):
         raise ValueError("the cluster for this scenario failed to start")
     for element in find_invalid_ids(cib.configuration):
         raise CibError(
             f"<{element.tag}> has the invalid ID {element.id!r}: use only letters, digits, '.', '-', and '_'"
         )
-    reject_unsupported(cib, sim.machines[first], sim.stub_agents)
+    reject_unsupported(cib, sim.machines[online_node], sim.stub_agents)
     # A restored status is already up to date, so the nodes do not rejoin.
-    update_configuration(sim, first, cib, "cibadmin", "root", rejoin=False)
-    for node in list_controllers(sim, first):  # Behave as if the cluster had started with this configuration.
+    update_configuration(sim, online_node, cib, client="cibadmin", user="root", rejoin=False)
+    for node in list_controllers(sim, online_node):  # Behave as if the cluster had started with this configuration.
         announce_action_limit(sim, node)
 
 
@@ -231,7 +238,7 @@ def adopt_config(sim: Simulation, imported: Cib) -> Cib:
     current = get_cib(sim, find_first_online(sim))
     configuration = _merge_nodes(imported, current)
     merged = current.with_section(configuration)
-    # Otherwise, the tools would reject a configuration that matches no schema.
+    # Turn off validation if the import had none, or has options that the current schema rejects.
     is_outdated = has_removed_options(configuration) and not has_legacy_schema(current)
     if is_outdated or imported.root.get("validate-with") == "none":
         merged = merged.with_root_attributes({"validate-with": "none"})
@@ -253,6 +260,7 @@ def _merge_nodes(imported: Cib, current: Cib) -> Element:
     nodes += [node for node in current_nodes if node.get("uname") not in imported_names]
 
     configuration = imported.with_section(imported.nodes.with_children(nodes)).configuration
+    # A rule such as "#id eq 1" must follow its node to the new ID.
     has_rules_on_ids = any(element.get("attribute") == "#id" for element in configuration.walk())
     if has_rules_on_ids:
         return _renumber_rules(configuration, renumbered)

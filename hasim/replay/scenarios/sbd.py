@@ -86,18 +86,21 @@ def _read_sbd_setup(variables: Mapping[str, str]) -> SbdSetup:
 
 
 def _infer_diskless_setup(cib: Cib, fence_devices: list[Element], device: DeviceConf | None) -> SbdSetup | None:
-    """Return a setup without disks if the cluster properties rely on a watchdog."""
+    """Return a setup without disks if the cluster properties rely on a watchdog.
+
+    `device` is the quorum device. The timeout of sbd is chosen to fit Pacemaker's ``stonith-watchdog-timeout``.
+    """
     timeout = read_configured_timeout(cib)
     # sbd ignores a quorum device that is slower than the watchdog.
-    device_seconds = 0 if device is None else (device.sync_timeout + 999) // 1000
+    device_seconds = 0 if device is None else (device.sync_timeout + 999) // 1000  # Rounded up.
     default = SbdSetup(timeout=max(DEFAULT_WATCHDOG_SECONDS, device_seconds))
-    if timeout.startswith("-"):  # Pacemaker derives its timeout from that of sbd.
+    if timeout.startswith("-"):  # A negative value makes Pacemaker derive its timeout from that of sbd.
         return default
-    seconds = parse_duration(timeout) // 1000
-    if seconds:
+    pacemaker_seconds = parse_duration(timeout) // 1000
+    if pacemaker_seconds:
         # Aim for half of Pacemaker's timeout, but allow for the quorum device as far as that timeout permits.
-        preferred = min(DEFAULT_WATCHDOG_SECONDS, seconds // 2)
-        required = min(device_seconds, seconds)
+        preferred = min(DEFAULT_WATCHDOG_SECONDS, pacemaker_seconds // 2)
+        required = min(device_seconds, pacemaker_seconds)
         return SbdSetup(timeout=max(1, preferred, required))
     # Without a timeout, assume SBD only if a watchdog is the sole way to fence.
     options = read_properties(cib)
@@ -116,13 +119,18 @@ def _list_disk_paths(device: Element) -> list[str]:
 
 def enable_sbd(machine: Machine, sbd: SbdSetup, now: float) -> Machine:
     """Add the watchdog and the disks to a machine, and configure and enable sbd."""
+    # Load the kernel's software watchdog, now and at each boot.
     machine = machine.with_file(f"{AT_BOOT}/watchdog.conf", "softdog\n", now=now)
     machine = with_modules(machine, machine.modules | {"softdog"}, now)
     for path in sbd.disks:
         machine = with_device(machine.without_file(path), path)  # The path may be the stable name of another disk.
+
+    # Extend /etc/sysconfig/sbd. `set_start_delay` adds SBD_DELAY_START after the first start.
     settings = f'SBD_DEVICE="{";".join(sbd.disks)}"\nSBD_WATCHDOG_TIMEOUT={sbd.timeout}\n'
     settings += "".join(f'{name}="{value}"\n' for name, value in sbd.variables if name != "SBD_DELAY_START")
     machine = machine.with_file(PATH, machine.files.read(PATH) + settings, now=now)
+
+    # Create the links that "systemctl enable sbd" would.
     files = machine.files
     unit = read_unit(files, "sbd.service")
     if unit is None:

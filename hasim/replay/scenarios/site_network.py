@@ -65,8 +65,9 @@ class SiteNetwork:
 
     def find_virtual_address(self) -> str:
         """Return the lessons' virtual IP address if it is free, or else the highest free address in the subnet."""
-        taken = {*dict(self.addresses).values(), *self.build_network({}).hosts}
+        taken = {*dict(self.addresses).values(), *self.build_network(second_addresses={}).hosts}
         subnet = self.subnet
+        # `subnet[-1]` is the broadcast address.
         highest_first = (subnet[-offset] for offset in range(2, subnet.num_addresses))
         for candidate in chain([IPv4Address(VIRTUAL_ADDRESS)], highest_first):
             if candidate in subnet and str(candidate) not in taken:
@@ -139,6 +140,8 @@ def parse_site_network(
     first_link, second_link = _parse_link_addresses(given, names, lang)
     _check_second_link(header, (interface, second_interface), has_addresses=bool(second_link), lang=lang)
     addresses = [str(machine.ip) for machine in first_link]
+
+    # The fencing hardware and the gateway need addresses that no other host has.
     devices = _parse_power_switch(header.get("power_switch"), len(names), lang)
     taken = {*addresses, *STORAGE_HOSTS.values()}
     for device in devices:
@@ -184,7 +187,10 @@ def parse_site_network(
 def _parse_link_addresses(
     given: object, names: Sequence[str], lang: str
 ) -> tuple[list[IPv4Interface], list[IPv4Interface]]:
-    """Return the machines' addresses on both links. The second list is empty unless two per machine are given."""
+    """Return the machines' addresses on both links. The second list is empty unless two per machine are given.
+
+    `given` lists the addresses of all machines on the first link, followed by any on the second.
+    """
     count = len(names)
     if not isinstance(given, list | tuple) or len(given) != 2 * count:
         return _parse_addresses(given, names, lang), []
@@ -196,7 +202,10 @@ def _parse_link_addresses(
 
 
 def _check_second_link(header: Mapping[str, Any], interfaces: tuple[str, str], has_addresses: bool, lang: str) -> None:
-    """Raise ValueError if a second link conflicts with ``links``, or would use the interface of the first."""
+    """Raise ValueError if a second link conflicts with ``links``, or would use the interface of the first.
+
+    `has_addresses` is whether the header gives addresses for a second link. Its interface is "" unless it is given.
+    """
     first, second = interfaces
     is_implied = has_addresses or bool(second)
     if is_implied and header.get("links") == 1:
@@ -226,7 +235,10 @@ def _parse_domains(given: object, count: int) -> tuple[str, ...]:
 
 
 def _parse_interfaces(given: object, default: str, lang: str) -> tuple[str, str]:
-    """Return the interface names of both links; the second is empty unless it is given."""
+    """Return the interface names of both links; the second is empty unless it is given.
+
+    `given` is None, a string such as "eth0" or "eth0, eth1", or a list of names.
+    """
     names = given
     if given is None:
         names = [default]
@@ -235,6 +247,7 @@ def _parse_interfaces(given: object, default: str, lang: str) -> tuple[str, str]
     if not isinstance(names, list | tuple) or len(names) not in (1, 2):
         raise ValueError(translate("environment.interface", lang, value=given))
     for name in names:
+        # Linux limits a name to 15 characters, and "lo" is the loopback interface.
         if not isinstance(name, str) or not re.fullmatch(r"\w[\w.-]{0,14}", name, re.ASCII) or name == "lo":
             raise ValueError(translate("environment.interface", lang, value=name))
     second = names[1] if len(names) == 2 else ""

@@ -50,7 +50,7 @@ def is_complete_command(command: str) -> bool:
         return False
     heredoc = HEREDOC.search(command)
     if heredoc:
-        delimiter = heredoc[2]
+        delimiter = heredoc[2]  # For example, EOF in "cat <<'EOF'".
         later_lines = command.split("\n")[1:]
         if not any(line.strip() == delimiter for line in later_lines):
             return False
@@ -92,17 +92,22 @@ def complete_line(
     before = line[:cursor]
     after = line[cursor:]
     # At a program's prompt, complete the line as if it followed the program's name in the shell.
-    program, draft = "", None
+    program, uncommitted_cib = "", None
     if checkpoint:
-        program, draft = checkpoint.prefix, checkpoint.cib
-    start, offered = complete(program + line, len(program) + cursor, NodeCompletionSource(world, node, draft))
-    start -= len(program)
+        program, uncommitted_cib = checkpoint.prefix, checkpoint.cib
+    word_start, offered = complete(
+        program + line, len(program) + cursor, NodeCompletionSource(world, node, uncommitted_cib)
+    )
+    word_start -= len(program)
     texts = [candidate.text for candidate in offered]
     if not texts:
         return LineCompletion(line, cursor)
+
+    # The texts are sorted, so what the first and the last share is common to all.
     prefix = _find_common_prefix(texts[0], texts[-1])
     is_ambiguous = len(texts) > 1
+    # A finished word gets a space, but a directory or a "name=" is to be continued.
     separator = "" if is_ambiguous or prefix.endswith(("/", "=")) else " "
-    completed = before[:start] + prefix + separator
+    completed = before[:word_start] + prefix + separator
     candidates = tuple(texts) if is_ambiguous else ()
     return LineCompletion(completed + after.removeprefix(separator), len(completed), candidates)

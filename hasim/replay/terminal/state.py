@@ -97,6 +97,7 @@ class TerminalSnapshot:
         for count, login in enumerate(self.logins):
             if not is_up(world, login):
                 return count
+            # An ssh login has an address, which must still lead to its node from the node of the previous login.
             source = self.logins[count - 1].node
             if login.address and find_machine(Simulation(world), source, login.address) != login.node:
                 return count

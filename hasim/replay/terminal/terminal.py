@@ -109,18 +109,18 @@ class Terminal:
         """Reset the terminal to show the commands that a session has run on the node."""
         self.session = session
         self._typeahead: deque[str] = deque()
-        self._input_histories: dict[str, list[str]] = {"": []}
+        self._input_histories: dict[str, list[str]] = {"": []}  # By program, with "" for the shell.
         self._live: _LiveOutput | None = None
         self._state = TerminalSnapshot(self._log_in(session.replay.initial_world))
         self._last_step: Step | None = None
-        self._saved: dict[int, _SavedState] = {}
-        self._remember(None, self._state)
+        self._saved_states: dict[int, _SavedState] = {}
+        self._remember(step=None, state=self._state)
         self._remember_past_commands()
         self.sync()  # This restores the state for the current position in the history.
 
     def _remember(self, step: Step | None, state: TerminalSnapshot) -> None:
         """Save the state to restore when undo or redo returns to a step."""
-        self._saved[id(step)] = _SavedState(step, state)
+        self._saved_states[id(step)] = _SavedState(step, state)
 
     def _remember_past_commands(self) -> None:
         """Save the state after each command that the session has run on the node, including the undone ones."""
@@ -145,7 +145,7 @@ class Terminal:
 
         It includes the echo of submitted lines. It usually grows, but undo, `clear` and trimming replace it.
         """
-        return "".join(self._state.scrollback) + self._get_stream()
+        return "".join(self._state.scrollback) + self._get_streamed_output()
 
     @property
     def live_output(self) -> str:
@@ -176,6 +176,7 @@ class Terminal:
             case LineRequest(prompt, echo):
                 return PromptMode(to_plain_text(prompt).replace("\n", ""), echo)
             case EditRequest(title, original, text, error, _, is_modal):
+                # An editor such as that of "crm configure edit" holds back saved text until it is closed.
                 if state.job and state.job.deferred_text is not None:
                     return EditorMode(title, text, error, is_modal, state.job.deferred_text, is_deferred=True)
                 return EditorMode(title, text, error, is_modal, original)
@@ -217,8 +218,8 @@ class Terminal:
         mode = self.mode
         self._typeahead.clear()
         if isinstance(mode, RunningMode):
-            output = self._get_stream()
-            if mode.screen is None:
+            output = self._get_streamed_output()
+            if mode.screen is None:  # A full-screen program does not echo the key.
                 output += "^C"
             self._update(replace(state.with_output(output), job=None))
         elif isinstance(mode, PromptMode):
@@ -262,6 +263,7 @@ class Terminal:
         self.sync()
         job = self._state.job
         mode = self.mode
+        # A program has a checkpoint only at its main prompt, such as "crm(live)#".
         checkpoint = job.checkpoint if job else None
         is_answering_question = job is not None and not checkpoint
         if not isinstance(mode, PromptMode) or is_answering_question:
@@ -341,7 +343,7 @@ class Terminal:
         self.session = session or self.session
         history = self.session.history
         # Find the newest step that has a saved state. If it is not the one on display, restore that state.
-        unseen = list(takewhile(lambda step: id(step) not in self._saved, reversed(history)))
+        unseen = list(takewhile(lambda step: id(step) not in self._saved_states, reversed(history)))
         seen_count = len(history) - len(unseen)
         last = history[seen_count - 1] if seen_count else None
         if last is not self._last_step:
@@ -352,7 +354,7 @@ class Terminal:
 
     def _restore(self, step: Step | None) -> None:
         """Return to the state that was saved for a step."""
-        restored = self._saved[id(step)].state
+        restored = self._saved_states[id(step)].state
         if isinstance(self.mode, EditorMode):  # Closing the editor would lose the unsaved text.
             restored = replace(restored, logins=self._state.logins, job=self._state.job)
         self._last_step = step
@@ -370,10 +372,13 @@ class Terminal:
         return state
 
     def _update(self, state: TerminalSnapshot) -> None:
-        """Set the current state, and refresh the output of its live program."""
+        """Set the current state, and refresh the output of its live program.
+
+        A live program, such as ``tail -f``, runs until it is interrupted.
+        """
         self._state = state
         world = self.session.world
-        if not state.is_in_dialog:
+        if not state.is_in_dialog:  # Undo never returns to a half-entered command.
             self._remember(self._last_step, state)
         if not (state.job and state.job.wait and state.job.is_following):
             self._live = None
@@ -383,9 +388,9 @@ class Terminal:
             output = translate_notices(render_live_output(world, state.job.wait), self.lang)
             self._live = _LiveOutput(state.job.wait, world, to_plain_text(output))
 
-    def _get_stream(self) -> str:
+    def _get_streamed_output(self) -> str:
         """Return the output of a live program that appends to the scrollback."""
-        if not self._live or self.mode != RunningMode():
+        if not self._live or self.mode != RunningMode(screen=None):  # A full-screen program does not append.
             return ""
         text = self._live.text
         if len(text) <= SCROLLBACK_LENGTH:
@@ -397,8 +402,8 @@ class Terminal:
         """Return the input history for the current prompt. Answers to questions have no history."""
         job = self._state.job
         if job is None:
-            return self._input_histories[""]
-        if not job.checkpoint:
+            return self._input_histories[""]  # The shell's own history.
+        if not job.checkpoint:  # The program is not at its main prompt.
             return []
         program = job.line.split()[0]
         return self._input_histories.setdefault(program, [])
@@ -415,7 +420,7 @@ class Terminal:
             if job:  # The line is input for the foreground program.
                 if line.strip():
                     self._get_input_history().append(line)
-                self._reply(line if mode.echo else self._mask(job, line))
+                self._reply(line if mode.echo else self._mask_password(job, line))
             else:
                 self._enter_shell_line(line)
 
@@ -433,7 +438,7 @@ class Terminal:
         else:
             self._update(replace(state, unfinished=lines))
 
-    def _mask(self, job: ForegroundJob, password: str) -> str:
+    def _mask_password(self, job: ForegroundJob, password: str) -> str:
         """Return a placeholder that keeps a password out of the session. Equal passwords share a placeholder."""
         passwords = (*job.passwords, password)
         self._state = replace(self._state, job=replace(job, passwords=passwords))
@@ -453,10 +458,12 @@ class Terminal:
         state = replace(self._state, unfinished=(), job=None)
         if tty.is_cleared:
             state = replace(state, scrollback=())
+
         editor_shows_error = isinstance(request, EditRequest) and request.error
         if not editor_shows_error:
             output = "".join([*tty.notices, *tty.screen])
             state = state.with_output(self._format_output(output))
+        # A question or an editor leaves the command unfinished, unlike a main prompt, which has a checkpoint.
         needs_reply = isinstance(request, LineRequest | EditRequest) and not waiting.checkpoint
         if needs_reply:
             self._update(replace(state, job=waiting))
@@ -474,9 +481,13 @@ class Terminal:
         self._update(self._check_connections(state))
 
     def _try_job(self, job: ForegroundJob) -> tuple[ForegroundJob, Tty]:
-        """Run a job on a copy of the world. Return it with any pasted lines that it has read, and its terminal."""
+        """Run a job on a copy of the world. Return it with any pasted lines that it has read, and its terminal.
+
+        A program with its own prompt, such as crm, is resumed from a checkpoint: a command line and the replies that
+        lead back to that prompt. It can then read several pasted lines in one run.
+        """
         pasted = list(self._typeahead) if job.is_resumed else []
-        tty = Tty(job.replies, deque(pasted))
+        tty = Tty(job.replies, typeahead=deque(pasted))
         run_line(Simulation(self.session.world), job.login.node, job.line, tty)
         if tty.checkpoint:
             # The program has read pasted lines, and the replies now count from its checkpoint.
@@ -497,9 +508,9 @@ class Terminal:
         # A program stays in the foreground.
         if tty.wait and tty.wait.process:
             node = tty.wait.process.node  # After "ssh NODE COMMAND", this differs from the login node.
-            job = replace(job, login=NodeLogin(node, machines[node].booted, node))
+            job = replace(job, login=NodeLogin(node, machines[node].booted, host=node))
             checkpoint = job.checkpoint
-            if checkpoint:
+            if checkpoint:  # The program is at its main prompt, from which the next line resumes it.
                 job = replace(job, line=checkpoint.line, replies=checkpoint.replies, is_resumed=True)
             return replace(state, job=job)
         if tty.has_exited:
@@ -522,13 +533,13 @@ class Terminal:
     def _check_connections(self, state: TerminalSnapshot) -> TerminalSnapshot:
         """End any logins and foreground job that have lost their connection, and log in again if the node is up."""
         world = self.session.world
-        count = state.count_connected(world)
-        # The outermost login that is gone takes all inner ones with it.
-        lost = state.logins[count] if count < len(state.logins) else None
+        connected_count = state.count_connected(world)
+        # Each ssh adds a login to the chain. If one is lost, so are all that follow it.
+        lost = state.logins[connected_count] if connected_count < len(state.logins) else None
         if lost is None and state.job and not is_up(world, state.job.login):
             lost = state.job.login
         if lost is not None:
-            state = self._disconnect(state, lost, state.logins[:count])
+            state = self._disconnect(state, lost, state.logins[:connected_count])
         if not state.logins:
             state = replace(state, logins=self._log_in(world))
         return state
@@ -541,10 +552,10 @@ class Terminal:
         # Keep a state for undoing the loss. A half-finished dialog is not part of it.
         restorable = state
         if state.is_in_dialog:
-            restorable = self._saved[id(self._last_step)].state
+            restorable = self._saved_states[id(self._last_step)].state
         before_drop = len(self.session.history), restorable
 
-        state = state.with_output(self._get_stream())
+        state = state.with_output(self._get_streamed_output())
         last_output = state.scrollback[-1] if state.scrollback else ""
         is_reported = last_output.endswith(format_connection_lost(lost.node))
         if not is_reported:
@@ -564,10 +575,10 @@ class Terminal:
 def _undo_connection_losses(state: TerminalSnapshot, history_length: int) -> TerminalSnapshot:
     """Return the state before any connection losses whose inputs have been undone."""
     while state.before_drop:
-        dropped_at, connected = state.before_drop
-        if history_length >= dropped_at:
+        length_at_loss, state_before_loss = state.before_drop
+        if history_length >= length_at_loss:
             break
-        state = connected
+        state = state_before_loss
     return state
 
 
@@ -586,5 +597,6 @@ def _to_action(job: ForegroundJob, tty: Tty) -> InputAction:
         reply = job.replies[-1]
         if request.path and not isinstance(reply, str):
             return WriteAction(job.login.node, request.path, reply["text"])
-    has_used_terminal = tty.position or tty.wait
+    read_reply_count = tty.position
+    has_used_terminal = read_reply_count or tty.wait
     return RunAction(job.login.node, job.line, job.replies if has_used_terminal else None)
