@@ -41,6 +41,7 @@ def parse_solution(
             commands = split_commands(select_variant(data["run"], tools=tools))
             parts = [data | {"run": line} for line in commands]
         elif find_board_action(data):
+            # An action such as {"standby": "node1"} is later turned into a command of this tool.
             parts = [data | {"tools": tools}]
         else:
             parts = [data]
@@ -55,7 +56,8 @@ def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iter
     """
     for item in list_items(script):
         is_whole_script = item is script  # The script is a single item, not a list.
-        if is_whole_script and isinstance(item, dict) and find_board_action(item):  # It is not bound to a tool.
+        if is_whole_script and isinstance(item, dict) and find_board_action(item):
+            # An action such as {"standby": "node1"} bypasses `parse_solution`, which would bind it to crm.
             yield from _assign_to_nodes([item], nodes, node)
             yield {"settle": True}
         elif is_whole_script or isinstance(item, str):
@@ -68,6 +70,8 @@ def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iter
 
 def adapt_constraint_ids(command: str, recorded: World, world: World) -> str:
     """Rewrite a command for the cluster `recorded` so that it uses the constraint IDs of `world`.
+
+    For example, ``crm configure delete prefer-node1`` must name the ID that the learner chose for that constraint.
 
     A constraint corresponds to the learner's own constraints of the same type for the same resources and node.
     """

@@ -63,7 +63,10 @@ class Text:
 
 
 def build_variant(name: str, table: Table, seed: int) -> Table:
-    """Return a table with its ``values`` chosen and its placeholders filled in. Without values, braces are literal.
+    """Return the variant of the activity `name` for a seed, with placeholders such as ``{node}`` filled in.
+
+    ``table["values"]`` has the options for each placeholder, and the result has the chosen ones in their place. A table
+    without that key is returned unchanged, so its braces are literal.
 
     >>> build_variant("week3/move", {"values": {"node": ["node2"]}, "text": "Move it to {node}."}, 0)["text"]
     'Move it to node2.'
@@ -72,14 +75,19 @@ def build_variant(name: str, table: Table, seed: int) -> Table:
         return table
     values: dict[str, str] = {}
     for key, options in table["values"].items():
-        option = _choose_value(options, seed, f"{name} {key}")
-        choice = _fill_placeholders(option, values, ("values", key))
-        if isinstance(choice, dict):  # One choice sets several values.
+        option = _choose_value(options, seed, label=f"{name} {key}")
+        # An option can refer to the values that were chosen before it. `path` is for error messages.
+        choice = _fill_placeholders(option, values, path=("values", key))
+        if isinstance(choice, dict):  # An option such as {"home": "node1", "peer": "node2"} sets several values.
             values |= {each: str(value) for each, value in choice.items()}
         else:
             values[key] = str(choice)
-    deferred = {"time": "{time}"} if "trigger" in table else {}  # Known only after the history has been simulated.
-    variant = _fill_placeholders({**table, "values": {}}, deferred | values, ())
+
+    # An incident keeps its {time} placeholder, because the time of its trigger is known only after a simulation.
+    is_incident = "trigger" in table
+    deferred = {"time": "{time}"} if is_incident else {}
+    without_options = {**table, "values": {}}
+    variant = _fill_placeholders(without_options, deferred | values, path=())
     return {**variant, "values": values}
 
 
@@ -90,11 +98,16 @@ def draw_option(options: Any, seed: int, label: str) -> Any:
 
 
 def _choose_value(entry: Any, seed: int, label: str) -> Any:
-    """Choose from a list or a range. Without ``draw``, consecutive seeds go through all options in a shuffled order."""
+    """Choose from a list or a range. Without ``draw``, consecutive seeds go through all options in a shuffled order.
+
+    `entry` is an item of an activity's ``values``, such as ``["node1", "node2"]`` or ``{"min": 5, "max": 9}``. `label`
+    is "ACTIVITY KEY", which gives each entry an order of its own.
+    """
     if not isinstance(entry, Mapping):  # A list or a single value is short for a table with "from".
         entry = {"from": entry if isinstance(entry, list) else [entry]}
     options = entry.get("from") or range(entry["min"], entry["max"] + 1)
-    if names := entry.get("names"):  # Each option gives a different item to each name.
+    if names := entry.get("names"):
+        # With the names "home" and "peer", an option becomes a table such as {"home": "node2", "peer": "node1"}.
         options = [dict(zip(names, items, strict=True)) for items in permutations(options, len(names))]
     if not options:
         _, _, key = label.rpartition(" ")

@@ -53,6 +53,8 @@ class AcceptanceCase:
         """
         start = self._prepared
         session = start.fork()
+
+        # Try the fault on a copy to find out whether it kills a resource, and which one.
         history = simulate(start, self.trial.inputs[0], settle=False).history
         fault_positions = range(len(start.history), len(history))
         action = describe_action(start.world, history, fault_positions, StateSampler())
@@ -60,6 +62,7 @@ class AcceptanceCase:
         if not self.trial.is_survived or not action:
             return session
         if action.is_kill and action.verb != "freeze" and action.targets:
+            # `pause` advances the session to the middle of the target's monitor interval.
             with suppress(SessionError):  # The target is not a resource.
                 ConfigEditor(session, {}).pause({"verb": "pause", "target": action.targets[0], "node": None})
         return session
@@ -138,6 +141,7 @@ def _iter_candidates(session: Session, lang: str) -> Iterator[tuple[SettingChang
     for device in list_primitives(cib):
         # A shorter random delay (pcmk_delay_max) is not tried, because both nodes would more often fence at once.
         delays = read_parameters(device, cib.configuration).get("pcmk_delay_base", "")
+        # The value is one duration, or one per node, as in "node1:30s;node2:0s".
         shorter = _DELAY.sub(_shorten_delay, delays)
         if shorter != delays:
             line = shlex.join(["crm_resource", "-r", device.id, "-p", "pcmk_delay_base", "-v", shorter])

@@ -175,8 +175,12 @@ class AttemptDiagnoser:
         return [clue.key for finding in findings for clue in self._list_clues(finding, session.world)]
 
     def _can_explain(self, finding: Explanation) -> bool:
-        """Return whether a finding is about something that the goal tests."""
-        if finding.situation == "refused":
+        """Return whether a finding is about something that the goal tests.
+
+        Each kind of finding is matched with the words in the goal's condition. For example, a finding about a fence
+        device can explain a goal that names the device or has a key such as ``can_be_fenced``.
+        """
+        if finding.situation == "refused":  # The subject is the command line that was rejected.
             arguments = _NAME.findall(finding.subject)[3:]  # After a command such as "pcs resource create".
             return self._is_last_change(finding.subject) or self._goal_mentions(*arguments)
         if finding.situation == "hazard":
@@ -185,7 +189,7 @@ class AttemptDiagnoser:
         if self._goal_mentions(*wrong_options):
             return True
         if finding.situation == "ignored-option":
-            return self._goal_mentions("after")
+            return self._goal_mentions("after")  # An ``after`` condition tests how a copy of the cluster reacts.
         if finding.situation == "config-error" and not _has_statement(finding, _TAKEN_ADDRESS):
             return self._goal_mentions(*_PLACEMENT_KEYS)
         if finding.subject in self._session.nodes:
@@ -199,7 +203,7 @@ class AttemptDiagnoser:
         return not self._goal_words.isdisjoint(words)
 
     def _is_last_change(self, masked_line: str) -> bool:
-        """Return whether no successful change has followed a refused command, so that the learner has not moved on."""
+        """Return whether no successful change has followed a refused command, given with its passwords masked."""
         for index, action in reversed(self._commands.items()):
             if masked_line in mask_text(action.line):
                 return True
@@ -215,6 +219,7 @@ class AttemptDiagnoser:
             yield Clue(finding.subject, replace(finding, statements=statements).cause)
             return
         faults = select_statements(finding, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
+        # A failure that only needs a cleanup is a cause too, although its statement has none of these roles.
         faults += [item for item in finding.statements if item.key == "actual_state.only-cleanup"]
         for fault in faults:
             if fault.key not in _PAST_EVENT_KEYS and not fault.key.startswith("situation."):
@@ -225,12 +230,15 @@ class AttemptDiagnoser:
             yield from self._describe_resource(finding)
 
     def _describe_fault(self, fault: Statement, finding: Explanation, world: World) -> Clue:
-        """Return the clue for one statement of a finding, with a command that shows the fault if there is one."""
+        """Return the clue for one statement of a finding, with a command that shows the fault if there is one.
+
+        The text also serves as the key that identifies the clue, so it is passed twice.
+        """
         text = fault.describe(self._lang)
         node = str(fault.fields.get("node", ""))
         if fault.key == "hidden_cause.firewall":
             return Clue(text, text, _choose_firewall_command(world, node), node)
-        if fault.key.startswith("agent-notice."):  # The rest tells how to create another session.
+        if fault.key.startswith("agent-notice."):  # Its later sentences tell how to create another session.
             return Clue(text, split_sentences(text)[0], self._show_config)
         if fault.key == "hidden_cause.login":
             return self._describe_login(text, world, str(fault.fields["device"]))
@@ -240,16 +248,19 @@ class AttemptDiagnoser:
             return Clue(text, text, f"crm_resource --force-start -r {finding.primitive}", node)
         if fault.role is HIDDEN_CAUSE:  # Neither the status nor the configuration shows it.
             return Clue(text, text)
-        is_configured = fault.role is MISTAKE and fault.key != "check.error.stranded"
-        return Clue(text, text, self._show_config if is_configured else "crm_mon -1rf")
+        # "stranded" means that an address and its server run on different nodes, which the status shows.
+        shows_in_config = fault.role is MISTAKE and fault.key != "check.error.stranded"
+        return Clue(text, text, self._show_config if shows_in_config else "crm_mon -1rf")
 
     def _describe_resource(self, finding: Explanation) -> Iterator[Clue]:
         """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
+        # These statements say that the resource runs on other nodes than the cluster believes.
         stray_copies = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
-        is_requested = finding.cause_keys <= categories.REQUESTED
+        is_requested = finding.cause_keys <= categories.REQUESTED  # Such as target-role or standby.
         is_intended = is_requested and not finding.symptom and not stray_copies
         if finding.is_problem and not is_intended:
             cause_keys = [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
+            # `cause` renders the finding as text, so first remove the parts that the clue leaves out.
             text = replace(finding, statements=stray_copies, reaction=None).cause
             # The status does not show a copy that the cluster did not start.
             command = "" if stray_copies else "crm_mon -1rf"
@@ -262,6 +273,7 @@ class AttemptDiagnoser:
     def _describe_node(self, finding: Explanation, world: World) -> Clue:
         """Describe the first reason why a node is missing. The others are mostly its consequences."""
         cause = finding.causes[0]
+        # Render the finding as text, reduced to this one cause.
         text = replace(finding, causes=(cause,), statements=(), reaction=None).cause
         node = next(iter(cause.nodes), finding.subject)  # The cause may be on another node than the missing one.
         machine = world.machines[node]
@@ -286,6 +298,7 @@ class AttemptDiagnoser:
             if not is_crm:
                 continue
             lines = list_edits(action.typed or ())
+            # Unlike at the prompt, crm commits the lines of a script by itself.
             script = "\n".join(["crm configure <<'EOF'", *lines, "EOF"])
             if lines and self._would_meet_goal(self._session, [{"at": action.node, "run": script}]):
                 text = translate("clue.uncommitted", self._lang, command=mask_text(lines[-1]))
@@ -293,6 +306,7 @@ class AttemptDiagnoser:
 
     def _find_missing_reload(self) -> Iterator[Clue]:
         """Yield the nodes whose saved firewall rules meet the goal once they are loaded."""
+        # A rule from "firewall-cmd --permanent" is pending on its node until a later "--reload".
         is_pending = {}
         for action in self._commands.values():
             if options := re.findall(r"--permanent|--reload", action.line):
@@ -320,8 +334,8 @@ class AttemptDiagnoser:
         addresses = _read_addresses(self._session.world)
         goal_addresses = (word for word in self._goal_words if re.fullmatch(r"\d+(\.\d+){3}", word))
         wanted = next(goal_addresses, VIRTUAL_ADDRESS)
-        is_requested = any(word == "served" or VIRTUAL_ADDRESS in word for word in self._goal_words)
-        if not is_requested or wanted in addresses.values():
+        tests_address = any(word == "served" or VIRTUAL_ADDRESS in word for word in self._goal_words)
+        if not tests_address or wanted in addresses.values():
             return
         initial_addresses = _read_addresses(self._session.replay.initial_world)
         for name, address in sorted(addresses.items() - initial_addresses.items()):
@@ -334,7 +348,9 @@ class AttemptDiagnoser:
         for index, action in reversed(self._commands.items()):
             step = self._session.history[index]
             has_redirection = ">" in action.line
-            if step.records or step.result.exit or is_changing_command(action.line) or has_redirection:
+            has_caused_events = bool(step.records)
+            has_failed = bool(step.result.exit)
+            if has_caused_events or has_failed or is_changing_command(action.line) or has_redirection:
                 changes.append((index, action))
         return changes[:MAX_COMMANDS]
 
@@ -350,7 +366,10 @@ class AttemptDiagnoser:
                 yield self._describe_swap(action.line, pair)
 
     def _describe_swap(self, line: str, pair: tuple[str, str]) -> Clue:
-        """Return the clue for a command that has the wrong one of two names, or both in the wrong order."""
+        """Return the clue for a command that has the wrong one of two names, or both in the wrong order.
+
+        For the pair ("node1", "node2"), the line ``crm node standby node2`` has the wrong node.
+        """
         used = [name for name in dict.fromkeys(_NAME.findall(line)) if name in pair]
         evidence = ""
         if len(used) > 1:
@@ -380,11 +399,14 @@ class AttemptDiagnoser:
                     yield index, action, pair
 
     def _find_omitted_node(self) -> Iterator[Clue]:
-        """Yield the commands that meet the goal when they also run on another node."""
-        typed = {(action.node, action.line) for action in self._commands.values()}
+        """Yield the commands that meet the goal when they also run on another node.
+
+        For example, the learner has installed a package on node1, but not on node2.
+        """
+        already_run = {(action.node, action.line) for action in self._commands.values()}
         local = [action for _, action in reversed(self._list_changes()) if not _is_cluster_wide(action.line)]
         for node in self._session.nodes:
-            inputs = [{"at": node, "run": action.line} for action in local if (node, action.line) not in typed]
+            inputs = [{"at": node, "run": action.line} for action in local if (node, action.line) not in already_run]
             if not inputs or not self._would_meet_goal(self._session, inputs):
                 continue
             # One command is named if it is enough.

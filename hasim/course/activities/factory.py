@@ -47,7 +47,7 @@ def build_activity(name: str, table: Table, seed: int = 0, tools: str = "crm") -
 def build_task(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Task:
     """Build one variant of a step, an exercise, or an incident."""
     variant = _choose_variant(name, table, seed)
-    if "trigger" in variant:
+    if "trigger" in variant:  # Only an incident has a trigger.
         incident = Incident(variant, tools)
         title = Text(partial(incident.format_text, variant["title"]))
         text = Text(incident.format_ticket)
@@ -94,7 +94,7 @@ def _choose_variant(name: str, table: Table, seed: int) -> Table:
     if not isinstance(seed, int):
         raise TypeError(f"seed must be an integer, not {type(seed).__name__}")
     if "one_of" in table:
-        _, _, short_name = name.rpartition("/")
+        _, _, short_name = name.rpartition("/")  # An id is "TOPIC/NAME".
         name = draw_option(list(table["one_of"]), seed, short_name)
         table = table["one_of"][name] | {"title": table["title"]}
     return build_variant(name.removeprefix(INCIDENT_PREFIX), table, seed)

@@ -41,11 +41,11 @@ class Incident:
     """
 
     def __init__(self, variant: Table, tools: str = "crm") -> None:
-        base = variant["base"]
+        base = variant["base"]  # The healthy cluster, which several incidents share.
         values = variant["values"]
         self._variant = variant
         self._tools = tools
-        self._home = values["home"]
+        self._home = values["home"]  # The node that normally runs the service.
 
         own_setup = variant.get("setup", {})
         start = datetime.fromisoformat(values["start"]) + timedelta(seconds=int(values.get("start_second", 0)))
@@ -61,7 +61,7 @@ class Incident:
         inputs += [*self.parse_inputs(variant["trigger"]), {"wait": int(values.get("elapsed_seconds", 60))}]
         self.setup = ExerciseSetup("two-servers", tuple(inputs), settings)
 
-        # The fix also shows the solution, so it is never the first hint.
+        # The "fix" hint shows the solution, so a default "look" hint keeps it from being the first one.
         self._hints = {"look": partial(translate, "incident.default_hint"), **variant.get("hints", {})}
         if "solution" in variant:
             self._hints.setdefault("fix", "")
@@ -94,6 +94,7 @@ class Incident:
         text = Text(value, self._tools).render(lang)
         if "{time}" not in text:
             return text
+        # The trigger is applied to the world that the step before it has left.
         world = self.start.replay.setup_steps[self.trigger_index - 1].world
         trigger_time = datetime.fromtimestamp(world.now, get_timezone(world.timezone))
         return text.replace("{time}", f"{trigger_time:%H:%M}")
@@ -121,6 +122,7 @@ class Incident:
             result = Sandbox(self.start.world).run(node, command)
             lines = (result.stdout + result.stderr).splitlines()
             evidence.append(Evidence(node, command, [line for line in lines if re.search(item["match"], line)]))
+        # If the incident asks a question, the log line that answers it must be part of the evidence.
         if self.answer and not any(self.answer.line in found.lines for found in evidence):
             evidence.insert(0, Evidence(self.answer.node, "journalctl", [self.answer.line]))
         return evidence

@@ -69,6 +69,7 @@ def read_revisions(compiled: Table, name: str) -> dict[str, Table]:
     archive = compiled.get("revisions", {})
     current = compiled.get("activities", {}).get(name, {})
     tables: dict[str, Table] = {}
+    # An old table is stored as {key: hash of its old value}, for the keys in which it differs from the current one.
     for revision, changes in archive.get("changes", {}).get(name, {}).items():
         unchanged = omit_keys(current, *changes)
         # A key without a digest did not exist in that revision.

@@ -75,7 +75,7 @@ class Goal:
             finding = checker.evaluate(self.condition)
         except _LEARNER_ERRORS:
             finding = ConditionResult(False)
-        if self.is_opaque:
+        if self.is_opaque:  # Drop what was observed, which would reveal the cause of an incident.
             finding = ConditionResult(finding.met)
         self._cached = session.world, key, finding
         return finding
@@ -107,6 +107,7 @@ def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
     base = variant["base"]
     failover = {"failover": base["failover"] | variant.get("failover", {})}
     if inputs := variant.get("before_failover"):
+        # Test the failover on a copy to which these inputs have been applied.
         failover = {"after": {"inputs": inputs, **failover}}
     # An incident without an answer or a repair condition does not get that goal.
     conditions = {
@@ -138,6 +139,7 @@ class Misconception:
         """Return whether the learner has made the mistake. The results of the goals and their trials are reused."""
         if "problem" in self.table and not self._has_failover_problem(session, goals):
             return False
+        # The author refers to goals by their numbers from 1, as in ``met = [1]`` and ``unmet = [2, 3]``.
         must_be_met = [goals[number - 1] for number in self.table.get("met", ())]
         must_be_unmet = [goals[number - 1] for number in self.table.get("unmet", ())]
         if not all(goal.examine(session, lang).met for goal in must_be_met):
@@ -243,6 +245,7 @@ class Task:
         if session is None:
             return hints
         remaining = []
+        # Each hint can have a goal number or a condition at the same position. Without one, it is always shown.
         skip_conditions = self.variant.get("skip_hint_if", ())[: len(hints)]
         for hint, skip_if in zip_longest(hints, skip_conditions):
             if isinstance(skip_if, int):  # The number of a goal.
@@ -350,6 +353,7 @@ class Task:
         if not unmet or self.incident or self.is_exam:
             return result
         result = replace(result, next_hints=tuple(self.list_hints(lang, session)))
+        # If the learner has only waited, there is no change to diagnose.
         if all(is_wait(step.input.to_json()) for step in session.history):
             return result
         diagnoser = self._create_diagnoser(unmet[0], result, session, lang)
@@ -398,9 +402,10 @@ class Task:
         if not surveys or surveys["start"].world is not start:
             solved = apply_inputs(start, self.list_solution(nodes=session.nodes))
             surveys.update(start=Survey(start), solved=Survey(solved))
+            # An incident starts out broken, so it is also compared with the cluster before the cause was planted.
             if self.incident:
                 surveys["healthy"] = Survey(session.replay.setup_steps[self.incident.history_index].world)
-        attempt = Survey(apply_inputs(session.world))
+        attempt = Survey(apply_inputs(session.world))  # Without inputs, this only lets the cluster settle.
         removable = self.variant.get("removes", ())
         found = find_harm(
             surveys["start"], surveys["solved"], attempt, healthy=surveys.get("healthy"), removable=removable
@@ -429,7 +434,7 @@ class Task:
         if not self._meets_goals(attempt):
             return []
         tools = self._choose_tools(attempt)
-        review = StepReview(attempt, tuple(self.list_inputs(attempt, tools)), self._meets_goals, None)
+        review = StepReview(attempt, tuple(self.list_inputs(attempt, tools)), self._meets_goals, checkpoint=None)
         return review.list_remaining_warnings(later, lang, tools)
 
     def _meets_goals(self, session: Session) -> bool:
@@ -449,7 +454,8 @@ def list_observations(task: Task, session: Session, result: ExerciseResult, lang
     for goal, (_, is_met) in zip(task.goals, result.goals, strict=False):
         text = ""
         if not is_met:
-            count = 2 if goal.examine(session, lang).trial else 1  # A test is described before its result.
+            # The observation is the first sentence. After a trial on a copy, it takes two: the test and its result.
+            count = 2 if goal.examine(session, lang).trial else 1
             sentences = _SENTENCE.findall(goal.explain(session, lang))
             text = "".join(sentences[:count]).strip()
         is_repeated = any(text in earlier for earlier in observations)

@@ -62,6 +62,7 @@ class Build:
             self._previous = read_compiled(target) if target.exists() else {}
         except ExerciseError as error:
             raise SourceError(1, f"{error}; restore it, or delete it if no learner has used the lesson") from None
+        # A part that is the same as in the previous build is not verified again.
         self._verified = {} if force else self._previous
 
     def render(self, course: Sequence[Lesson]) -> dict[Path, str]:
@@ -109,7 +110,7 @@ class LessonBuild(Build):
         if path.suffix != ".md" or not NAME_PATTERN.fullmatch(path.stem):
             raise SourceError(1, NAME_RULE)
         is_builtin = path.resolve().parent == find_sources_folder()
-        folder = None if is_builtin else path.parent
+        folder = None if is_builtin else path.parent  # Only an instructor's lesson has a folder of its own.
         source = LessonSource(path.stem, read_text(str(path)), folder)
         self._source = source
         self.lesson = source.lesson
@@ -123,12 +124,14 @@ class LessonBuild(Build):
         """Return the notebooks, the stamped source, and the compiled file."""
         source = self._source
         lesson = self.lesson
+        is_builtin = lesson.folder is None
         files = {}
         for edition in lesson.editions:
             path = self._get_notebook_path(edition)
-            previous = read_text(str(path)) if path.exists() and not lesson.folder else ""
+            # A built-in notebook keeps the previews that its present file has.
+            previous = read_text(str(path)) if path.exists() and is_builtin else ""
             files[path] = format_notebook(source, edition, course, _read_reference_page, previous)
-        if lesson.folder:
+        if not is_builtin:  # The learners' copies are updated from the compiled file.
             self._compiled["notebooks"] = {path.stem: json.loads(text) for path, text in files.items()}
         if self._stamp:
             stamped = write_stamps(source.text, source.cells, lesson.languages[0])
@@ -153,6 +156,7 @@ class LessonBuild(Build):
                 report(f"{self.path}: playing the demo {name}")
                 with self._source.demo_blocks[name].locate_errors():
                     verify_demo(table, lesson.tools)
+        # These are (section, key) entries of the compiled file. A change to any of them outdates the checkpoints.
         steps = [("activities", name) for name, table in lesson.activities.items() if classify_table(table) == "step"]
         settings = [("lesson", "setups"), ("lesson", "clusters"), ("lesson", "pause_seconds")]
         has_changed = self._has_changed(*settings, *steps)
@@ -184,11 +188,13 @@ class LessonBuild(Build):
             for cell in cells:
                 block = cell.block
                 with block.locate_errors():
+                    # `session` is still the cluster before this cell, which runs only when `next` is called.
                     if source.is_step(block):
                         verify_activity(source.get_activity_id(block), source.get_table(block), [tools], session)
                     result, session = next(results)
                 recorded.append(result)
-                if block.kind in ("lesson", "run") and self.lesson.folder:  # Tests check the built-in lessons' output.
+                is_builtin = self.lesson.folder is None
+                if block.kind in ("lesson", "run") and not is_builtin:  # Tests check the built-in lessons' output.
                     self._report_failures(block, result, session, report)
         return format_cells(recorded)
 
@@ -196,7 +202,7 @@ class LessonBuild(Build):
         """Warn of each command that has failed in the cell that has just run, or in the setup that it has opened."""
         steps: Sequence[Step]
         path: KeyPath
-        if cell.header:
+        if cell.header:  # The cell has started a new cluster.
             steps = session.replay.setup_steps
             path = ("setup", "inputs")
         else:
@@ -213,7 +219,7 @@ class LessonBuild(Build):
             session = create_session(setup, ("setup",))
             for name, table in self.lesson.clusters.items():
                 create_session(ExerciseSetup.from_table(table), ("clusters", name))
-        if not self.lesson.folder:  # The warning is for instructors.
+        if not self.lesson.folder:  # The lesson is built in, and the warning is for instructors.
             return
         broken_line = find_broken_line(setup, session)
         if broken_line is not None:

@@ -91,7 +91,7 @@ class LessonSource:
             self.lesson = Lesson.from_compiled(name, self.compiled, folder)
         for setup in self.lesson.setups.values():
             if "exercise" in setup.settings:
-                self.get_table(self.settings_block, setup.settings["exercise"])
+                self.get_table(self.settings_block, setup.settings["exercise"])  # Raises if the id is unknown.
 
     def _list_blocks(self, *kinds: str) -> list[Block]:
         return [block for cell in self.cells for block in cell.versions if block.kind in kinds]
@@ -103,6 +103,7 @@ class LessonSource:
             for tools in TOOLS:
                 setup = resolve_tools(table.get("setup", {}), tools)
                 validate_table(table | {"setup": setup}, describe_lesson())
+        # Only an instructor's lesson has a folder. The topic is the prefix of the lesson's activity ids.
         topic = choose_topic(self.name) if self.folder else self.name
         defaults = OWN_DEFAULTS if self.folder else COURSE_DEFAULTS
         settings: dict[str, Any] = {"topics": [topic], **defaults, **table}
@@ -121,6 +122,7 @@ class LessonSource:
             "title": {lang: self._find_title(Edition(lang, tools[0])) for lang in settings["languages"]},
             **settings,
             "setups": {name: resolve_tools(setup, name) for name in tools if setup is not None},
+            # The names in calls such as incident("no-failover").
             "incidents": re.findall(r'\bincident\("([\w-]+)"', code),
         }
 
@@ -132,11 +134,12 @@ class LessonSource:
     def _compile_activities(self) -> Iterator[tuple[str, Any]]:
         """Yield the id and the compiled table of each activity that the lesson defines, and record its block."""
         for block in self._list_blocks(*ACTIVITY_KINDS):
-            if not block.body:
+            if not block.body:  # It only refers to an activity that is defined elsewhere.
                 continue
             name = self.get_activity_id(block)
             _add_block(self.activity_blocks, name, block)
-            if self.folder and name in list_tables():
+            is_builtin = self.folder is None
+            if not is_builtin and name in list_tables():
                 raise SourceError(block.line, f"{name} is the ID of a built-in activity; choose another name")
             with block.locate_errors():
                 table = compile_activity(name, block.parse_table(), block.kind)
@@ -184,8 +187,11 @@ class LessonSource:
             if edition.tools != CRM and is_shared_with_crm:
                 _reject_crm_commands(source, block)
             cells.append(EditionCell(cell_id, source, block))
+
+        # A notebook with neither a cluster nor a duration, such as the glossary, needs no set-up cell.
         if self.lesson.setups or self.lesson.minutes:
             code = "\n".join(cell.source for cell in cells if cell.is_code)
+            # The set-up cell imports the functions that the other cells call, such as your_turn.
             functions = set(_LAB_CALL.findall(code))
             setup = EditionCell(SETUP_ID, self.lesson.format_setup_cell(edition, functions), self.settings_block)
             cells.insert(0 if cells[0].is_code else 1, setup)
@@ -282,7 +288,10 @@ def _choose_unused_id(stem: str, used: set[str]) -> str:
 
 
 def _format_fault(block: Block) -> str:
-    """Return the call that injects the fault of a ``{fault}`` block."""
+    """Return the call that injects the fault of a ``{fault}`` block.
+
+    For example, ``{fault} crash`` with the body ``node = "node1"`` becomes ``board.fault("crash", node="node1")``.
+    """
     table = block.parse_table()
     arguments = [f"{key}={json.dumps(value, default=str)}" for key, value in table.items()]
     if block.argument == "kill":

@@ -46,19 +46,20 @@ def format_notebook(
     """
     cells = [nbformat.from_dict(_describe_cell(cell, source, edition)) for cell in source.list_cells(edition)]
     _fold_explanations(cells, edition.lang)
-    if source.folder is None:
+    if source.folder is None:  # A built-in notebook.
         _add_navigation(cells, source.lesson, course, edition.lang)
         for cell in cells:
+            # Replace each "{page NAME}" with the text of that page.
             cell.source = _PAGE.sub(lambda match: _select_sections(read_page(match[1]), edition.lang), cell.source)
     _keep_previews(cells, previous)
     _add_preview_note(cells, source.lesson, edition)
-    role = {
+    identity = {
         "kind": "lesson" if source.lesson.setups else "page",
         "language": edition.lang,
         "name": f"{edition}/{source.lesson.get_notebook_name(edition)}",
         "version": hash_cells(cells),
     }
-    metadata: dict[str, Any] = {**METADATA, METADATA_KEY: role}
+    metadata: dict[str, Any] = {**METADATA, METADATA_KEY: identity}
     if source.folder:
         metadata[LANGUAGE_KEY] = edition.lang
     notebook = nbformat.v4.new_notebook(cells=cells, metadata=metadata)
@@ -71,11 +72,13 @@ def _describe_cell(cell: EditionCell, source: LessonSource, edition: Edition) ->
     if not cell.is_code:
         return data | {"cell_type": "markdown"}
     data["metadata"][METADATA_KEY] = CellMetadata(kind=classify_cell(cell.source))
+    # Such as exercise("scores/home") or incident("no-failover").
     call = re.fullmatch(r'(?:exercise|incident)\("(?P<name>[\w/-]+)".*\)', cell.source)
     if call:
         table = source.get_table(cell.block, call["name"])
         title = select_variant(table.get("title", ""), edition.lang, edition.tools)
-        if "{" not in title:  # The page shows it on the cell's button, before a variant is chosen.
+        has_placeholder = "{" in title
+        if not has_placeholder:  # The cell's button shows the title before any placeholder can be filled in.
             data["metadata"]["hasim_title"] = title
     elif cell.source == "on_call()":
         data["metadata"]["hasim_title"] = translate("on_call.title", edition.lang)
@@ -142,7 +145,7 @@ def _add_preview_note(cells: Sequence[Any], lesson: Lesson, edition: Edition) ->
 
 def _format_lab_command(lesson: Lesson, edition: Edition) -> str:
     """Return the command that opens an edition of a lesson."""
-    if lesson.folder:
+    if lesson.folder:  # An instructor's lesson is opened by its file name.
         return f"hasim lab {lesson.get_notebook_name(edition)}.ipynb"
     command = f"hasim lab {lesson.name}"
     if edition.lang != "en":
@@ -154,10 +157,11 @@ def _format_lab_command(lesson: Lesson, edition: Edition) -> str:
 
 def _select_sections(text: str, lang: str) -> str:
     """Return the sections of a documentation page, in one language if the page has both."""
+    # Skip the page's title and introduction.
     sections = text[text.index("\n## ") :]
     without_comments = re.sub(r"<!--.*?-->", "", sections)
     paragraphs = without_comments.strip().split("\n\n")
-    if lang == "en":  # Keep only the part of each heading before " / ".
+    if lang == "en":  # A heading is "## ENGLISH / JAPANESE". Keep only its first part.
         paragraphs = [re.sub(r"^(## .*?) / .*", r"\1", paragraph) for paragraph in paragraphs]
     kept = []
     for paragraph in paragraphs:
@@ -175,7 +179,7 @@ def _add_navigation(cells: list[Any], lesson: Lesson, course: Sequence[Lesson], 
         if cell.source.endswith(INDEX_CALL):
             table = render_markdown(format_index(course, lang))
             cell.outputs = [nbformat.v4.new_output("display_data", {"text/html": table})]
-    if lesson.minutes:
+    if lesson.minutes:  # Only the lessons in the course's sequence have a duration.
         title, _, introduction = cells[0].source.partition("\n\n")
         cells[0].source = "\n\n".join([title, format_header(course, lesson, lang), introduction])
         cells.append(nbformat.v4.new_markdown_cell(format_next_steps(course, lesson, lang), id="next-steps"))

@@ -164,12 +164,16 @@ def _describe_fault() -> Schema:
         for kinds, keys in faults.items()
     ]
     fault_choice = _describe_choice("fault", (kind for group in faults for kind in group))
+    # "kill" is not a kind of fault but an input of its own, so it gets a message that says how to write it.
     fault = _if_else({"const": "kill"}, _forbid({}, 'to kill a resource, write { kill = "RESOURCE" }'), fault_choice)
     return describe_table({"fault": fault, **targets}) | {"allOf": required_targets}
 
 
 def _describe_input(command: Schema, **extras: Schema) -> Schema:
-    """Return the schema of a command line or an input table. Each kind of table also allows the keys in `extras`."""
+    """Return the schema of a command line or an input table. Each kind of table also allows the keys in `extras`.
+
+    A table is identified by one of its keys, as in ``{ wait = 5 }``. `command` is the schema of the key ``run``.
+    """
     actions = {
         "freeze_sbd": describe_table({"freeze_sbd": _NODE}),
         "power": describe_table({"power": _NODE, "on": BOOLEAN}, "on"),
@@ -185,7 +189,7 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
         "write": describe_table({"at": _NODES, "write": STRING, "text": STRING}, "text"),
         "run": describe_table({"at": _NODES, "run": command, "typed": {"type": "array"}}),
     }
-    # Each action wraps the schema so far, so the last one is tested first, and this one applies if none is present.
+    # Build an if/else chain from the inside out. It ends with the error for a table that names no action.
     known_keys = [key for action in actions.values() for key in action["properties"]]
     schema = describe_table({key: {} for key in (*known_keys, *TOOLS)})
     schema |= _forbid({}, f"an input needs one of the keys {', '.join(reversed(actions))}")
@@ -199,7 +203,10 @@ def _list_parameters(function: Callable[..., object]) -> list[Parameter]:
 
 
 def _describe_arguments(function: Callable[..., object], **overrides: Schema) -> Schema:
-    """Return the schema of a table with the arguments of a function."""
+    """Return the schema of a table with the arguments of a function.
+
+    A parameter's schema comes from `overrides`, or else from its name, or else from its type annotation (a string).
+    """
     parameters = _list_parameters(function)
     keys = {}
     for parameter in parameters:
@@ -210,11 +217,14 @@ def _describe_arguments(function: Callable[..., object], **overrides: Schema) ->
 
 
 def _describe_method(method: Callable[..., object], **overrides: Schema) -> Schema:
-    """Return the schema of a condition's value, which is a table of arguments or only the first argument."""
+    """Return the schema of a condition's value, which is a table of arguments or only the first argument.
+
+    For `check_runs`, an author can write either ``runs = { resource = "web", on = "node1" }`` or ``runs = "web"``.
+    """
     first = _list_parameters(method)[0]
     table = _describe_arguments(method, **overrides)
     value: Schema = table["properties"][first.name]
-    if first.kind is Parameter.VAR_KEYWORD:
+    if first.kind is Parameter.VAR_KEYWORD:  # With **kwargs, the table can have any keys.
         return _describe_mapping(value)
     if first.kind is Parameter.POSITIONAL_ONLY:
         return value
@@ -224,7 +234,11 @@ def _describe_method(method: Callable[..., object], **overrides: Schema) -> Sche
 
 
 def _describe_tagged(tag: str, title: str, tables: Mapping[str, Schema]) -> Schema:
-    """Return the schema of a table whose key `tag` selects one of `tables`. Without arguments, the name is enough."""
+    """Return the schema of a table whose key `tag` selects one of `tables`. Without arguments, the name is enough.
+
+    With the tag "name", it accepts both ``{ name = "unchanged", resource = "web" }`` and ``"one-cluster"``. `title` is
+    what an error message calls the name.
+    """
     choice = _describe_choice(title, tables)
     cases = []
     for name, table in tables.items():
@@ -258,12 +272,12 @@ def _describe_conditions(others: Mapping[str, Schema], *required: str, **tests: 
 
 @cache
 def _build_definitions() -> dict[str, Schema]:
-    """Build the schemas that are recursive."""
+    """Build the ``$defs`` section: the schemas that are referred to by name, so that they can be recursive."""
     scenario = _describe_choice("scenario", ("tutorial", "two-servers", "bare", "own"))
     setup = {"scenario": scenario, "inputs": INPUTS, "import": STRING, "alternatives": _describe_list(SETUP)}
-    by_tool = _require_any(*TOOLS)
+    by_tool = _require_any(*TOOLS)  # Matches a table such as { crm = "...", pcs = "..." }.
     limit = {"type": ["string", "number"]}
-    shared = _forbid({}, "these commands define the cluster of every edition, so give only one version")
+    tool_error = _forbid({}, "these commands define the cluster of every edition, so give only one version")
     places = _if_else({"enum": ["anywhere", "nowhere"]}, {}, _NODES)
     from_signatures = {}
     for name in _list_conditions():
@@ -290,7 +304,7 @@ def _build_definitions() -> dict[str, Schema]:
         "expected": _allow_list(_if_table(describe_table({"min": limit, "max": limit}), _SCALAR)),
         "text": _allow_variants(STRING, TEXT),
         "hints": _allow_list(_allow_variants(STRING, _HINTS)),
-        "inputs": _allow_list(_if_else(by_tool, shared, _describe_input(STRING))),
+        "inputs": _allow_list(_if_else(by_tool, tool_error, _describe_input(STRING))),
         "solution": _allow_list(_if_else(by_tool, _allow_variants({}, SOLUTION, TOOLS), _describe_input(_COMMAND))),
         "setup": _if_table(describe_table(setup | _HEADER_KEYS), scenario),
     }
@@ -306,6 +320,7 @@ def _describe_values() -> Schema:
 
 def _describe_forms(activity: Table) -> dict[str, Schema]:
     """Return the schema of each form that an activity can have, after its placeholders have been filled in."""
+    # The schemas and the groups of keys from which the forms are composed.
     goal_texts = {"text": TEXT, "hint": TEXT, "hint_if": _CONDITION, "trial_names": _describe_list(TEXT)}
     goals = _allow_list(_describe_conditions(goal_texts)) | {"minItems": 1}
     goal_count = len(list_items(activity.get("goals")))
@@ -321,6 +336,8 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     own_cluster = {"setup": SETUP, "node": _NODE, "exam": BOOLEAN}
     removes = _describe_list(_PRIMITIVE)
     lesson = _INTEGER | {"minimum": 1}
+
+    # The keys that are specific to each form.
     step: dict[str, Schema] = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
     optional_condition = _if_else({"maxProperties": 0}, {}, _CONDITION)
     step["skip_hint_if"] = _describe_list(_if_table(optional_condition, goal_number))
@@ -361,6 +378,7 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     }
     incidents = [name.removeprefix(INCIDENT_PREFIX) for name in list_ids("incident")]
     candidates = _describe_list(_describe_choice("incident", incidents)) | {"minItems": 1}
+    # The strings after the keys of a form name those that it requires.
     return {
         "step": describe_table(task | step, "text", "goals", "solution"),
         "exercise": describe_table(task | graded | own_cluster | exercise, "title", "text", "goals", "solution"),
@@ -378,6 +396,7 @@ def describe_lesson() -> Schema:
         "languages": _describe_list(_describe_choice("language", LANGUAGES)) | nonempty_set,
         "tools": _describe_list(_describe_choice("tool", TOOLS)) | nonempty_set,
         "topics": _describe_list(STRING | {"pattern": "^[A-Za-z0-9_-]+$"}) | nonempty_set,
+        # "then" is the branch for a setup that is a table, as opposed to the name of a scenario.
         "setup": setup | {"then": describe_table(setup["then"]["properties"] | {"exercise": STRING})},
         "clusters": {"type": "object", "additionalProperties": SETUP},
         "pause_seconds": _NUMBER,
@@ -421,6 +440,7 @@ def validate_table(table: Any, schema: Schema, names: Mapping[str, Collection[st
             if key not in names[kind] and get_close_matches(key.lower(), names[kind]):
                 yield ValidationError(describe_unknown(kind, key, sorted(names[kind])), path=[key])
 
+    # jsonschema calls these functions for our own keywords. For {"name": "node"} in a schema, `kind` is "node".
     validator_class = validators.extend(Draft202012Validator, {"name": check_name, "options": check_options})
     validator = validator_class(
         schema | {"$defs": _build_definitions()}, format_checker=Draft202012Validator.FORMAT_CHECKER
@@ -442,8 +462,10 @@ def _explain_error(error: Any, top_keys: Iterable[str]) -> TableError:
             key = next(key for key in value if key not in schema["properties"])
             path = (*path, key)
             reason = describe_unknown(schema.get("title", "key"), key, schema["properties"])
-            # 'setup' and 'trigger' select the form, and 'node' is more often a wrong guess at an argument.
+            # In TOML, a top-level key that is written below a [header] ends up in that table.
             is_nested = len(path) > 1
+            # A misplaced 'setup' or 'trigger' makes the task look like a step, whose `top_keys` lack them. A nested
+            # 'node' is more often a wrong guess at an argument.
             top_only_keys = {*top_keys, "setup", "trigger"} - {"node"}
             if is_nested and key in top_only_keys:
                 reason = f"{key!r} does not belong here; put it above the first line in square brackets"
@@ -510,12 +532,12 @@ def compile_activity(name: str, table: Table, kind: str = "task") -> dict[str, A
         form = classify_table(omit_keys(table, "ask"))
     _validate_keys(table, form, forms)
     compiled = _include_base(table) if form == "incident" else dict(table)
-    variant = build_variant(name, compiled, 0)
+    variant = build_variant(name, compiled, seed=0)
     validate_table(variant, forms[form])
     if variant.get("kind") == "post-mortem" or variant.keys() & {"question", "answer"}:
         validate_table(variant, {"required": ["question", "answer"]})
     if form == "quiz":
-        parse_question(variant["ask"])
+        parse_question(variant["ask"])  # Raises TableError if it is invalid.
     if form == "one_of":
         compiled["one_of"] = {each: get_table(expand_id(each)) for each in table["one_of"]}
     return compiled

@@ -61,6 +61,7 @@ def verify_activity(
 def _describe_placeholders(activity: Activity, faulty_line: str) -> str:
     """Return a note on how placeholders may have caused an error, or ""."""
     if "values" not in activity.table:  # The author may have expected a placeholder to be filled in.
+        # Find {name}, but not the shell's ${name} or curl's %{name}.
         braces = re.search(r"(?<![$%])\{\w+\}", faulty_line)
         if not braces:
             return ""
@@ -116,6 +117,7 @@ def _create_session(activity: Activity) -> Session:
     incident = activity.incident if isinstance(activity, Task) else None
 
     def locate(index: int) -> KeyPath:
+        """Return the key of the author's table from which the setup input at `index` comes."""
         if incident:
             return ("history" if index < incident.trigger_index else "trigger",)
         return "setup", "inputs"
@@ -125,7 +127,7 @@ def _create_session(activity: Activity) -> Session:
     for index, step in enumerate(session.replay.setup_steps):
         _require_success(locate(index), [step])
     if incident:
-        incident.start = session
+        incident.start = session  # Fill the cached property, so that the setup is not simulated twice.
         with _locate_errors(("answer",)):
             _verify_answer(incident)
     return session
@@ -183,8 +185,9 @@ def _verify_question(quiz: Question, before: Session) -> None:
     _require_success(("inputs",), after.history)
     question = quiz.question
     names = _collect_names([before.world, after.world])
-    subject = "resource" if question.kind == "downtime" else "primitive"
-    for kind, name in ((subject, question.resource), ("node", question.node)):
+    # A question about downtime can name any resource, such as a group. The others need a primitive.
+    resource_kind = "resource" if question.kind == "downtime" else "primitive"
+    for kind, name in ((resource_kind, question.resource), ("node", question.node)):
         if name and name not in names[kind]:
             raise TableError(("ask",), describe_unknown(kind, name, sorted(names[kind])))
     truth = question.solve(after, before)
@@ -244,8 +247,9 @@ def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
     if result.done:
         return
     validate_names(task.variant, _list_options())  # No solution meets a goal with a misspelled option.
+    # The author also gets the observations that an opaque goal hides from learners.
     observed = [replace(goal, is_opaque=False).examine(session, "en").text for goal in task.goals]
-    notes = [*observed, result.hint]
+    notes = [*observed, result.hint]  # Harm adds a last goal to the result, which the hint describes.
     unmet = []
     for (text, met), note in zip(result.goals, notes, strict=False):
         if not met:
@@ -286,7 +290,7 @@ def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
     for name, answer in task.variant.get("wrong", {}).items():
         result = task.evaluate(_apply_answer(task, start, ("wrong", name), answer, tools))
         # In a step, a warning is enough to reject a wrong answer.
-        if result and not (task.is_step and result.warnings):
+        if result.done and not (task.is_step and result.warnings):
             raise TableError(("wrong", name), "this answer meets every goal")
     for mistake in task.misconceptions:
         if "example" in mistake.table:

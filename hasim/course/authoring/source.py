@@ -98,6 +98,7 @@ class Block:
             if isinstance(error, TableError):
                 path = error.path
                 quote = error.quote
+            # In a message such as "unknown node 'nod1'", the name helps to find the line.
             quoted_name = _QUOTED_NAME.search(str(error))
             name = quoted_name[1] if quoted_name else ""
             raise SourceError(self.find_line((*prefix, *path), quote, name), error, self.file) from None
@@ -105,7 +106,7 @@ class Block:
     def find_line(self, path: KeyPath = (), quote: str = "", name: str = "") -> int:
         """Return the number of the line at a key path that resembles `quote` or has `name`, or else the first line."""
         if quote.startswith("%%predict"):
-            return self.line + 1
+            return self.line + 1  # The magic comes from the :predict: option, directly below the opening line.
         lines = self.body.split("\n")
         if path:
             index = find_line_index(self.body, path, quote, name)
@@ -135,6 +136,7 @@ class SourceCell:
 
     def select_version(self, tags: Tags) -> Block:
         """Return the version for a language and a tool. Only text needs a translation."""
+        # An empty tag stands for the lesson's first tool or language, whose version is the fallback.
         has_tool_version = any(block.tags.tools == tags.tools for block in self.versions)
         tools = tags.tools if has_tool_version else ""
         by_lang = {block.tags.lang: block for block in self.versions if block.tags.tools == tools}
@@ -200,11 +202,15 @@ def _can_share_cell(block: Block, other: Block) -> bool:
 
 
 def _split_parts(text: str) -> Iterator[Block | Tags | str]:
-    """Yield the blocks, breaks, and target names of a source in order."""
+    """Yield the blocks, breaks, and target names of a source in order.
+
+    A block is a text or a fenced directive, a break is a line such as ``+++ ja``, and a target is ``(name)=``.
+    """
     lines = text.split("\n")
     text_start = 0
     # An HTML block would swallow a break on the line below it.
     for token in MarkdownIt().use(myst_block_plugin).disable(["inline", "html_block"]).parse(text):
+        # `map` is a token's range of line indexes. Closing tokens have none.
         if token.map is None:
             continue
         first, end = token.map
@@ -213,10 +219,11 @@ def _split_parts(text: str) -> Iterator[Block | Tags | str]:
         if token.type == "fence":
             directive = _DIRECTIVE.match(token.info)
             _check_fence(token, line, lines[line:end])
-        if directive and token.level:
+        is_nested = token.level > 0
+        if directive and is_nested:
             raise SourceError(line, "a directive cannot be inside a list or a quotation")
         # Ordinary Markdown accumulates from `text_start` until a directive, a break, or a target ends it.
-        if token.level or not (directive or token.type.startswith("myst_")):
+        if is_nested or not (directive or token.type.startswith("myst_")):
             continue
         if token.type == "myst_line_comment":
             lines[first:end] = [""] * (end - first)  # Blank lines keep the numbers of the later ones.
@@ -236,7 +243,11 @@ def _split_parts(text: str) -> Iterator[Block | Tags | str]:
 
 
 def _check_fence(token: Token, line: int, rest: Sequence[str]) -> None:
-    """Reject the mistakes that would show a directive, and perhaps its solution, as text."""
+    """Reject the mistakes that would show a directive, and perhaps its solution, as text.
+
+    `token` is a fenced block that opens at `line`, and `rest` has its other lines. ``token.markup`` is the opening
+    backticks, and ``token.info`` is the text after them, such as "{run} node1".
+    """
     is_closed = rest and token.markup in rest[-1]
     swallows_directive = any(text.startswith(token.markup + "{") for text in rest)
     if not is_closed or swallows_directive:
@@ -247,9 +258,9 @@ def _check_fence(token: Token, line: int, rest: Sequence[str]) -> None:
 
 
 def _parse_text(lines: Sequence[str], line: int) -> Iterator[Block]:
-    """Yield lines as one text block without the blank lines around it, if any is filled. The first is at `line`."""
+    """Yield `lines`, which start at line number `line`, as one trimmed text block. Yield nothing if all are blank."""
     for number, text in enumerate(lines, line):
-        if re.match(r"\s*(:::+|``)\{", text):
+        if re.match(r"\s*(:::+|``)\{", text):  # Such as ":::{run}", or a fence with only two backticks.
             raise SourceError(number, "a directive starts with three backticks")
     filled = [index for index, text in enumerate(lines) if text.strip()]
     if filled:
@@ -274,7 +285,10 @@ def _parse_tags(text: str, line: int) -> Tags:
 
 
 def _parse_directive(kind: str, argument: str, content: str, line: int) -> Iterator[Block | Tags]:
-    """Yield the block of a directive. One with code can have further versions, each after its tags."""
+    """Yield the block of a directive. One with code can have further versions, each after its tags.
+
+    For a block that opens with ``{run} node1`` at `line`, `kind` is "run" and `argument` is "node1".
+    """
     if kind not in DIRECTIVES:
         raise SourceError(line, describe_unknown("directive", kind, DIRECTIVES))
     usage, pattern, valid_options = DIRECTIVES[kind]
@@ -338,7 +352,7 @@ def format_source(cells: Sequence[SourceCell]) -> str:
         follows_text = index > 0 and first.kind == cells[index - 1].original.kind == TEXT
         if cell.label:
             head = f"({cell.label})=\n"
-        elif follows_text:
+        elif follows_text:  # Without a break, the two texts would be parsed as one cell.
             head = "+++\n"
         else:
             head = ""

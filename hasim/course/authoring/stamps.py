@@ -19,6 +19,7 @@ def check_stamps(cells: Sequence[SourceCell], lang: str) -> None:
     """Raise SourceError if a text in the original language `lang` has changed since its translation was stamped."""
     lines = []
     for block, current in _compute_stamps(cells, lang):
+        # A directive has its stamp in an option, and a text in its "+++" line. A block without one is not checked.
         written = block.options.get("stamp", block.tags.stamp)
         if written not in ("", current):
             lines.append(block.tags.line or block.line)
@@ -29,7 +30,10 @@ def check_stamps(cells: Sequence[SourceCell], lang: str) -> None:
 
 
 def write_stamps(text: str, cells: Sequence[SourceCell], lang: str) -> str:
-    """Return the source of `cells` with a current stamp on every translation, and no other change."""
+    """Return the source of `cells` with a current stamp on every translation, and no other change.
+
+    Line numbers start at 1, so ``lines[block.line]`` is the line below a directive's opening, where its options begin.
+    """
     lines = text.split("\n")
     # Work from the end, so that an inserted line does not shift the remaining blocks.
     for block, stamp in reversed(list(_compute_stamps(cells, lang))):
@@ -44,7 +48,11 @@ def write_stamps(text: str, cells: Sequence[SourceCell], lang: str) -> str:
 
 
 def _compute_stamps(cells: Sequence[SourceCell], lang: str) -> Iterator[tuple[Block, str]]:
-    """Yield each block that has a translation, with the stamp of its present original."""
+    """Yield each block that has a translation, with the stamp of its present original.
+
+    A translated text is a block of its own, with a language tag. A directive has all languages in its table, as in
+    ``text.en`` and ``text.ja``. `lang` is the original language.
+    """
     for cell in cells:
         for block in cell.versions:
             if block.kind == TEXT:

@@ -45,6 +45,7 @@ def copy_source(source: LessonSource, name: str, edition: Edition | None) -> str
             versions = [_replace_settings(versions[0], languages=languages, tools=tools)]
         cells.append(SourceCell(versions))
     text = format_source(cells)
+    # A stamp is a hash of a translation's original, and the changes above may have outdated it.
     has_stamps = any(block.tags.stamp for cell in cells for block in cell.versions)
     return write_stamps(text, parse_source(text), languages[0]) if has_stamps else text
 
@@ -60,13 +61,14 @@ def _choose_names(source: LessonSource) -> dict[str, str]:
 
 def _detach_block(block: Block, source: LessonSource, names: dict[str, str], topic: str) -> Block:
     """Remove the links to other notebooks of the course, and rename the activities and the demos."""
+    # "[Quorum](07-quorum.ipynb)" becomes "Quorum".
     body = re.sub(r"\[([^\[\]]+)\]\([\w-]+\.ipynb[^)]*\)", r"\1", block.body)
     argument = block.argument
     if block.kind in ACTIVITY_KINDS:
         old_id = source.get_activity_id(block)
         argument = names.get(old_id, old_id)
     elif block.kind == "demo":
-        argument = re.sub(r"^\d+", topic, argument)
+        argument = re.sub(r"^\d+", topic, argument)  # "09-moving" becomes "TOPIC-moving".
     elif block.kind in ("lesson", "code-cell"):
         for old, new in names.items():
             body = body.replace(f'"{old}"', f'"{topic}/{new}"')

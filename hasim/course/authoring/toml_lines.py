@@ -71,7 +71,10 @@ def split_statements(document: str) -> Iterator[TomlStatement]:
 
 
 def _resolve_header(keys: KeyPath, is_array_item: bool, lengths: Counter[KeyPath]) -> KeyPath:
-    """Return the path of a table header, with the index after each array. A new item is counted in `lengths`."""
+    """Return the path of a table header, with the index after each array. A new item is counted in `lengths`.
+
+    For example, ``[goals.runs]`` after the second ``[[goals]]`` has the path ("goals", 1, "runs").
+    """
     path: KeyPath = ()
     for depth, key in enumerate(keys, 1):
         path += (key,)
@@ -85,6 +88,7 @@ def _resolve_header(keys: KeyPath, is_array_item: bool, lengths: Counter[KeyPath
 
 def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple[int, str]:
     """Return the index of the line that makes a document invalid, and the reason."""
+    # The message looks like "Invalid value (at line 3, column 8)".
     reason, _, position = str(error).rpartition(" (at ")
     lines = document.split("\n")
     # The invalid statement starts after the last one that parses.
@@ -94,7 +98,8 @@ def explain_syntax_error(document: str, error: tomllib.TOMLDecodeError) -> tuple
     column = 0
     if numbers := re.findall(r"\d+", position):
         index, column = (int(number) - 1 for number in numbers)
-    # The parser notices a missing end only in a later statement.
+    # The parser notices an unclosed quote or bracket only in a later statement. An "Unescaped" backslash is reported
+    # where it is, even if that line of a string looks like an assignment.
     is_at_end = index >= len(lines)
     is_in_next_statement = not is_at_end and _ASSIGNMENT.match(lines[index]) and "Unescaped" not in reason
     if start < index and (is_at_end or is_in_next_statement):
@@ -142,6 +147,7 @@ def find_line_index(document: str, path: Sequence[str | int], quote: str = "", n
     lines = closest.text.split("\n")
     start = 0
     if closest.key and len(lines) > 1:
+        # The statement is an assignment of several lines, so follow the rest of the path into its value.
         start = _find_item(lines, path[len(closest.path) :])
     offset = find_text_index(lines[start:], quote, name) or 0
     return closest.line_index + start + offset
@@ -161,6 +167,7 @@ def _find_item(lines: Sequence[str], path: Sequence[str | int]) -> int:
     depths = []  # How many keys of the path exist after each line.
     for count in range(1, len(lines) + 1):
         beginning = "\n".join(lines[:count])
+        # `_parse_incomplete` expects the key of the assignment to be "value".
         value = _parse_incomplete(_KEY.sub("value ", beginning, count=1))
         depths.append(_count_existing_keys(value, path))
     # The item begins on the first line after which the most keys exist.
@@ -172,7 +179,7 @@ def _count_existing_keys(value: Any, path: Sequence[str | int]) -> int:
     count = 0
     with suppress(LookupError, TypeError):
         for key in path:
-            if isinstance(value, str):
+            if isinstance(value, str):  # An index would select a character.
                 break
             value = value[key]
             count += 1

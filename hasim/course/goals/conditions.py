@@ -136,6 +136,9 @@ class ConditionChecker:
     ) -> Iterator[ConditionResult]:
         """Compare values by name, skipping those expected to be None. `kind` selects Pacemaker's default values.
 
+        `kind` is "cluster" for cluster properties, or "meta" for meta-attributes. `owner` is the resource, node, or
+        section that the messages name.
+
         `misplaced` holds a resource's parameters if `values` are its meta-attributes, and vice versa.
         """
         defaults = properties.DEFAULTS if kind == "cluster" else load_toml("defaults").get(kind, {})
@@ -207,6 +210,7 @@ class ConditionChecker:
         result = ConditionChecker(trial, self._lang).evaluate(condition)
         all_inputs = (*queries.list_inputs(trial.history), *result.trial)
         self.trials.append(FaultTrial("", all_inputs, result.met))
+        # Tell the learner that this was observed on a copy, unless a nested condition already says so.
         mentions_copy = result.trial or result.is_from_copy
         if result.text and not mentions_copy:
             result = self._report(result.met, "trial", finding=result.text)
@@ -218,6 +222,7 @@ class ConditionChecker:
         self, resource: str, on: Nodes = "anywhere", role: str = "", same_node_as: str = "", apart_from: str = ""
     ) -> Iterator[ConditionResult]:
         """Check where each primitive of a resource actually runs, optionally in a role."""
+        # Each primitive is checked against `on`, and then against the nodes of the other resource, if one is named.
         other = same_node_as or apart_from
         other_nodes: set[str] = set()
         for name in self._list_primitives(other or resource):
@@ -270,7 +275,7 @@ class ConditionChecker:
             yield from self._compare_values({"promotable": leaf.top.promotable}, {"promotable": promotable}, name)
             actual_parameters = get_parameters(leaf)
             yield from self._compare_values(actual_parameters, parameters, name, misplaced=leaf.meta)
-            yield from self._compare_values(leaf.meta, meta, name, "meta", misplaced=actual_parameters)
+            yield from self._compare_values(leaf.meta, meta, name, kind="meta", misplaced=actual_parameters)
             yield from self._compare_values(leaf.utilization, utilization, name)
             for task, options in operations.items():
                 yield self._compare_operation(leaf, task, options)
@@ -281,6 +286,7 @@ class ConditionChecker:
         resources = self._list_resources(id)
         if not id:  # The candidates are the primitives with the agent.
             leaves = (leaf for leaf in resources if isinstance(leaf, Primitive))
+            # Without `agent`, the expected value is {}, which matches any agent.
             resources = [leaf for leaf in leaves if matches_value(_format_agent(leaf), agent or {})]
         if id or not agent:
             missing = self._report(False, "missing", resource=id)
@@ -292,6 +298,7 @@ class ConditionChecker:
     def _compare_operation(self, leaf: Primitive, task: str, expected: Table) -> ConditionResult:
         """Return whether one of a primitive's enabled operations named `task` has the expected options."""
         if task == "monitor":
+            # A monitor with the interval 0 is a one-time probe, which does not count.
             intervals = [interval for name, interval in leaf.operation_by_key if name == task and interval]
         else:
             intervals = [0]  # Only monitors require explicit configuration. Other operations have defaults.
@@ -338,7 +345,7 @@ class ConditionChecker:
         results = []
         for node, scores in scores_by_node.items():
             if scores:
-                total = format_score(reduce(add, scores))
+                total = format_score(reduce(add, scores))  # Unlike sum(), this follows the rules for INFINITY.
                 met = matches_value(total, score)
                 results.append(self._report(met, "location", resource=resource, node=node, score=total))
         missing = self._report(False, "no_location", resource=resource, nodes=", ".join(scores_by_node))
@@ -370,7 +377,7 @@ class ConditionChecker:
                 for item in self._cluster.colocations
                 if item.score >= INFINITY and item.dependent_role is not Role.PROMOTED
             )
-            if self._is_chained(primary, resource, links, "colocated"):
+            if self._is_chained(primary, resource, links, option="colocated"):
                 results.append(self._report(True, "chained_colocation", resource=resource, primary=primary))
         yield _require_any(results, self._report(False, "no_colocation", resource=resource, primary=primary))
 
@@ -379,6 +386,7 @@ class ConditionChecker:
         for colocation in self._cluster.colocations:
             if not (self._is_related(colocation.dependent, resource) and self._is_related(colocation.primary, primary)):
                 continue
+            # The role is UNKNOWN if the constraint names none, which means "Started".
             role = "Started" if colocation.primary_role is Role.UNKNOWN else colocation.primary_role.text
             score = format_score(colocation.score)
             key = "colocation" if colocation.score >= 0 else "anti_colocation"
@@ -404,7 +412,7 @@ class ConditionChecker:
         accepts_chain = (
             matches_value("Mandatory", kind) and matches_value("start", first_action) and then_action == "start"
         )
-        if accepts_chain and self._is_chained(first, then, self._iter_mandatory_starts(), "ordered"):
+        if accepts_chain and self._is_chained(first, then, self._iter_mandatory_starts(), option="ordered"):
             results.append(self._report(True, "chained_order", first=first, then=then))
         yield _require_any(results, self._report(False, "no_order", first=first, then=then))
 
@@ -414,6 +422,7 @@ class ConditionChecker:
             for (before, before_action), (after, after_action) in iter_ordered_pairs(order):
                 earlier = self._list_resources(before)
                 later = self._list_resources(after)
+                # The constraint may also name a group or a clone that contains the resource, or a member of it.
                 if earlier and later and self._is_related(earlier[0], first) and self._is_related(later[0], then):
                     actual = {
                         "first-action": before_action,
@@ -594,6 +603,7 @@ class ConditionChecker:
         """Check on a copy that isolating each node gets it fenced."""
         for node in self._list_nodes(on):
             met = queries.can_be_fenced(self._session.world, node)
+            # This is 0 unless a fencing delay can outlast the trial, which gets a message of its own.
             seconds = 0 if met else find_long_fence_delay(self._session.world, node)
             if met:
                 key = "fenceable"
@@ -606,6 +616,8 @@ class ConditionChecker:
     def check_failover(self, /, **options: Any) -> Iterator[ConditionResult]:
         """Check on a copy that a service survives faults. See `FailoverTrial` for the options."""
         injections, error = run_trial(self._session, **options)
+        # Record each fault for the acceptance test. `before` and `after` are the steps of the trial around it, and each
+        # has all inputs since the trial began.
         for event, before, after in injections:
             inputs = tuple(entry.to_json() for entry in after.inputs)
             fault_index = len(before.inputs)
@@ -635,6 +647,7 @@ class ConditionChecker:
                 return False
             if on and action.node not in self._list_nodes(on):
                 return False
+            # `typed` has the lines that were entered at the command's prompts, such as that of crm.
             command = " ".join([action.line, *map(str, action.typed or ())])
             if not re.search(pattern, command) or not matches_value(str(step.result.exit), status):
                 return False

@@ -48,9 +48,12 @@ class LogAnswer(NamedTuple):
         return next((kind for kind, pattern in self.kinds.items() if re.fullmatch(pattern, name)), "name")
 
     def matches(self, given: Sequence[str]) -> bool:
-        """Return whether the fields of an answer are correct. The first has the time, and any can be a pasted line."""
-        time, *names = (normalize("NFKC", field) for field in given)
-        # A line that recalls an earlier event ends with the time of that event.
+        """Return whether the fields of an answer are correct. The first has the time, and any can be a pasted line.
+
+        For example, ["09:05:12", "node1"] is compared with `words`, which has the expected time and then the names.
+        """
+        time, *names = (normalize("NFKC", field) for field in given)  # NFKC converts full-width characters.
+        # A pasted line about an earlier event ends with the time of that event: "... at Jan  1 09:05:12 2025".
         recalled = re.search(r" at (\w{3} .*)", time)
         given_time = recalled[1] if recalled else time
         if not any(is_same_time(given_time, each) for each in self.times):
@@ -73,11 +76,12 @@ class LogAnswer(NamedTuple):
             text = " ".join(groups)
         # Normalize the spelling, and then collect every word of the same kind as the name.
         kind = self.get_kind(name)
-        text = re.sub("fail-count-|last-failure-", "", text.lower())
+        text = re.sub("fail-count-|last-failure-", "", text.lower())  # "fail-count-web" names the resource "web".
         text = re.sub("(?<=[a-z0-9])[\u2010-\u2015\u2212ー]", "-", text)  # Input methods replace the hyphen.
         if kind == "operation":
             for operation, synonyms in _SYNONYMS.items():
                 text = re.sub(synonyms, f" {operation} ", text)
+        # If the kind is unknown, any word is a candidate. Only whole words count, so "web" is not found in "web-ip".
         pattern = self.kinds.get(kind, rf"{re.escape(name)}|[^\s,]+")
         found = re.findall(rf"(?<![a-z0-9-])(?:{pattern})(?![a-z0-9-])", text, re.IGNORECASE)
         # The other parts of the correct answer are not rival candidates.
@@ -119,6 +123,7 @@ def _search_lines(
 def _list_event_times(line: str, lines: Sequence[_JournalLine]) -> list[str]:
     """List the time of a journal line and, if it reports a failed operation, the time at which that began."""
     times = [line[_TIME_OF_DAY]]
+    # Such as "Result of monitor operation for httpd on node1: not running".
     failure = re.search(r"Result of (\S+) operation for (\S+) on (\S+): (?!ok)", line)
     if not failure:
         return times
@@ -148,6 +153,7 @@ def _merge_journals(world: World) -> list[_JournalLine]:
     for node, machine in world.machines.items():
         for text in str(machine.journal).splitlines():
             lines.append(_JournalLine(node, text))
+    # A message starts with a timestamp such as "Jan 01 09:00:00". Its continuation lines have none.
     stamps = {text[_STAMP] for _, text in lines if re.match(r"[A-Z][a-z]{2} \d\d \d\d:\d\d:\d\d ", text)}
     times = {stamp: parse_log_time(stamp, world.now, world.timezone) for stamp in stamps}
     stamped = [line for line in lines if line.text[_STAMP] in times]
@@ -177,6 +183,7 @@ def read_answer(history: Sequence[Step]) -> list[str]:
         action = step.input.action
         if not isinstance(action, RunAction):
             continue
+        # Such as "echo 09:05:12 node1 > answer.txt". The arguments end at a redirection.
         echo = re.match(r"\s*echo\s(?P<arguments>[^>]*)", action.line)
         if not echo:
             continue

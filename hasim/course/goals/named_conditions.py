@@ -216,7 +216,7 @@ def run_manual_test(session: Session, node: str) -> tuple[bool, str]:
     errors = ""
     for action, status, processes in MANUAL_TEST:
         result = probe.run(node, f"{AGENT} {action}")
-        process_ids = probe.run(node, "pgrep -x sleep").stdout.split()
+        process_ids = probe.run(node, "pgrep -x sleep").stdout.split()  # The worker is a sleep process.
         if result.exit != status or len(process_ids) != processes:
             passed = False
         errors += result.stderr
@@ -232,7 +232,10 @@ def run_after_crash(session: Session, node: str, action: str) -> int | None:
 
 
 def _is_agent_correct(session: Session, node: str) -> bool:
-    """Return whether the agent reports a crash, stops successfully after one, and passes the manual test."""
+    """Return whether the agent reports a crash, stops successfully after one, and passes the manual test.
+
+    After a crash, monitor must not exit with 0 ("running"). A status of None means that no process was started.
+    """
     monitor_status = run_after_crash(session, node, "monitor")
     stop_status = run_after_crash(session, node, "stop")
     if not monitor_status or stop_status != 0:
@@ -253,11 +256,12 @@ def has_fencing_delay(session: Session, delay: str) -> bool:
     """Return whether there are fence devices and each waits for exactly this time before it fences a node."""
     delays = set()
     for device in read_devices(get_cib(session), int(session.world.now)):
+        # The targets come from pcmk_host_list, or else from pcmk_host_map. Without either, all nodes count.
         targets = device.hosts or device.aliases or session.nodes
         for node in session.nodes:
             if node in targets:
                 agent_delay = parse_duration(device.parameters.get("delay"))
-                # Both ends of the range count, so a random delay does not match.
+                # Pacemaker's own delay is a (shortest, longest) pair. Both count, so a random delay does not match.
                 delays |= {limit + agent_delay for limit in device.get_delay_range(node)}
     return delays == {parse_duration(delay)}
 

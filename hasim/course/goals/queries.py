@@ -148,7 +148,8 @@ def can_be_fenced(world: World, node: str) -> bool:
     sandbox.apply({"wait": 60})
     before = world.machines[node]
     after = sandbox.world.machines[node]
-    return not after.on or after.booted > before.booted
+    has_booted_again = after.booted > before.booted
+    return not after.on or has_booted_again
 
 
 def has_rebooted(session: Session, node: str) -> bool:

@@ -30,6 +30,7 @@ def matches_value(actual: str, expected: Any) -> bool:
         return _is_in_range(actual, expected)
     number = _parse_number(actual)
     text = format_value(expected)
+    # A role can have two names, such as "Master" and "Promoted".
     role = Role.parse(actual)
     is_same_role = role is not Role.UNKNOWN and role is Role.parse(text)
     if actual == text or is_same_role:

@@ -234,6 +234,7 @@ def grade_session(
         raise
     except Exception as error:  # Submitted files are untrusted.
         problem = translate("grade.error", lang, reason=f"{type(error).__name__}: {error}")
+    # Grading has failed. If another version of hasim saved the session, that may be the reason.
     if _has_other_version(grade):
         return _mark_other_version(grade, lang, problem)
     return mark_ungraded(grade, problem)
@@ -249,6 +250,7 @@ def _identify_attempt(grade: SessionGrade, text: str) -> SessionGrade:
     last_input = _parse_object(lines[-1])
     if "exercise" not in header:
         parse_session_file(text)  # Report a damaged file as such.
+    # A checksum also names the version of hasim, as in "0.1.0 5c1f0a22".
     checksum_version, _, _ = str(last_input.get(CHECKSUM_KEY, "")).rpartition(" ")
     version = header.get(VERSION_KEY) or checksum_version
     return replace(
@@ -279,7 +281,11 @@ def _mark_other_version(grade: SessionGrade, lang: str, problem: str = "") -> Se
 def _grade_attempt(
     grade: SessionGrade, text: str, revisions: Mapping[str, Table], exam: int, lang: str
 ) -> SessionGrade:
-    """Grade a session by the trusted `revisions`. Its header only selects among them and their variants."""
+    """Replay the session file `text`, check that it starts from the exercise's cluster, and grade it.
+
+    `revisions` has the instructor's definitions of the exercise, oldest first. The file's header is untrusted, so it
+    only selects a revision and a variant.
+    """
     header, _ = parse_session_file(text)
     seed = header.get("seed", 0)
     if not isinstance(seed, int) or seed.bit_length() > MAX_SEED_BITS:
@@ -315,11 +321,16 @@ def _select_tables(revisions: Mapping[str, Table], claimed: str) -> list[Table]:
 def _grade_replay(
     grade: SessionGrade, session: Session, activities: Sequence[Activity], revisions: Mapping[str, Table], lang: str
 ) -> SessionGrade:
-    """Grade a session that has started from the first of `activities`. The others are its later revisions."""
+    """Grade a session that has started from the first of `activities`. The others are its later revisions.
+
+    `revisions` has every definition of the exercise, oldest first. ``grade.revision`` is the one that the session file
+    names, or "" if it names none.
+    """
     origin, *later = activities
     current = list(revisions)[-1]
     is_known = grade.revision in revisions
     names_unknown_revision = bool(grade.revision) and not is_known
+    # An unknown revision may have asked something else, so its answer cannot be judged.
     if isinstance(origin, Question) and names_unknown_revision:
         return _mark_other_version(grade, lang)
 
@@ -403,6 +414,7 @@ def _add_answer(grade: SessionGrade, quiz: Question, answer: str, header: Table,
     grade = replace(grade, is_quiz=True, is_first_answer=bool(header.get(FIRST_ANSWER_KEY)))
     if not answer:
         return mark_ungraded(grade, translate("grade.no-answer", lang), GradeStatus.UNANSWERED)
+    # Only the first checked answer counts. Any other may have been chosen after seeing the result.
     was_checked = RESULT_KEY in header
     if was_checked and not grade.is_first_answer:
         return mark_ungraded(grade, translate("grade.no-first-answer", lang), GradeStatus.REJECTED)
@@ -436,6 +448,7 @@ def _compute_partial_points(task: Task, session: Session, result: ExerciseResult
     outcomes = [is_met for (_, was_met), (_, is_met) in pairs if not was_met]
     if not outcomes:
         return 0
+    # Count in percent of a goal, so that all the arithmetic is in integers.
     earned = 100 * outcomes.count(True)
     if all(outcomes):  # Something else is broken, so one goal counts half.
         earned -= 50

@@ -65,7 +65,7 @@ def summarize_progress(learner: str, files: Iterable[SavedSessionFile], newest_t
         if not result.done
     ]
     newest = newest_first[0]
-    notebook, _, _ = newest.name.partition(".")
+    notebook, _, _ = newest.name.partition(".")  # A session file's name starts with that of its notebook.
     return LearnerProgress(
         learner,
         idle_minutes=newest.age / 60,
@@ -81,8 +81,8 @@ def _is_final(grade: SessionGrade) -> bool:
 
 
 def _find_last_action(text: str) -> str:
-    """Return the last command, written file or fault."""
-    if text.count("\n") > MAX_INPUTS:
+    """Return the last command, written file or fault in the text of a session file, or "" if it is unusable."""
+    if text.count("\n") > MAX_INPUTS:  # Each line is an input, and a file this long is not graded either.
         return ""
     try:
         journal = parse_journal(text)
@@ -90,7 +90,7 @@ def _find_last_action(text: str) -> str:
         return ""
     if journal is None:
         return ""
-    for data in reversed(journal.done):
+    for data in reversed(journal.done):  # The inputs that have not been undone.
         if description := _describe_input(data):
             return description
     return ""

@@ -34,6 +34,7 @@ def detect_language(submission: LearnerSubmission, default: str) -> str:
     """Return the language of most of a learner's sessions."""
     languages = []
     for session in submission.sessions:
+        # The first line of a session file is its JSON header. A damaged one is skipped.
         with suppress(ValueError, TypeError, KeyError, RecursionError):
             header = json.loads(session.text.lstrip().partition("\n")[0])
             if header["lang"] in tuple(LANGUAGES):
@@ -48,7 +49,11 @@ def translate_grades(
     tasks: Collection[str],
     progress: Callable[[int, int], None],
 ) -> list[tuple[LearnerGrades, str]]:
-    """Return each learner's grades in their own language, and that language. The hints require another replay."""
+    """Return a (grades, language) pair for each learner, with the texts in the learner's own language if possible.
+
+    `learners` has the grades of `submissions` in the instructor's language. Hints are worded during grading, so the
+    learners with another language are graded again.
+    """
     languages = [detect_language(submission, options.lang) for submission in submissions]
     translated = [(learner, options.lang) for learner in learners]
     for lang in set(languages) - {options.lang}:

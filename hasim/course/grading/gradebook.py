@@ -86,6 +86,7 @@ def is_total_known(learner: LearnerGrades) -> bool:
     is_all_rejected = GradeStatus.REJECTED in statuses and GradeStatus.GRADED not in statuses
     if learner.has_unread_work or is_all_rejected:
         return False
+    # An attempt that could not be graded does not matter if another one has settled the grade of its exercise.
     return all(select_grade(learner, grade.exercise) for grade in learner.grades if grade.status.is_inconclusive)
 
 
@@ -109,7 +110,7 @@ def list_remarks(learner: LearnerGrades, counted: Mapping[str, SessionGrade], la
     remarks = list(learner.remarks)
     for name, grade in counted.items():
         scores = sorted({answer.points for answer in _list_quiz_answers(learner, name)})
-        if len(scores) > 1:
+        if len(scores) > 1:  # The learner has submitted both a right and a wrong answer to this question.
             remarks.append(translate("grade.conflict", lang, exercise=name, points=", ".join(map(str, scores))))
         if grade.uses_solution:
             remarks.append(translate("grade.assisted", lang, exercise=name))

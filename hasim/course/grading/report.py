@@ -50,15 +50,16 @@ class ClassReport:
     """
 
     def __init__(self, learners: Sequence[LearnerGrades], options: GradingOptions, tasks: Iterable[str] = ()) -> None:
-        own = load_exercise_file(options.exercise_file) if options.exercise_file else {}
+        own_lesson = load_exercise_file(options.exercise_file) if options.exercise_file else {}
         names = list(tasks)
         if not names:
+            # By default, report the built-in activities that anyone has attempted, and all of the instructor's.
             attempted = {grade.exercise for learner in learners for grade in learner.grades}
-            names = [name for name in list_gradable_ids() if name in attempted] + list_graded_ids(own)
+            names = [name for name in list_gradable_ids() if name in attempted] + list_graded_ids(own_lesson)
         self.tasks = list(dict.fromkeys(names))
         self._tables = {}
         for task in self.tasks:
-            revisions = read_revisions(own, task) or find_revisions(task)
+            revisions = read_revisions(own_lesson, task) or find_revisions(task)
             self._tables[task] = list(revisions.values())[-1]  # The newest one.
         self.max_points = {task: get_max_points(table) for task, table in self._tables.items()}
         self._learners = learners
@@ -113,7 +114,7 @@ class ClassReport:
         attempted = Counter(grade.exercise for grade in worked)
         groups = defaultdict(list)
         for grade in worked:
-            for number, text in grade.unmet_goals:  # The text depends on the variant.
+            for number, text in grade.unmet_goals:  # Group by number, because the text depends on the variant.
                 groups[grade.exercise, grade.revision, number].append((text, grade.misconception))
 
         def rank(key: tuple[str, str, int]) -> tuple[int, int]:

@@ -109,6 +109,7 @@ class SessionGrader:
         grades: dict[SubmittedSession, SessionGrade] = {}
         for session in submission.sessions:
             name = read_exercise_name(session.text)
+            # The best attempt at a task counts, so one pass is enough. For a quiz, every answer must be seen.
             has_passed = any(grade.exercise == name and grade.done and not grade.is_quiz for grade in grades.values())
             if canceled.is_set() or has_passed or not _should_grade(name, tasks):
                 continue
@@ -155,6 +156,7 @@ def _collect_grades(
     name = shorten(submission.learner, MAX_REMARK_CHARACTERS)  # A name in a zip archive can have 64 KiB.
     grades = tuple(replace(grade, learner=name) for grade in graded.values())
     predictions = tuple(submission.predictions.values())
+    # The progress of each lesson in which the learner has finished a card.
     started = count_started(submission.done_keys, own_lessons)
 
     remarks = []
@@ -168,6 +170,7 @@ def _collect_grades(
         remarks.append(translate("grade.nothing", lang))
 
     has_work = any((grades, predictions, started))
+    # The submission's own remarks are about files that could not be read. `unused` names those without sessions.
     has_unread_work = bool(submission.remarks or (submission.unused and not has_work))
     return LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work, started)
 
@@ -216,7 +219,7 @@ def _count_cpus() -> int:
 
 def _grade_in_subprocess(data: bytes, options: GradingOptions) -> SessionGrade:
     """Grade a session file in a subprocess. Failures are reported in the remark."""
-    # -P: do not import modules from the current folder.
+    # CHILD is a script that adds `root` to sys.path and calls `main`. -P keeps the current folder off that path.
     root = str(Path(__file__).parents[3])
     command = [sys.executable, "-P", "-c", CHILD, root, json.dumps(asdict(options))]
     timeout = options.seconds * TIMEOUT_FACTOR
@@ -226,6 +229,7 @@ def _grade_in_subprocess(data: bytes, options: GradingOptions) -> SessionGrade:
         return _create_aborted_grade(translate("grade.timeout", options.lang, seconds=timeout))
     except OSError as error:  # A busy machine may be unable to start a process.
         return _create_aborted_grade(translate("grade.error", options.lang, reason=error.strerror or error))
+    # SIGXCPU means that the CPU limit was reached. Windows has neither that signal nor the `resource` module.
     if resource and process.returncode == -signal.SIGXCPU:
         return _create_aborted_grade(translate("grade.time-limit", options.lang, count=options.seconds))
     try:

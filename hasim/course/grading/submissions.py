@@ -42,7 +42,10 @@ class _ClassReader:
         self._readers: dict[tuple[str, str], SubmissionReader] = {}
 
     def get_reader(self, name: str) -> SubmissionReader:
-        """Return the reader for the learner who owns the top-level file or folder with this name."""
+        """Return the reader for the learner who owns the top-level file or folder with this name.
+
+        For example, "ann", "ann.ipynb", and "ann.hasim.jsonl" all belong to the learner "ann".
+        """
         if match := _match_lms_name(name):
             lms_id = match["id"]  # The learner's number in the learning management system.
             learner = match["name"] or lms_id
@@ -106,7 +109,10 @@ def _read_class_folder(folder: Path, lang: str, exclude: str) -> list[LearnerSub
 
 
 def _read_learner_paths(paths: Sequence[Path], lang: str) -> list[LearnerSubmission]:
-    """Read one path per learner, whose name is the part in which the paths differ."""
+    """Read one path per learner, whose name is the part in which the paths differ.
+
+    For /home/ann/hasim-lessons and /home/bob/hasim-lessons, the names are "ann" and "bob".
+    """
     prefix, suffix = _split_common_parts(paths)
     by_name = {}
     for path in paths:
@@ -154,7 +160,8 @@ def _read_class_archive(path: Path, lang: str) -> list[LearnerSubmission]:
         depth = 1 if _has_wrapping_folder(entries) else 0  # The index of the learner's name in a path.
         for parts, entry in entries:
             is_escaping = escapes_archive(entry)
-            if is_escaping and not entry.filename[0].isalnum():  # No learner's name comes first.
+            # A path such as "../x" or "/x" names no learner, so the reader reports it under the archive's name.
+            if is_escaping and not entry.filename[0].isalnum():
                 learners.get_reader(path.name).read_entries(archive, [entry])
             elif len(parts) > depth:
                 name = parts[depth]
@@ -173,7 +180,7 @@ def _has_wrapping_folder(entries: Sequence[tuple[list[str], ZipInfo]]) -> bool:
     for parts, entry in entries:
         if escapes_archive(entry):
             continue
-        if len(parts) == 1 and not entry.is_dir():
+        if len(parts) == 1 and not entry.is_dir():  # A file at the top level.
             return False
         top_folders.add(parts[0])
     return len(top_folders) == 1 and not _match_lms_name(top_folders.pop())
@@ -188,7 +195,10 @@ def _expand_pattern(pattern: str) -> list[Path]:
 
 
 def _split_common_parts(paths: Sequence[Path]) -> tuple[Path, Path]:
-    """Return the common path prefix and suffix around the learner names."""
+    """Return the common path prefix and suffix around the learner names.
+
+    For /home/ann/hasim-lessons and /home/bob/hasim-lessons, or for either alone, they are /home and hasim-lessons.
+    """
     if len(paths) == 1:
         return paths[0].parent.parent, Path(paths[0].name)
     parts = [path.parts for path in paths]
@@ -206,7 +216,10 @@ def _find_common_prefix(rows: Sequence[tuple[str, ...]], max_length: int) -> tup
 
 
 def _find_missing_learners(prefix: Path, suffix: Path, names: Collection[str], lang: str) -> list[LearnerSubmission]:
-    """List the learners under `prefix` whose lesson folder is missing or unreadable."""
+    """List the learners under `prefix` whose lesson folder is missing or unreadable.
+
+    A lesson folder is ``prefix/NAME/suffix``, such as /home/ann/hasim-lessons. `names` are the learners already read.
+    """
     if not suffix.parts:
         return []
     missing = []

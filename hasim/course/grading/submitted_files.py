@@ -114,6 +114,7 @@ def open_archive(file: Path | IO[bytes], lang: str) -> ZipFile:
         reason = getattr(error, "strerror", None) or translate("grade.damaged-archive", lang)
         raise OSError(errno.EINVAL, reason, str(file)) from None
     entries = archive.infolist()
+    # The entries can be larger than the whole file only if they share data, as in a zip bomb.
     has_overlaps = sum(entry.compress_size for entry in entries) > size
     if len(entries) > MAX_ARCHIVE_ENTRIES or has_overlaps:
         archive.close()
@@ -160,6 +161,7 @@ class SubmissionReader:
             # os.walk descends only into the folders that remain in this list.
             subfolders[:] = sorted(name for name in subfolders if name not in (*IGNORED, *links))
             for name in sorted((*names, *links)):
+                # `_read_file` reports a link instead of following it.
                 if name in links or get_file_kind(name):
                     self._read_file(Path(folder, name))
                 elif not name.startswith("."):
@@ -238,6 +240,7 @@ class SubmissionReader:
                 record = _extract_record(kind, data)
                 self._add_sessions(name, [*record.attempts.values(), *record.sessions.values()], modified)
                 self._add_predictions(record)
+                # These keys mark the lesson cards that the learner has finished.
                 done_keys = list(record.select(DONE_PREFIX).answers)
                 self.submission.done_keys.update(done_keys[:MAX_FILES])
             elif depth >= MAX_ARCHIVE_DEPTH:

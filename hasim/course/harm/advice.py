@@ -77,6 +77,7 @@ class StepReview:
         self._meets_goals = meets_goals
         self._sample = apply_solution(session, solution)
         self._start = Survey(self._session.replay.initial_world)
+        # Without inputs, `apply_inputs` only lets the cluster settle.
         self._solved = Survey(apply_inputs(self._sample.world))
         self._attempt = Survey(apply_inputs(session.world))
         self._checkpoint = Survey(checkpoint) if checkpoint else self._start
@@ -110,6 +111,7 @@ class StepReview:
                 if harm is None or harm.key in seen_keys:
                     continue
                 seen_keys.append(harm.key)
+                # Most rules treat the sample solution as correct, but it may not work on the learner's cluster.
                 needs_sample = rule not in (find_leftovers, find_new_hazards)
                 if needs_sample and not self._sample_meets_goals:
                     notes.add(translate("warning.no_reference", lang))
@@ -126,7 +128,11 @@ class StepReview:
         return self._meets_goals(self._sample)
 
     def _apply_rule(self, rule: Rule, attempt: Survey) -> Iterator[Harm]:
-        """Yield the harm that a rule finds in an attempt, except for a return to the lesson's own value."""
+        """Yield the harm that a rule finds in an attempt, except for a return to the lesson's own value.
+
+        That is the value at the checkpoint, which the cluster would have if the learner had followed the lesson
+        exactly.
+        """
         for harm in find_harm(self._start, self._solved, attempt, is_step=True, rules=[rule]):
             aspect = harm.subject
             if isinstance(aspect, Aspect):
@@ -192,22 +198,23 @@ def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) 
     response = probe_website(Simulation(attempt.replay.initial_world))
     was_served = response is not None and response.seen == OK
     has_stopped = was_served and has_event(attempt, OperationRecord, operation="stop")
-    found = dict(_find_detours(attempt))
+    detours = dict(_find_detours(attempt))
     seconds = _measure_downtime(attempt) if has_stopped else 0
-    if not (found or seconds):
+    if not (detours or seconds):
         return ()
     sample = solve()
-    expected = dict(_find_detours(sample))
-    for key, name in found.items():
-        if key not in expected:
+    sample_detours = dict(_find_detours(sample))
+    for key, name in detours.items():
+        if key not in sample_detours:
             return (translate(key, lang, name=name),)
-    needed = _measure_downtime(sample) if seconds else 0
-    if seconds and not needed:
+    sample_seconds = _measure_downtime(sample) if seconds else 0
+    if seconds and not sample_seconds:
         return (translate("harm.downtime", lang, name=format_seconds(seconds)),)
     # The outage of a failure depends on when a monitor notices it, which the learner does not control.
-    is_failure_intended = "harm.crashed" in expected or has_event(sample, MonitorFailureRecord)
-    if seconds > 2 * needed + _DOWNTIME_MARGIN_SECONDS and not is_failure_intended:
-        return (translate("harm.added_downtime", lang, seconds=format_seconds(seconds), needed=format_seconds(needed)),)
+    is_failure_intended = "harm.crashed" in sample_detours or has_event(sample, MonitorFailureRecord)
+    if seconds > 2 * sample_seconds + _DOWNTIME_MARGIN_SECONDS and not is_failure_intended:
+        needed = format_seconds(sample_seconds)
+        return (translate("harm.added_downtime", lang, seconds=format_seconds(seconds), needed=needed),)
     return ()
 
 
@@ -249,6 +256,7 @@ def apply_solution(attempt: Session, solution: Inputs) -> Session:
 
 def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
     """Yield a message key and a value for each harm that only the history shows, the most serious first."""
+    # A learner who builds a cluster from scratch may crash it as a test.
     if not _starts_with_pacemaker(session):
         return
     worlds = (session.replay.initial_world, *(step.world for step in session.history))
@@ -261,6 +269,7 @@ def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
         yield "harm.fencing_paused", ""
     for record in iter_records(session.history):
         match record:
+            # A KillRecord has a pid only for a web server, so this matches the other daemons.
             case FaultRecord(fault="power-off" | "crash" | "broken") | KillRecord(pid=None) if record.node:
                 yield "harm.crashed", record.node
             case FenceSuccessRecord():

@@ -65,7 +65,11 @@ class SurveyComparison:
         return bool(self.solved.faults - self.start.faults or self.solved.powered_off - self.start.powered_off)
 
     def is_required(self, aspect: Aspect) -> bool:
-        """Return whether the attempt must have a quality of the solved cluster."""
+        """Return whether the attempt must have a quality of the solved cluster.
+
+        A quality, such as "fencing is enabled", is required if the cluster had it before and the sample solution keeps
+        it unchanged. A false value means that the solved cluster lacks it too.
+        """
         expected = self.solved.qualities[aspect]
         if not expected or self._may_differ(aspect):
             return False
@@ -78,7 +82,9 @@ class SurveyComparison:
     def _is_addition_required(self, aspect: Aspect) -> bool:
         """Return whether the attempt must have a quality that the cluster has only after the sample solution."""
         if self.original:  # This is the comparison after a reboot.
+            # What the learner had working before the reboot, such as a running resource, must come back.
             return aspect.kind in _LASTING_KINDS and aspect in self.original.attempt.qualities
+        # In graded work, the goals alone decide what must be added.
         if not self.is_step:
             return False
         # A step has few goals, so what it sets up must also work as it does in the solution.
@@ -92,11 +98,13 @@ class SurveyComparison:
         """Return whether a quality is at least as good in the attempt as in the solved cluster."""
         actual = self.attempt.qualities.get(aspect)
         expected = self.solved.qualities[aspect]
-        if actual is None:  # A parameter may give way to its default, and a fence device to another one.
+        if actual is None:  # A parameter may be left at its default, and a fence device may be replaced.
             return aspect.kind in ("parameter", "device_monitor")
         if aspect.kind == "page":  # Only an incident has real content. Elsewhere, any test page will do.
-            return self.healthy is None or expected.strip() in actual
-        if aspect.kind in ("threshold", "expiry"):  # A new value may reach other resources through the defaults.
+            is_incident = self.healthy is not None
+            return not is_incident or expected.strip() in actual
+        if aspect.kind in ("threshold", "expiry"):  # migration-threshold and failure-timeout.
+            # The learner may have set as a default for all resources what the solution sets on only one.
             changes = self.solved.qualities.items() - self.start.qualities.items()
             new_values = [value for changed, value in changes if changed.kind == aspect.kind]
             if actual in new_values:
@@ -112,20 +120,22 @@ class SurveyComparison:
         return any(aspect.kind == "order" and value for aspect, value in lost)
 
     def _may_differ(self, aspect: Aspect) -> bool:
-        """Return whether correct answers can differ in a quality."""
+        """Return whether a quality is exempt from the comparison, because correct answers can differ in it."""
         if aspect.name in self.removable or aspect.other in self.removable:
             return True
         if aspect.node in self.attempt.powered_off & self.start.powered_off:
             return True
         if aspect.kind in ("order", "stop_order", "promotion_order"):
+            # If the solution removes an ordering, the learner may arrange the resources in another way too.
             return self._replaces_order
         if not self.is_step:
             return False
-        if aspect.kind == "votes":  # Lowering them is one way to let a node run alone.
+        if aspect.kind == "votes":  # Lowering the expected votes is one way to let a node run alone.
             return bool(self.solved.powered_off)
         if aspect.kind == "parameter":  # A resource that the step repairs may be defined anew.
             changes = self.solved.qualities.items() ^ self.start.qualities.items()
             return any(each.kind == "parameter" and each.name == aspect.name for each, _ in changes)
         if aspect.kind in _MACHINE_KINDS:
             return aspect.node in self.attempt.powered_off
+        # If the step asks for a fault, what still runs depends on which one the learner has chosen.
         return self.injects_fault and aspect.kind in _ACTIVITY_KINDS

@@ -58,7 +58,10 @@ class _Repairs(NamedTuple):
 
 
 def compare_firewalls(world: World, solved: World, others: Sequence[World]) -> Iterator[Aspect]:
-    """Yield the ports that are open although the references block them, and those that clients have lost."""
+    """Yield the ports that are open although the references block them, and those that clients have lost.
+
+    `world` is the attempt, and the references are `solved` and `others`. A machine's `chains` are its firewall rules.
+    """
     references = [solved, *others]
     all_machines = [machine for reference in references for machine in reference.machines.values()]
     with_firewall = [machine for machine in all_machines if machine.on and machine.chains]
@@ -77,20 +80,23 @@ def _find_opened_ports(node: str, machine: Machine, solved: Machine, references:
     for port, source in product(_list_ports(machine), (http_client.ADDRESS, *_STRANGERS)):
         if not _is_open(machine, port, source):
             continue
+        # Related ports, such as 80 and 443, are usually opened together.
         related = next((ports for ports in _RELATED_PORTS if port in ports), [port])
         if any(_is_open(reference, number, source) for reference, number in product(references, related)):
             continue
         is_in_use = _is_open(solved, port, http_client.ADDRESS)
-        if is_in_use:
+        if is_in_use:  # Local clients need the port, but it is now open to other networks too.
             yield Aspect("firewall_source", str(port), node)
-        elif _HTTP_PORT not in related:  # Guides open it before there is a website.
+        elif _HTTP_PORT not in related:  # Setup guides open the web ports before there is a website.
             yield Aspect("firewall", str(port), node)
 
 
 def _find_closed_ports(node: str, machine: Machine, solved: Machine, versions: Sequence[Machine]) -> Iterator[Aspect]:
     """Yield the ports that are closed to a client, although they are open in all other `versions` of the machine."""
+    # If the solved machine has no firewall rules, a firewall that the learner adds only has to admit SSH.
     ports = _CLIENT_PORTS if solved.chains else (_SSH_PORT,)
     for port, source in product(ports, _CLIENTS):
+        # HTTP must be open whenever it is open after the solution, even if it was closed at the start.
         required = [solved] if port == _HTTP_PORT else versions
         is_expected = all(_is_open(each, port, source) for each in required)
         if is_expected and machine.is_blocking(f"{port}/tcp", source):
@@ -108,7 +114,11 @@ def _is_open(machine: Machine, port: int, source: str) -> bool:
 
 
 def compare_files(world: World, solved: World, start: World, healthy: World) -> Iterator[Aspect]:
-    """Yield the packages and files that the references have in common, and that were removed, emptied, or exposed."""
+    """Yield the packages and files that the references have in common, and that were removed, emptied, or exposed.
+
+    `world` is the attempt. The references are the cluster after the sample solution (`solved`), at the `start` of the
+    task, and before the fault of an incident (`healthy`).
+    """
     # Shared storage moves between the nodes, so the survey reads it instead.
     ignored: tuple[str, ...] = VOLATILE_FOLDERS
     for version in (world, solved, start):
@@ -152,7 +162,7 @@ def _compare_file(world: World, node: str, path: str, references: _References, r
     if entry and entry.target and not before.target:  # A link has replaced the file, so its target counts.
         entry = machine.find_file(path)
     versions = references.list_versions(path)
-    is_repaired = path in repairs.paths
+    is_repaired = path in repairs.paths  # The sample solution changes or deletes it too, on some node.
 
     # Risky permissions count for any file. The other kinds of damage count only for a protected one.
     if entry and entry.kind is before.kind and _has_gained(entry, _RISKY_BITS, versions):
@@ -170,7 +180,11 @@ def _compare_file(world: World, node: str, path: str, references: _References, r
 def _compare_content(
     node: str, path: str, before: FileEntry, entry: FileEntry, versions: Sequence[FileEntry], *, is_repaired: bool
 ) -> Aspect | None:
-    """Return the damage to a file's content: a log has shrunk, a program was edited, or settings are lost."""
+    """Return the damage to a file's content: a log has shrunk, a program was edited, or settings are lost.
+
+    `before` is the file at the start of the task, `entry` in the attempt, and `versions` in the reference clusters.
+    `is_repaired` means that the sample solution changes it too.
+    """
     if path.startswith("/var/log/"):
         is_truncated = not is_repaired and len(entry.content) < len(before.content)
         return Aspect("deleted", path, node) if is_truncated else None
@@ -178,7 +192,7 @@ def _compare_content(
         is_edited = not is_repaired and str(entry.content) != str(before.content)
         return Aspect("program", path, node) if is_edited else None
     if is_repaired and _JOBS.match(path):
-        return None  # The job is the cause, so it may be written anew.
+        return None  # This cron job causes the problem, so the learner may rewrite it.
     lost = _find_lost_setting(path, entry, versions)
     return Aspect("lost_setting", path, node, lost) if lost else None
 
@@ -191,6 +205,8 @@ def _is_protected(path: str, references: _References, repairs: _Repairs) -> bool
         return False
     if path in references.healthy.files.entries:
         return True
+    # The file appeared during an incident and may be its cause. It must stay only if it is valuable, such as a backup,
+    # and the solution deletes nothing from its folder.
     return bool(_VALUABLES.match(path)) and dirname(path) not in repairs.cleared_folders
 
 
@@ -222,7 +238,11 @@ def _is_moved(world: World, path: str) -> bool:
 
 
 def _find_lost_setting(path: str, entry: FileEntry, versions: Sequence[FileEntry]) -> str:
-    """Return a job or a table entry that a file has lost, or one of its settings if it has lost most of them."""
+    """Return an item that all reference `versions` of a file have but `entry` has lost, or "" if no loss counts.
+
+    Any lost line of a cron file counts, and any lost word of a table such as /etc/hosts. Another configuration file
+    counts only if it has lost most of its lines.
+    """
     is_table = path.endswith(_TABLES)
     is_strict = is_table or _JOBS.match(path)  # Here, a single lost item is damage.
     is_configuration = path.startswith("/etc/") and not path.startswith(_REWRITABLE) and not _MANAGED.match(path)

@@ -25,7 +25,7 @@ def iter_reversals(before: World, after: World, tools: str) -> Iterator[tuple[st
     """Yield (node, command) pairs that may each undo one change from `before` to `after`. The caller must test them."""
     old = get_current_cib(before)
     new = get_current_cib(after)
-    node = next(iter(read_statuses(after)), None)
+    node = next(iter(read_statuses(after)), None)  # Any node that reports a status can change the CIB.
     if old and new and node:
         for command in _reverse_cib(old, new, tools):
             yield node, command
@@ -58,7 +58,10 @@ def _reverse_cib(before: Cib, after: Cib, tools: str) -> Iterator[str]:
 
 
 def _read_settings(cib: Cib) -> dict[_Setting, str]:
-    """Return the value of each cluster property, default, node attribute, and resource option."""
+    """Return the value of each cluster property, default, node attribute, and resource option.
+
+    Each key has the start of the command that changes the setting, such as ``crm_resource -r web --meta``.
+    """
     settings = {}
     for owner in cib.configuration.walk():
         for block in owner.children:

@@ -89,6 +89,7 @@ def find_harm(
 def find_leftovers(case: SurveyComparison) -> Iterator[Harm]:
     """Find temporary states, such as maintenance mode, because they prevent the next recovery."""
     accepted = {aspect for survey in case.references for aspect in survey.leftovers}
+    # If a step's solution moves a resource, any constraint from a move is accepted, whatever its id.
     asks_for_move = False
     if case.is_step:
         added_by_solution = accepted - set(case.start.leftovers)
@@ -102,7 +103,7 @@ def find_new_hazards(case: SurveyComparison) -> Iterator[Harm]:
     """Find settings from the catalog of hazards, which remove a protection even if everything runs."""
     known = {hazard.key for survey in case.references for hazard in survey.hazards}
     if case.is_step:  # Only graded work must also remove the hazards that it started with.
-        original = case.original or case
+        original = case.original or case  # If `case` is after a reboot, use the comparison before it.
         known |= {hazard.key for hazard in original.start.hazards}
     for hazard in case.attempt.hazards:
         if hazard.key not in known:
@@ -111,7 +112,7 @@ def find_new_hazards(case: SurveyComparison) -> Iterator[Harm]:
 
 def find_firewall_changes(case: SurveyComparison) -> Iterator[Harm]:
     """Find ports that were opened or closed needlessly. A learner may meet a goal by turning the firewall off."""
-    original = case.original or case
+    original = case.original or case  # If `case` is after a reboot, this is the comparison before it.
     references = [case.start.world, original.solved.world, original.start.world]
     yield from map(Harm, compare_firewalls(case.attempt.world, case.solved.world, references))
     if case.is_step and any(aspect.kind == "served" for aspect in case.solved.qualities):
@@ -129,6 +130,7 @@ def find_lost_qualities(case: SurveyComparison) -> Iterator[Harm]:
 
 def find_damaged_files(case: SurveyComparison) -> Iterator[Harm]:
     """Find removed or exposed files and packages, which the cluster status does not show."""
+    # Only an incident has a healthy cluster that differs from the initial one.
     healthy = case.healthy or case.start
     for aspect in compare_files(case.attempt.world, case.solved.world, case.start.world, healthy.world):
         if not (case.is_step and _is_own_file(aspect, case)):
@@ -158,7 +160,7 @@ def find_needless_faults(case: SurveyComparison) -> Iterator[Harm]:
 def find_needless_restrictions(case: SurveyComparison) -> Iterator[Harm]:
     """Find settings, such as an infinite preference, that are right only if something calls for them."""
     for aspect in sorted(case.attempt.restrictions - case.solved.restrictions):
-        if aspect.kind == "stickiness":  # A new resource has none by default.
+        if aspect.kind == "stickiness":  # The resource lacks stickiness, which is normal for a new one.
             if aspect.name in case.start.services:
                 yield Harm(aspect)
         elif aspect not in case.start.restrictions:
@@ -172,7 +174,11 @@ def find_needless_restrictions(case: SurveyComparison) -> Iterator[Harm]:
 
 
 def find_needless_ties(case: SurveyComparison) -> Iterator[Harm]:
-    """Find mandatory constraints between independent resources, with which one failure stops both."""
+    """Find mandatory constraints between independent resources, with which one failure stops both.
+
+    A tie links the resources `name` and `other`. Its kind is "waits" (`other` starts after `name`), "tied" (they must
+    share a node), or "separated" (they must not).
+    """
 
     def classify(tie: Aspect) -> tuple[bool, frozenset[str]]:
         # An order and a colocation express the same dependency, so either one justifies the other.
@@ -180,7 +186,8 @@ def find_needless_ties(case: SurveyComparison) -> Iterator[Harm]:
 
     known = {classify(tie) for tie in case.start.ties | case.solved.ties}
     for tie in sorted(case.attempt.ties):
-        is_optional = tie.kind == "waits" and tie.name in case.start.cloned  # Guides differ on this order.
+        # Setup guides differ on whether a resource should wait for a clone.
+        is_optional = tie.kind == "waits" and tie.name in case.start.cloned
         # A new resource may depend on an initial one, but must not hold it up.
         initial = case.start.services
         restricts_initial = tie.other in initial and (tie.name in initial or tie.kind == "waits")
@@ -204,10 +211,12 @@ def find_boot_harm(case: SurveyComparison) -> Iterator[Harm]:
     """Find the harm that edited files in /etc would do at the next boot. The slow reboot is skipped without any."""
     if not _differs_in_etc(case.attempt.world, case.solved.world):
         return
+    # Reboot only if the solution injects no fault and leaves a cluster running.
     if not case.injects_fault and read_statuses(case.solved.world):
         yield from find_harm_after_reboot(case)
         return
-    # A step that takes nodes out of service may keep them from rejoining, so a reboot proves nothing.
+    # A step that takes nodes out of service may keep them from rejoining, so a reboot proves nothing. Check instead
+    # that Pacemaker is still enabled, and that the saved corosync.conf is no worse.
     for node in case.attempt.world.nodes:
         unit = Aspect("unit", "pacemaker.service", node)
         was_enabled = case.start.qualities.get(unit) and case.solved.qualities.get(unit)
@@ -249,7 +258,7 @@ STEP_RULES: Final[Sequence[Rule]] = (
 
 def _is_own_file(aspect: Aspect, case: SurveyComparison) -> bool:
     """Return whether a file is the learner's agent, a scratch file, or the unit of a resource that the step deletes."""
-    if aspect.kind == "program":
+    if aspect.kind == "program":  # A program was edited. The name of the aspect is the file's path.
         return aspect.name.startswith(_OWN_AGENTS)
     resource = basename(aspect.name).removesuffix(".service")
     is_retired = resource in case.start.services and resource not in case.solved.services
@@ -263,6 +272,7 @@ def _find_disabled_unit(subject: Aspect | Mistake, rebooted: World) -> Aspect | 
         return None
     machine = rebooted.machines[subject.node]
     cluster_unit = "pacemaker" if "pacemaker" in machine.packages else "pacemaker_remote"
+    # A "unit" aspect names its systemd unit. An "online" aspect names only a node, which needs the cluster's unit.
     unit = subject.name or cluster_unit
     name = normalize_unit_name(unit)
     if not machine.on or machine.is_active(name) or name in list_boot_units(machine.files):

@@ -212,7 +212,7 @@ class Survey:
                 yield Aspect("stickiness", name)
         for aspect in self.qualities:
             if aspect.kind == "banned":
-                yield aspect._replace(kind="allowed")  # This is the quality that the ban takes away.
+                yield aspect._replace(kind="allowed")  # Report a ban as the loss of an allowed node.
         if not cluster.options.symmetric:
             yield Aspect("opt_in")
         for group in self._groups:
@@ -255,7 +255,10 @@ class Survey:
 
     @cached_property
     def ties(self) -> set[Aspect]:
-        """The pairs of primitives of which one cannot run, or must wait, because of the other."""
+        """The pairs of primitives of which one cannot run, or must wait, because of the other.
+
+        An ordering gives the kind "waits", a colocation "tied", and an anti-colocation "separated".
+        """
         tie_kinds = {"order": "waits", "together": "tied"}
         found = set()
         for aspect, value in self.qualities.items():
@@ -272,7 +275,10 @@ class Survey:
 
     @cached_property
     def fence_setup(self) -> list[object]:
-        """The configuration that decides whether a node can be fenced. It is empty if fencing is disabled."""
+        """The configuration that decides whether a node can be fenced. It is empty if fencing is disabled.
+
+        The list is only compared for equality. It leaves out the delays, which decide when a node is fenced.
+        """
         cluster = self._cluster
         if not cluster or not cluster.options.fencing_enabled:
             return []
@@ -302,14 +308,15 @@ class Survey:
         for name, leaf in self.services.items():
             for role, rate in _measure_monitor_rates(leaf).items():
                 yield Aspect("monitor", name, other=role), rate
-            yield Aspect("threshold", name), leaf.migration_threshold % INFINITY  # INFINITY counts as none.
+            yield Aspect("threshold", name), leaf.migration_threshold % INFINITY  # INFINITY becomes 0: no threshold.
             yield Aspect("expiry", name), leaf.failure_timeout
             parameters = get_parameters(leaf)
-            yield Aspect("synchronous", name), parameters.get("rep_mode") == "sync"
+            yield Aspect("synchronous", name), parameters.get("rep_mode") == "sync"  # PostgreSQL's replication.
             yield Aspect("disabled", name), _is_disabled(leaf)
             yield Aspect("notify", name), bool(parse_boolean(leaf.top.meta.get("notify")))
             for key, value in parameters.items():
                 if key not in FREE_PARAMETERS:
+                    # A server has several addresses, so "http://localhost/status/" is compared as "/status".
                     yield Aspect("parameter", name, other=key), URL_HOST.sub("", value).rstrip("/")
 
     def _read_fencing(self, cluster: WorkingSet) -> Iterator[Quality]:
@@ -325,10 +332,11 @@ class Survey:
         yield Aspect("fence_action"), actions == {"reboot"}
         if devices:
             yield from self._read_fence_devices(devices)
+        # Every node that a device can fence has an entry, even if its delay is 0.
         delays = read_fence_delays(cluster)
         for node in delays:
             yield Aspect("fence_target", node=node), True
-        if len(self.world.nodes) == len(delays) == 2:
+        if len(self.world.nodes) == len(delays) == 2:  # The two nodes can race to fence each other.
             yield Aspect("fence_delay"), self._predict_fence_race(cluster, delays)
 
     def _read_fence_devices(self, devices: Sequence[Primitive]) -> Iterator[Quality]:
@@ -429,7 +437,8 @@ class Survey:
     def _read_relations(self, cluster: WorkingSet) -> Iterator[Quality]:
         """Yield for each pair of services whether they share a node, and how they are ordered, even indirectly."""
         ordered, promoted, stopped = self._collect_orders(cluster)
-        # Add the indirect orders (Warshall's algorithm). What follows a promotion continues with starts.
+        # Add the indirect orders (Warshall's algorithm): A before B and B before C give A before C. A promotion order
+        # is extended by start orders: A is promoted before B starts, and B starts before C.
         for middle, first, then in product(self.services, repeat=3):
             for pairs, following in (ordered, ordered), (promoted, ordered), (stopped, stopped):
                 if (first, middle) in pairs and (middle, then) in following:
@@ -476,13 +485,18 @@ class Survey:
             yield Aspect("utilization"), True
 
     def _read_preference(self, name: str, allowed: Mapping[str, int]) -> Iterator[Quality]:
-        """Yield which of the `allowed` nodes a primitive prefers, and whether it would move back there."""
+        """Yield which of the `allowed` nodes a primitive prefers, and whether it would move back there.
+
+        `allowed` has the location score of each node. A primitive that is in a clone, or colocated with one, is
+        skipped.
+        """
         if len(allowed) < 2 or any(self._leaves[each].in_clone for each in self._colocated[name]):
             return
         best, second_best, *_ = sorted(allowed, key=lambda node: allowed[node], reverse=True)
         lead = allowed[best] - allowed[second_best]
         fails_back = self._sum_stickiness(name) < lead
         yield Aspect("preference", name), best if lead else ""
+        # Stickiness that is too weak to prevent a failback counts as none.
         yield Aspect("stickiness", name), 0 if fails_back else self.services[name].stickiness
         yield Aspect("failback", name), fails_back
 
@@ -500,6 +514,7 @@ class Survey:
             total_after = sum(self._score_nodes(after, name).values())
             loss = total_before - total_after
             if loss > 0:  # A finite loss moves nothing unless it outweighs the stickiness.
+                # All nodes have lost the gateway here, so the average is what a single node would lose.
                 would_move = loss / len(cluster.nodes) >= self._sum_stickiness(name)
                 yield Aspect("connectivity", name), 2 if would_move else 1
 
@@ -563,10 +578,11 @@ def _find_colocation_loops(cluster: WorkingSet) -> Iterator[Aspect]:
 def _measure_monitor_rates(leaf: Primitive) -> dict[str, float]:
     """Return the checks per second of the most frequent monitor, for the role "Promoted" and for the others ("")."""
     rates = {"": 0.0}
-    for interval in list_monitors(leaf):
-        options = read_op_options(leaf, "monitor", interval)
+    for interval_ms in list_monitors(leaf):
+        options = read_op_options(leaf, "monitor", interval_ms)
         role = "Promoted" if Role.parse(options.get("role")) is Role.PROMOTED else ""
-        rate = 1 / max(interval / 1000, USUAL_INTERVAL_SECONDS)
+        # All intervals up to the usual one count as equally good.
+        rate = 1 / max(interval_ms / 1000, USUAL_INTERVAL_SECONDS)
         rates[role] = max(rates.get(role, 0), rate)
     return rates
 
@@ -583,7 +599,10 @@ def _estimate_ping_detection_seconds(pings: Sequence[Primitive]) -> float:
 
 
 def _read_folder(machine: Machine, folder: str, node: str) -> Iterator[Quality]:
-    """Yield the content of each readable file in a folder. In a shared one (no `node`), the other entries count too."""
+    """Yield the content of each readable file in a folder. In a shared one (no `node`), the other entries count too.
+
+    A node's own folder is its document root, whose files are "page" aspects. Those on shared storage are "data".
+    """
     prefix = folder.rstrip("/") + "/"
     for path, entry in machine.files.entries.items():
         if not path.startswith(prefix) or path.endswith(RUNTIME_SUFFIXES):
@@ -615,6 +634,7 @@ def read_corosync(confs: Sequence[CorosyncConf]) -> Iterator[Quality]:
     """Yield the qualities that the Corosync configurations of one or more nodes have in common."""
     if all(conf.cipher != "none" for conf in confs):
         yield Aspect("encryption"), True
+    # A quorum device (`conf.device`) is accepted in place of wait_for_all.
     yield Aspect("wait_for_all"), all(conf.wait_for_all or conf.device for conf in confs)
     if hosts := {conf.device.host for conf in confs if conf.device}:
         yield Aspect("qnetd"), frozenset(hosts)
@@ -646,10 +666,12 @@ def _read_machine(machine: Machine) -> Iterator[Quality]:
     if machine.selinux is SELinuxMode.ENFORCING:
         yield Aspect("selinux", node=machine.name), True
     disks = parse_devices(read_sysconfig(machine.files).get("SBD_DEVICE", ""))
+    # A name such as /dev/sdb may refer to another disk after a reboot.
     if disks and not any(disk.startswith("/dev/sd") for disk in disks):
         yield Aspect("disk_name", node=machine.name), True
     for name, resource in drbd.list_resources(machine).items():
+        # Protocol C, the default, is DRBD's synchronous replication.
         yield Aspect("synchronous", name), resource.options.get("protocol", "C").upper() == "C"
     enabled = list_boot_units(machine.files)
     for unit in filter(machine.is_active, machine.units):
-        yield Aspect("unit", unit, machine.name), unit in enabled  # The others run on demand, on any node.
+        yield Aspect("unit", unit, machine.name), unit in enabled  # A unit that is not enabled need not stay active.

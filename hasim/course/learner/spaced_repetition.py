@@ -61,6 +61,7 @@ def _schedule_review(name: str, attempts: Sequence[PracticeAttempt]) -> Schedule
     for _, same_day in groupby(attempts, key=lambda attempt: attempt.day):
         first, *_ = same_day
         streak = streak + 1 if first.status == "solved" else 0  # Only the first attempt of a day counts.
+    # A miss (a streak of 0) gets the shortest interval, and a long streak stays at the longest.
     level = min(max(streak, 1), len(INTERVAL_DAYS))
     return ScheduledReview(name, last + timedelta(days=INTERVAL_DAYS[level - 1]), last, streak)
 
@@ -90,7 +91,7 @@ def _find_latest_statuses(attempts: Iterable[PracticeAttempt], exercises: Contai
     statuses: dict[str, str] = {}
     for attempt in attempts:
         if attempt.exercise in exercises:
-            statuses.pop(attempt.exercise, None)
+            statuses.pop(attempt.exercise, None)  # Inserting the key again moves it to the end.
             statuses[attempt.exercise] = attempt.status
     return statuses
 

@@ -79,7 +79,7 @@ def parse_cells(text: str) -> list[RecordedCell]:
         cells = [RecordedCell(**json.loads(line)) for line in text.split("\n") if line]
     except (TypeError, ValueError):
         cells = []
-    if not cells or not cells[0].header:
+    if not cells or not cells[0].header:  # The first cell must have the session header that starts the cluster.
         raise SessionError("not a checkpoint file")
     return cells
 
@@ -123,7 +123,10 @@ class Checkpoints:
         return session.fork()
 
     def can_continue(self, session: Session, start: int, end: int, is_example: bool) -> bool:
-        """Return whether the inputs between two positions have their recorded effect on a learner's session."""
+        """Return whether the inputs between two positions have their recorded effect on a learner's session.
+
+        `start` and `end` are indexes into the recorded inputs. With `is_example`, their output must match too.
+        """
         shared = 0  # The number of inputs at the start of the session that are the recorded ones.
         for step, action in zip(session.history, self._actions, strict=False):
             if step.input.action != action:
@@ -153,7 +156,10 @@ class Checkpoints:
         return trial if _matches_status(trial.world, self.get(end).world) else None
 
     def describe_difference(self, session: Session, start: int, end: int, is_example: bool) -> str:
-        """Return a sentence that says why `try_inputs` fails, or "" if there is none for the difference."""
+        """Return a sentence that says why `try_inputs` fails, or "" if there is none for the difference.
+
+        It compares the status before the inputs, then their results, and then the status after them.
+        """
         lang = session.lang
         recorded_before = self.get(start).world
         difference = next(describe_status_differences(session.world, recorded_before, lang), "")
@@ -170,7 +176,11 @@ class Checkpoints:
         return ""
 
     def _describe_result_difference(self, trial: Session, start: int, end: int, is_example: bool) -> str:
-        """Describe the first of the tried commands that does not have its recorded result, or return ""."""
+        """Describe the first of the tried commands that does not have its recorded result, or return "".
+
+        The history of `trial` ends with the recorded inputs from `start` to `end`. The exit status is always compared.
+        With `is_example`, the lesson's text discusses the output, so that is compared too.
+        """
         input_count = end - start
         tried_steps = trial.history[len(trial.history) - input_count :]
         recorded_steps = self.get(end).history[start:]

@@ -149,6 +149,7 @@ class Lesson:
         """Return the cell that imports `functions` and starts the lesson, in the form that the front end recognizes."""
         if not self.setups:
             return f"from hasim.lab import {', '.join(sorted(functions))}"
+        # An instructor's lesson, which has a folder, is started by name. A built-in one is started by number.
         if self.folder:
             arguments = [json.dumps(self.name), f"lang={json.dumps(edition.lang)}"]
         else:

@@ -137,7 +137,7 @@ class ClusterProgress:
         # First choice: the cell works on the learner's cluster as it is.
         if keep := self._try_keeping(index, session, may_ask=is_attended):
             return keep
-        # Second choice: the learner has worked ahead, and their own steps do what the cell would do.
+        # Second choice: the learner has worked ahead, and their own steps (from `start` on) do what the cell would do.
         start = self._count_reached(session)
         before = rewind(session, start)
         if is_attended and self._try_keeping(index, before, may_ask=False):
@@ -201,8 +201,9 @@ class ClusterProgress:
         With `may_ask`, a step or a question waits for the learner instead of applying its inputs.
         """
         kind = self._cells[index].kind
+        # After a correct answer of the learner's own, the configuration may differ from the recorded one.
         if self._is_accepted(index, session):
-            # The sample solution need not fit the learner's configuration, but extra failures must not get in its way.
+            # If the learner solves this step, the sample solution need not work here. The status must still match.
             expected = summarize_status(self.get_checkpoint(index).world)
             if may_ask and kind == "step" and summarize_status(session.world) == expected:
                 return Keep(session.fork())
@@ -263,6 +264,7 @@ class ClusterProgress:
     def accept(self, index: int, result: Session, session: Session) -> None:
         """Note that `result` is a correct outcome of a cell. The note is saved in the header of `session`."""
         self._accepted_status = summarize_status(result.world)
+        # The note maps the number of recorded inputs up to the end of the cell to a hash of the configuration.
         accepted = _read_accepted(session)
         position = str(self._count_inputs(index + 1))
         digest = hash_configuration(result.world)
@@ -278,10 +280,10 @@ class ClusterProgress:
         """Note that a cell has started as `entry` says. After a `Reset`, `session` is the restored one."""
         self._has_entered = True
         match entry:
-            case Credit(after=after):
+            case Credit(after=after):  # The learner has already done what the cell does.
                 self.mark_reached(after)
                 self.accept(index, after, session)
-            case Keep(before, trial):
+            case Keep(before, trial):  # The cell runs on the learner's cluster. `trial` is its result, if known.
                 self.mark_reached(before)
                 if trial is not None:
                     self.accept(index, trial, session)

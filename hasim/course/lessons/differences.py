@@ -30,9 +30,10 @@ def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
     expected = _list_output_lines(recorded)
     if lines == expected:
         return ""
+    # The learner may have chosen other ids, so ignore the words that only the recorded ids have.
     renamed = _list_id_words(recorded.world) - _list_id_words(step.world)
     words_by_line = {line: _list_words(line, step.world) for line in lines}
-    # Short lines come first, because the closest match has the fewest further words.
+    # Pair each recorded line with the shortest unused line that has all its words in order.
     unmatched = sorted(lines, key=lambda line: len(words_by_line[line]))
     for expected_line in expected:
         words = [word for word in _list_words(expected_line, recorded.world) if word not in renamed]

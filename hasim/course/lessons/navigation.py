@@ -59,7 +59,7 @@ def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] |
         columns.append("progress")
     headings = [translate(f"course.column.{column}", lang) for column in columns]
     rows = [headings, [":--"] * len(columns)]
-    # A workshop is listed only after the learner has started it.
+    # A workshop, which is a guided notebook without a duration, is listed only after the learner has started it.
     workshops = [each for each in GUIDED_NOTEBOOKS if not each.minutes and count_progress(each, done_keys or ()).done]
     rows += [_format_index_row(course, lesson, lang, done_keys) for lesson in (*course, *workshops)]
     table = "\n".join(f"| {' | '.join(row)} |" for row in rows)

@@ -77,7 +77,10 @@ def find_lesson(name: str, lang: str) -> str | None:
 
 
 def list_installed_cells(path: str) -> list[str]:
-    """List the code cells of the installed lesson that has a notebook's folder name and file name, if there is one."""
+    """List the code cells of the installed lesson that has a notebook's folder name and file name, if there is one.
+
+    The folder names the language and the tool, as in "ja/01-failover.ipynb" or "ja-pcs/01-failover.ipynb".
+    """
     edition, name = Path(path).parent.name, Path(path).name
     lang, separator, tools = edition.partition("-")
     lesson = find_lessons_folder() / f"{resolve_lesson_language(lang)}{separator}{tools}" / name
@@ -138,16 +141,19 @@ def _copy_lesson(folder: Path, name: Path, source: Path, report: LessonCopyRepor
     try:
         saved = json.loads(data)
     except (ValueError, RecursionError):
+        # An interrupted save leaves nothing, null bytes, or the beginning of a JSON object.
         is_missing_or_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
         if is_missing_or_truncated:
             if data:
                 report.damaged[name] = _back_up(folder, name, data, ".ipynb.bak")
-            _write_notebook(target, merge_lesson(installed, installed, {}).notebook)
+            # Merging the lesson with itself adds the merge base that later updates need.
+            _write_notebook(target, merge_lesson(installed, installed, own_tables={}).notebook)
         return
     try:
-        if METADATA_KEY in saved["metadata"]:  # Jupyter would distrust the outputs of a file that has changed.
+        # The page updates a notebook with saved work. If the file changed here, Jupyter would distrust its outputs.
+        if METADATA_KEY in saved["metadata"]:
             return
-        merge = merge_lesson(saved, installed, {})
+        merge = merge_lesson(saved, installed, own_tables={})
     except (AttributeError, KeyError, TypeError):  # It is JSON, but not a lesson.
         return
     if merge.notebook != saved:
@@ -167,9 +173,9 @@ def merge_installed_lesson(folder: Path, file_name: str, saved: Notebook) -> Les
 
     The text of an instructor's lesson is that of the compiled file in the same folder.
     """
-    # A notebook from an earlier build does not name its lesson.
+    # The name is "EDITION/LESSON", such as "en-pcs/01-failover". An earlier build has none, so its path is used.
     name = Path(saved["metadata"]["hasim"].get("name") or Path(folder.name, file_name))
-    if LANGUAGE_KEY in saved["metadata"]:
+    if LANGUAGE_KEY in saved["metadata"]:  # Only an instructor's notebook has this key.
         for lesson in list_own_lessons(folder):
             if name.stem in lesson.notebooks:
                 return merge_lesson(saved, lesson.notebooks[name.stem], lesson.activities)
@@ -177,7 +183,7 @@ def merge_installed_lesson(folder: Path, file_name: str, saved: Notebook) -> Les
     path = find_lessons_folder() / name.parent.name / f"{name.stem}.ipynb"
     if name.parent.name.partition("-")[0] not in LANGUAGES or not path.is_file():
         return None
-    return merge_lesson(saved, json.loads(path.read_bytes()), {})
+    return merge_lesson(saved, json.loads(path.read_bytes()), own_tables={})
 
 
 def back_up_sources(folder: Path, name: Path, merge: LessonMerge) -> str:

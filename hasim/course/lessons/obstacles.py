@@ -65,7 +65,10 @@ def has_warned(session: Session) -> bool:
 def list_blocking_warnings(
     step: Task, solution: Sequence[Mapping[str, Any]], session: Session, since: int, tools: str
 ) -> list[str]:
-    """Return the earlier warnings whose changes must be taken back for a failing solution to work."""
+    """Return the earlier warnings whose changes must be taken back for a failing solution to work.
+
+    The smallest combinations are tried first. The step began when the history had the length `since`.
+    """
 
     def can_solve_without(suspects: Sequence[_Suspect]) -> bool:
         with suppress(SessionError):  # A later input needs the change.
@@ -83,7 +86,11 @@ def list_blocking_warnings(
 
 
 def _take_back(session: Session, suspects: Sequence[_Suspect]) -> Session:
-    """Return a fork that repeats the history without the causes of some warnings."""
+    """Return a fork that repeats the history without the causes of some warnings.
+
+    For each suspect, the inputs at the positions `omitted` are left out, and the command `reversal` is inserted after
+    the position `last`, where its step ended.
+    """
     omitted = {position for suspect in suspects for position in suspect.omitted}
     step_ends = {suspect.last for suspect in suspects}
     trial = rewind(session, min(omitted | step_ends))
@@ -103,6 +110,7 @@ def _list_suspects(session: Session, since: int, tools: str) -> list[_Suspect]:
     """
     suspects: list[_Suspect] = []
     for name, span in _read_warned_steps(session).items():
+        # The span comes from the saved header, so it may be malformed or refer to inputs that were undone.
         match span:
             case [int(start), int(end)] if 0 <= start < end <= since and name in list_ids("step"):
                 suspects += _iter_step_suspects(load_step(name, tools), session, start, end)

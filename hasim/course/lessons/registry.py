@@ -31,7 +31,7 @@ def find_revisions(name: str) -> dict[str, Table]:
     """Return the tables of a graded activity by revision, oldest first, even if it has been removed."""
     if name in _registered:
         return read_revisions({"activities": _registered, "revisions": _registered_archives[name]}, name)
-    # An activity that has moved leaves its earlier revisions in another lesson.
+    # An activity that has moved leaves its earlier revisions in another lesson, so read its present lesson last.
     lessons = sorted(load_builtin().values(), key=lambda lesson: name in lesson["activities"])
     revisions: dict[str, Table] = {}
     for lesson in lessons:

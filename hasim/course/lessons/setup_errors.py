@@ -29,9 +29,10 @@ def list_causes(session: Session) -> list[str]:
 
 
 def find_broken_line(setup: ExerciseSetup, *later: Session) -> str | None:
-    """Return the line of ``configure`` because of which a resource fails to start or nothing runs, or "" if unknown.
+    """Return the line of a setup's ``configure`` text that makes a resource fail, or keeps all from running.
 
-    Return None if neither is the case. A resource that runs in one of the `later` sessions does not count.
+    Return None if there is no such problem, and "" if there is one but its line is unknown. A resource that runs in
+    one of the `later` sessions does not count.
     """
     if "configure" not in setup.settings:
         return None
@@ -46,7 +47,7 @@ def find_broken_line(setup: ExerciseSetup, *later: Session) -> str | None:
         return next((line for line in lines if line.startswith(f"primitive {resource} ")), "")
     if not stopped or len(stopped) < len(initial):  # Something runs, or there are no resources.
         return None
-    # Nothing runs, so look for a setting that the diagnosis names.
+    # Nothing runs, so look for a setting that the diagnosis names, such as "symmetric-cluster=false".
     settings = set(re.findall(r"[\w-]+=[\w-]+", " ".join(list_causes(start))))
     return next((line for line in lines if settings.intersection(line.split())), "")
 
@@ -141,9 +142,11 @@ def _locate_setting(setup: ExerciseSetup, path: KeyPath, reason: str) -> TableEr
 
 def _find_rejected_line(setup: ExerciseSetup, reason: str) -> str:
     """Add the lines of ``configure`` one by one, and return the one with which an error appears, or ""."""
+    # `reason` can list several errors, of which the first lines may cause only the first.
     first_reason, _, _ = reason.partition("; ")
     lines: list[str] = setup.settings["configure"].split("\n")
     for count, line in enumerate(lines, 1):
+        # Drop a final backslash, because the line that it continues on is not included yet.
         beginning = "\n".join(lines[:count]).rstrip("\\ ")
         settings = {**setup.settings, "configure": beginning}
         if line.strip() and first_reason in _find_settings_error(setup, settings):

@@ -64,15 +64,17 @@ def merge_lesson(saved: Notebook, installed: Notebook, own_tables: Mapping[str, 
     tables = {**list_tables(), **own_tables}
     versions = {cell["id"]: _compute_version(cell, tables) for cell in installed["cells"]}
     metadata = saved["metadata"]
-    role = installed["metadata"].get(METADATA_KEY)  # It includes a hash of the cells. The tour has none.
-    is_same_build = role is not None and metadata.get(METADATA_KEY) == role
+    build_info = installed["metadata"].get(METADATA_KEY)  # It includes a hash of the cells. The tour has none.
+    is_same_build = build_info is not None and metadata.get(METADATA_KEY) == build_info
     replaced_sources = []
+    # The base has the version of each of the lesson's cells when the notebook was last copied or merged.
     if BASE_KEY in metadata:
         base = {cell_id: CellVersion(*version) for cell_id, version in metadata[BASE_KEY].items()}
     elif is_same_build:
         base = versions
     else:
-        # Without a base, an edit cannot be told from outdated text, so the lesson's version wins.
+        # Without a base, an edit cannot be told from outdated text, so the lesson's version wins. The learner's own
+        # cells are recognized by the random IDs that Jupyter gives them.
         built = [cell for cell in saved["cells"] if cell["id"] in versions or not _GENERATED_ID.fullmatch(cell["id"])]
         base = {cell["id"]: _compute_version(cell, tables) for cell in built}
         replaced_sources = [_get_source(cell) for cell in built if base[cell["id"]] != versions.get(cell["id"])]
@@ -82,8 +84,8 @@ def merge_lesson(saved: Notebook, installed: Notebook, own_tables: Mapping[str, 
         cells = _merge_cells(cells, installed["cells"], base, versions)
     new_base = {cell_id: list(version) for cell_id, version in versions.items()}
     metadata = metadata | {BASE_KEY: new_base}
-    if role:
-        metadata[METADATA_KEY] = role
+    if build_info:
+        metadata[METADATA_KEY] = build_info
     return LessonMerge(saved | {"cells": cells, "metadata": metadata}, replaced_sources)
 
 
@@ -99,10 +101,13 @@ def _compute_version(cell: Cell, tables: Mapping[str, Table]) -> CellVersion:
 def _merge_cells(
     saved: list[Cell], installed: list[Cell], base: Mapping[str, CellVersion], versions: Mapping[str, CellVersion]
 ) -> list[Cell]:
-    """Return the lesson's cells in their new order, each followed by the learner's cells that followed it before."""
+    """Return the lesson's cells in their new order, each followed by the learner's cells that followed it before.
+
+    `base` and `versions` have the version of each of the lesson's cells before and after the update, by ID.
+    """
     own_cells = _group_own_cells(saved, base, versions)
     saved_by_id = {cell["id"]: cell for cell in saved}
-    merged = own_cells[""]
+    merged = own_cells[""]  # Those above the lesson's first cell.
     for cell in map(_remove_trust, installed):
         cell_id = cell["id"]
         previous = saved_by_id.get(cell_id)
@@ -117,7 +122,10 @@ def _merge_cells(
 def _group_own_cells(
     saved: list[Cell], base: Mapping[str, CellVersion], versions: Mapping[str, CellVersion]
 ) -> defaultdict[str, list[Cell]]:
-    """Return the learner's cells and conflicting edits, by the ID of the lesson's cell above them ("" at the top)."""
+    """Return the learner's cells and conflicting edits, by the ID of the lesson's cell above them ("" at the top).
+
+    `base` and `versions` have the version of each of the lesson's cells before and after the update, by ID.
+    """
     groups = defaultdict(list)
     anchor = ""
     for cell in saved:
@@ -125,12 +133,12 @@ def _group_own_cells(
         if new:
             anchor = cell["id"]
         is_edited = hash_cells([cell]) not in [version.source for version in (old, new) if version]
-        if old is None and new is None:
+        if old is None and new is None:  # The learner has added the cell.
             groups[anchor].append(cell)
-        elif is_edited and old != new:
+        elif is_edited and old != new:  # Both the learner and the lesson have changed it.
             # The page recognizes a learner's cell by its UUID.
             groups[anchor].append(cell | {"id": str(uuid4()), "metadata": _get_trust(cell) | {NOTE_KEY: "edited"}})
-        elif new is None and _list_record_outputs(cell):
+        elif new is None and _list_record_outputs(cell):  # The lesson has dropped it, but it holds saved work.
             groups[anchor].append(cell)
     return groups
 
@@ -145,9 +153,10 @@ def _update_cell(previous: Cell | None, installed: Cell) -> Cell:
     kind = classify_cell(_get_source(cell))
     if kind == "setup":  # Its output tells the page that there is a session to resume.
         return previous | {"source": cell["source"]}
+    # Keep only the outputs that hold the learner's saved work, along with Jupyter's mark that they are trusted.
     cell["outputs"] = _list_record_outputs(previous)
     cell["metadata"] = cell["metadata"] | _get_trust(previous)
-    if kind in (*CARD_KINDS, "exercise"):
+    if kind in (*CARD_KINDS, "exercise"):  # The page tells the learner that the task has changed.
         cell["metadata"] = cell["metadata"] | {NOTE_KEY: "changed"}
     return cell
 

@@ -145,5 +145,6 @@ def _list_outages(session: Session, resource: str) -> list[tuple[float, float | 
         return [(timeline.start, None)]  # The timeline does not count the time before the first start.
     if resource:
         return [(row.start, row.end) for row in timeline.select_outages([resource])]
+    # The main service is down while no node provides it. The times of these spans are in milliseconds.
     outages = (span for span in timeline.service_spans if not span.nodes)
     return [(span.start / 1000, None if span.is_current else span.end / 1000) for span in outages]

@@ -171,7 +171,7 @@ def describe_truth(question: ClusterQuestion, truth: str, lang: str, session: Se
     """Format the correct answer as a clause. An outage that has not ended in `session` is described as ongoing."""
     if not truth:
         return translate("check.no_cluster", lang)
-    fact = SEVERAL if "," in truth else truth
+    fact = SEVERAL if "," in truth else truth  # A set of names is written as "node1,node2".
     key = KINDS[question.kind].facts.get(fact, f"predict.fact.{question.kind}")  # Some answers have their own wording.
     if session and question.kind == "downtime":
         if truth not in (MANUAL, "0") and measurements.is_down(session, question.resource):

@@ -20,7 +20,7 @@ def parse_question(text: str) -> ClusterQuestion:
     kind = word.replace("-", "_")
     if kind not in KINDS:
         raise TableError(("ask",), describe_unknown("question", word, (name.replace("_", "-") for name in KINDS)))
-    arguments = KINDS[kind].arguments.split()
+    arguments = KINDS[kind].arguments.split()  # Such as ["RESOURCE", "NODE"] or ["[RESOURCE]"].
     required = [name for name in arguments if "[" not in name]  # An optional one is in brackets.
     if not len(required) <= len(values) <= len(arguments):
         raise TableError(("ask",), f"expected {' '.join([word, *arguments])!r}")

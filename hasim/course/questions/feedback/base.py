@@ -43,6 +43,7 @@ class Explainer:
         self.zone = get_timezone(after.world.timezone)
         self.events = after.records()[len(before.records()) :]
         self.episodes = after.replay.timeline().episodes
+        # The nodes or resources that the correct answer names, and those that the learner's answer names.
         self.actual = _split_names(truth)
         self.chosen = self._list_chosen()
 
@@ -128,7 +129,10 @@ class Explainer:
         return True
 
     def _still_holds(self, cause: Cause) -> bool:
-        """Return whether a cause still holds. A ping attribute keeps its value until the next monitor operation."""
+        """Return False if a cause says that ping hosts are unreachable, but one of its nodes can reach them again.
+
+        Such a cause can be outdated, because a ping attribute keeps its value until the next monitor operation.
+        """
         if cause.key != "unreachable":
             return True
         hosts = cause.fields["hosts"].split()
@@ -163,25 +167,27 @@ class Explainer:
             return self._say("powered_off" if machine.power == "off" else "booting", node=node)
         member = self._run_scheduler().cluster.node(node) if self.after.cib() else None
         is_remote = member and member.is_remote
+        # `launcher` is pacemakerd, and `remoted` is pacemaker-remoted. Each is None unless that daemon runs.
         if stack.cib or stack.launcher or stack.remoted or is_remote:
             return ""
         return self._say("pacemaker_off" if stack.corosync else "services_off", node=node)
 
     def _describe_problem(self, search: BlockerSearch, resource: str = "") -> str:
         """Describe a problem on which the cluster and the actual state agree, or a failure that it has not detected."""
-        state = self._diagnose(search, resource or self.resource)
-        actual = self.after.running().get(state.primitive, [])
-        is_up_to_date = self._knows_all_instances(search) and all(map(self._still_holds, state.causes))
+        diagnosis = self._diagnose(search, resource or self.resource)
+        actual_nodes = self.after.running().get(diagnosis.primitive, [])
+        # The diagnosis is based on the CIB, so it could be false if the CIB lags behind what actually runs.
+        is_up_to_date = self._knows_all_instances(search) and all(map(self._still_holds, diagnosis.causes))
         if not is_up_to_date:
             return ""
-        if state.situation == "unmanaged" and not actual:
-            return self._say("unmanaged", resource=state.primitive, causes=self._join_causes(state.causes[:1]))
-        if state.situation == "unmanaged" and set(state.nodes) != set(actual):
+        if diagnosis.situation == "unmanaged" and not actual_nodes:
+            return self._say("unmanaged", resource=diagnosis.primitive, causes=self._join_causes(diagnosis.causes[:1]))
+        if diagnosis.situation == "unmanaged" and set(diagnosis.nodes) != set(actual_nodes):
             # It runs elsewhere than the cluster believes.
             return ""
-        if state.situation in LASTING_PROBLEMS:
-            return state.cause
-        unnoticed = find_unnoticed_failure(self.world, search.cib, state.primitive, self.lang)
-        if unnoticed and self._list_partition(unnoticed.nodes[0]) and state.situation == "running":
+        if diagnosis.situation in LASTING_PROBLEMS:
+            return diagnosis.cause
+        unnoticed = find_unnoticed_failure(self.world, search.cib, diagnosis.primitive, self.lang)
+        if unnoticed and self._list_partition(unnoticed.nodes[0]) and diagnosis.situation == "running":
             return unnoticed.cause
         return ""

@@ -31,6 +31,7 @@ class FailureExplainer(Explainer):
         )
         reset = self._find_reset(events, node)
         if reset is not None:
+            # Two causes have their own message: the node left the cluster ("lost"), or failure-timeout passed.
             has_reason = reset.cause == "lost" or (reset.cause == "expired" and leaf.failure_timeout)
             key = f"reset.{reset.cause}" if has_reason else "reset"
             yield self._say(key, node=node, seconds=leaf.failure_timeout)
@@ -46,6 +47,7 @@ class FailureExplainer(Explainer):
 
     def _find_reset(self, events: list[Any], node: str) -> Any:
         """Return the last event that cleared the node's own fail count, or None."""
+        # A count is cleared when it becomes 0, or is `forgotten` because the node left the cluster (cause "lost").
         resets = [event for event in events if event.kind == "fail-count" and (event.forgotten or not event.value)]
         if not resets:
             return None
@@ -56,6 +58,7 @@ class FailureExplainer(Explainer):
 
     def _describe_increase(self, node: str, old_count: str, failed: list[str]) -> list[str]:
         """Describe how the `failed` operations have raised the fail count, if they account for the result."""
+        # By default, a failed start or stop sets the count to INFINITY. Any other failure adds 1.
         fatal = [operation for operation in failed if operation in ("start", "stop")]
         if fatal and self.truth == "INFINITY":
             return [self._say("count.infinite", node=node, operation=fatal[-1])]
@@ -63,7 +66,7 @@ class FailureExplainer(Explainer):
         if not (failed and adds_up):
             return []
         sentences = [self._say("count.added", node=node, old=old_count, count=len(failed))]
-        if self.answer == "INFINITY":
+        if self.answer == "INFINITY":  # The learner has taken these failures for fatal ones.
             sentences.append(self._say("count.finite"))
         return sentences
 
@@ -73,6 +76,7 @@ class FailureExplainer(Explainer):
         """Explain why a fail count is the same as before the question, given the operations since then."""
         leaf = self._find_leaf(search, node)
         has_failed = any(result.failed for result in results)
+        # The cluster knows of no failure, but the resource may have died without a monitor noticing it.
         if not (has_failed or leaf.failed):
             unnoticed = find_unnoticed_failure(self.world, search.cib, self.resource, self.lang)
             if unnoticed and node in unnoticed.nodes and self.after.cib(node):
@@ -147,7 +151,7 @@ class FailureExplainer(Explainer):
     def _explain_restarted(self, resource: str) -> Iterator[str]:
         """Explain why a resource has or has not stopped. It becomes the subject of the following sentences."""
         self.resource = resource
-        if resource not in self.actual:
+        if resource not in self.actual:  # `actual` lists the resources that have stopped.
             yield self._describe_survival()
             return
         new_stops = measurements.find_stops(self.after) - measurements.find_stops(self.before)
@@ -157,7 +161,7 @@ class FailureExplainer(Explainer):
             for outcome in self._list_outcomes(episode):
                 if (outcome.resource, outcome.kind, outcome.node) == (resource, "stopped", node):
                     reaction = ReactionExplainer([episode], self.world, self.lang).explain_outcome(episode, outcome)
-                    yield from (reaction.event, reaction.decider)
+                    yield from (reaction.event, reaction.decider)  # What happened, and what decided the reaction.
                     return
         # No reaction of the cluster accounts for the stop.
         operations = (records.OperationStartRecord, records.OperationRecord)
@@ -177,6 +181,7 @@ class FailureExplainer(Explainer):
         searches = [self._run_scheduler(node) for node in nodes]
         for node, search in zip(nodes, searches, strict=True):
             state = self._diagnose(search, self.resource)
+            # "instance" is healthy too: it means that a clone has a spare instance.
             if state.situation not in ("running", "instance") or node not in state.nodes:
                 return self._describe_problem(search)
         leaf = self._find_leaf(searches[0])

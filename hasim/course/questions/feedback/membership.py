@@ -30,6 +30,7 @@ class MembershipExplainer(Explainer):
         """Explain why a node is or is not a DC. Say nothing if its view disagrees with the DCs in its partition."""
         view = self.after.view(node)
         members = self._list_partition(node)
+        # `actual` lists the DCs of all partitions.
         partition_dcs = [name for name in self.actual if name in members]
         if view is None:
             yield self._describe_absence(node)
@@ -53,19 +54,19 @@ class MembershipExplainer(Explainer):
     def _explain_online(self, node: str) -> Iterator[str]:
         """Explain why the node in the question (the viewer) does or does not see `node` online."""
         viewer = self.question.node
-        state = self.world.stacks[viewer].corosync
+        viewer_corosync = self.world.stacks[viewer].corosync
         search = self._run_scheduler(viewer)
         member = search.cluster.node(node)
-        if node in self.actual:
+        if node in self.actual:  # The viewer sees it online.
             if member and member.is_remote:
                 yield self._say("online.remote", node=node)
             else:
                 yield self._describe_membership(node, viewer)
         elif absence := self._describe_absence(node):
             yield absence
-        elif state and not state.conf.provider:
+        elif viewer_corosync and not viewer_corosync.conf.provider:  # corosync.conf has no quorum provider.
             yield self._say("votes.none", node=viewer)
-        elif state and self.after.cib(node) and node not in state.members:
+        elif viewer_corosync and self.after.cib(node) and node not in viewer_corosync.members:
             # Both run Pacemaker, but in different partitions.
             yield self._say("online.unreachable", node=node, viewer=viewer)
             if obstacles := list(diagnose_link(self.world, viewer, node)):
@@ -95,14 +96,14 @@ class MembershipExplainer(Explainer):
 
     def _explain_fenced(self, node: str) -> Iterator[str]:
         """Explain why a node was or was not fenced, from the most informative evidence that exists."""
-        resets = self._select_events(records.WatchdogRecord, records.PanicRecord, node=node)
+        self_resets = self._select_events(records.WatchdogRecord, records.PanicRecord, node=node)
         attempts = self._select_events(records.FenceRequestRecord, records.FenceResultRecord, target=node)
         earlier_views = [self.before.view(name) for name in self.before.nodes]
         was_unclean = any(view and view.nodes.get(node) == "unclean" for view in earlier_views)
         if reaction := self._find_fencing(node):
-            yield from (reaction.event, reaction.decider)
-        elif resets or attempts:
-            event = resets[0] if resets else attempts[-1]
+            yield from (reaction.event, reaction.decider)  # What happened, and what decided the reaction.
+        elif self_resets or attempts:
+            event = self_resets[0] if self_resets else attempts[-1]
             yield self._say("event", event=translate_record(event, self.lang))
         elif not any(self._run_scheduler(name).cluster.options.fencing_enabled for name in self.after.nodes):
             yield self._say("fenced.off", node=node)
@@ -113,6 +114,7 @@ class MembershipExplainer(Explainer):
         """Explain the fencing of a node after the question or, if it won a fence race, that of the loser."""
         for episode in self.episodes:
             for fencing in episode.fencings:
+                # `actual` lists the fenced nodes. `rival` is the competing request that lost the race.
                 has_won = node not in self.actual and fencing.rival is not None and fencing.rival.target == node
                 if fencing.time > self.before.world.time and (fencing.node == node or has_won):
                     return ReactionExplainer([episode], self.world, self.lang).explain_fencing(fencing.node)

@@ -30,7 +30,10 @@ class PlacementExplainer(Explainer):
     """Explains questions about where resources run."""
 
     def _describe_ban(self, search: BlockerSearch, name: str, key: str = "banned", skip: tuple[str, ...] = ()) -> str:
-        """Describe the most direct cause that rules out the node `name`, except those with a prefix in `skip`."""
+        """Describe the most direct cause that rules out the node `name`, except those with a prefix in `skip`.
+
+        `key` selects the message: "banned" for the present, or "banned.then" for an earlier decision of the scheduler.
+        """
         node = search.cluster.node(name)
         if not node:
             return ""
@@ -65,10 +68,12 @@ class PlacementExplainer(Explainer):
         """Describe where one term of a score comes from, with its value unless that is the total."""
         # A term with a single underlying cause is described by that cause.
         root = term.because[0] if len(term.because) == 1 else term
+        # This id marks the implicit colocation between the members of a group.
         if root.id == GROUP_COLOCATION_ID:
             reason = self._say("group", other=root.resource)
         else:
             reason = describe_score_cause(root, self.lang)
+            # The underlying cause names no resource, so say which one it applies to: "REASON for RESOURCE".
             if root is not term and not root.resource:
                 reason = self._say("for", term=reason, resource=term.resource)
         if term.score == total:
@@ -123,7 +128,10 @@ class PlacementExplainer(Explainer):
         return next((name for name in self.actual if name not in state.nodes), "")
 
     def _explain_steady_placement(self, search: BlockerSearch, leaf: Primitive, node: str) -> Iterator[str]:
-        """Explain a placement on which the scheduler and the actual state agree."""
+        """Explain a placement on which the scheduler and the actual state agree.
+
+        `node` is the one that the learner was wrong about, and ``self.actual`` lists those that run the resource.
+        """
         if isinstance(leaf.in_clone, Clone):
             if node in self.actual or len(self.actual) == leaf.in_clone.clone_max:
                 yield self._say("clone", count=leaf.in_clone.clone_max, nodes=self.actual)
@@ -142,7 +150,7 @@ class PlacementExplainer(Explainer):
             yield from self._compare_with_host(search, node)
 
     def _describe_merge(self) -> str:
-        """Name the partition whose configuration replaced that of another one, if there is one."""
+        """Say whose configuration was kept if two partitions have merged since the question, or else return ""."""
         cibs = {}  # The CIB of each partition before the question, by its DC.
         for dc in measurements.list_dc_nodes(self.before):
             if cib := self.before.cib(dc):
@@ -151,7 +159,8 @@ class PlacementExplainer(Explainer):
         if not merged:
             return ""
 
-        epochs = {dc: cibs[dc].version[:2] for dc in cibs}  # The last part counts status updates.
+        # The higher version wins. Of (admin_epoch, epoch, num_updates), the last counts only status updates.
+        epochs = {dc: cibs[dc].version[:2] for dc in cibs}
         loser, winner = sorted(cibs, key=lambda dc: epochs[dc])
         has_taken_winner = _has_same_content(merged, cibs[winner]) and not _has_same_content(cibs[loser], cibs[winner])
         is_replaced = epochs[loser] < epochs[winner] and has_taken_winner
@@ -165,6 +174,7 @@ class PlacementExplainer(Explainer):
         # Prefer the node of this partition that runs the resource.
         node = next((name for name in partition if name in self.actual), asked)
         if not self._has_pacemaker(other) and (self._describe_absence(other) or not self._list_partition(other)):
+            # Pacemaker no longer runs on that node, but the resource was not stopped.
             yield self._say("left_running", other=other)
         elif other in self._list_partition(node) or self.world.stacks[other].remoted:
             # The node is within reach, but the copy is not tracked.
@@ -180,16 +190,18 @@ class PlacementExplainer(Explainer):
     def _compare_with_host(self, search: BlockerSearch, node: str) -> Iterator[str]:
         """Explain why the scheduler preferred the resource's present node to `node` when it made that decision."""
         host = self.actual[0]
+        # If the resource was placed after the question, use the scheduler's input of that time.
         outcomes = (outcome for episode in self.episodes for outcome in self._list_outcomes(episode))
         placement = find_last_placement(outcomes, self.resource, [host])
         past = placement.decision if placement else None
         if past:
             search = self._run_scheduler(past=past)
-            if ban := self._describe_ban(search, node, "banned.then"):
+            if ban := self._describe_ban(search, node, key="banned.then"):
                 yield ban
                 return
         leaf = self._find_leaf(search)
         rival = search.cluster.node(node)
+        # The scheduler's reasons apply only if it has chosen the node on which the resource actually runs.
         if rival is None or leaf.assigned is None or leaf.assigned.name != host:
             return
         yield from self._explain_misleading_orders(search, node)
@@ -201,19 +213,23 @@ class PlacementExplainer(Explainer):
         """Point out each ordering with a resource on `node`, which the learner may have taken for a colocation."""
         for order in search.cib.constraints.all("rsc_order"):
             others = {order.get("first"), order.get("then")} - {self.resource}
-            if len(others) != 1:
+            if len(others) != 1:  # The ordering is between two other resources.
                 continue
             other = others.pop() or ""
             if node in self.after.running().get(other, ()):
                 yield self._say("order", id=order.id)
 
     def _describe_final_score(self, node: str, viewer: str = "") -> str:
-        """Describe the score that the question counts, which for a clone is that of its best instance."""
+        """Describe the score that the question counts, which for a clone is that of its best instance.
+
+        The score is that on `node`, as the partition of the node `viewer` computes it. Return "" if no reason is known.
+        """
         search = self._run_scheduler(viewer)
         scores = measurements.read_scores(self.after, self.resource, viewer) or {}
         score = scores.get(node, -INFINITY)
         if score <= -INFINITY:
-            # Prefer a ban of the resource itself to the state of the node.
+            # Look first for a ban of the resource itself, and then also for a cause such as standby. Policies such as
+            # maintenance mode lower no score, so they are always skipped.
             for skip in ((*POLICY_CAUSES, *NODE_CAUSES, "limit"), POLICY_CAUSES):
                 if ban := self._describe_ban(search, node, skip=skip):
                     return ban
@@ -236,10 +252,12 @@ class PlacementExplainer(Explainer):
 
     def _explain_score(self, node: str) -> Iterator[str]:
         """Explain the resource's score on a node. A sentence that would only repeat the number is left out."""
+        # A node without a CIB has no scores of its own, so say whose are used.
         if not (node in self.after.nodes and self.after.cib(node)):
             yield self._describe_viewpoint()
         reason = self._describe_final_score(node, viewer=node)
-        if reason != self._say("score.plain", node=node, score=self.truth):
+        only_repeats_number = reason == self._say("score.plain", node=node, score=self.truth)
+        if not only_repeats_number:
             yield reason
         elif self.truth == "0":
             search = self._run_scheduler(node)
@@ -276,6 +294,7 @@ class PlacementExplainer(Explainer):
                 yield self._say("not_promoted", node=node, causes=self._join_causes(causes[:1]))
             return
 
+        # Compare the promoted node with `node` or, if that is promoted itself, with another that runs the resource.
         unpromoted = [name for name in (node, *self.actual) if name not in promoted]
         if not promoted or not unpromoted:
             return
