@@ -46,6 +46,7 @@ class DescribedFigure(Figure):
         pyplot = sys.modules.get("matplotlib.pyplot")
         if pyplot is not None and "inline" in mpl.get_backend():
             pyplot.close(self)  # Otherwise the backend displays it again when the cell ends.
+        # Remember the state, so that its overview is not repeated at the end of the cell.
         if self.overview_of is not None:
             DescribedFigure.last_overview = self.overview_of
         alt = get_alt_text(self)
@@ -128,6 +129,7 @@ def select_fonts(texts: Iterable[Text]) -> None:
         content = text.get_text()
         if not content.isascii():
             text.set_fontfamily(_add_symbol_font(text.get_fontfamily()))
+        # A Japanese character is two columns wide.
         has_wide_characters = measure_width(content) > len(content)
         if has_wide_characters:
             families = dict.fromkeys([*text.get_fontfamily(), *_load_japanese_font()])
@@ -251,6 +253,7 @@ def shorten_text(text: str, width: float, size: float, *, bold: bool = False) ->
     if measure_text(text, size, bold=bold) <= width:
         return text
     max_kept = min(len(text) - 1, int(4 * width / size))  # At most about four characters fit into one em.
+    # Keep fewer and fewer characters, of which at most six come from the end.
     for kept in range(max_kept, 0, -1):
         tail_length = min(kept // 2, 6)
         head = text[: kept - tail_length]
@@ -290,6 +293,7 @@ def wrap_text(text: str, width: float, size: float, *, bold: bool = False) -> li
     """Break text into lines of `width` points, at spaces or between Japanese characters."""
     lines = [""]
     single_spaced = " ".join(text.split())
+    # Each word includes the punctuation and the space that follow it.
     for word in _WORD.findall(single_spaced):
         fits_on_a_line = measure_text(word, size, bold=bold) <= width
         parts = [word] if fits_on_a_line else list(word)  # A word that is too long may break anywhere.
@@ -312,7 +316,10 @@ def _find_shared_prefix(names: list[str]) -> str:
 
 
 def _remove_shared_suffix(names: list[str]) -> list[str]:
-    """Remove the words at the end of all names. An ellipsis replaces them, unless they are a domain."""
+    """Remove the words at the end of all names. An ellipsis replaces them, unless they are a domain.
+
+    "a.example.com" and "b.example.com" become "a" and "b". "a-server" and "b-server" become "a…" and "b…".
+    """
     reversed_tails = [name[1:][::-1] for name in names]  # The first character always stays.
     shared = _find_shared_prefix(reversed_tails)[::-1]
     suffix = re.sub(r"^[^._-]*", "", shared)  # Start at a separator.

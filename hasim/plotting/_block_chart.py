@@ -153,7 +153,8 @@ class BlockChart(LaneChart):
                 return select_blocks(self.all_blocks, room - LINE_HEIGHT, self.selected)
             return blocks
         (block,) = self.all_blocks
-        lane_capacity = int((self.height - 7.5) / _THIN_LANE_EM)
+        reserved_height = 7.5  # For the key, the strip and the actions.
+        lane_capacity = int((self.height - reserved_height) / _THIN_LANE_EM)
         if len(block.lanes) <= max(lane_capacity, 2):
             return (block,)
         # The note about the omitted lanes takes the room of one more.
@@ -170,7 +171,10 @@ class BlockChart(LaneChart):
     # The time scale
 
     def compress(self, end: float) -> TimeScale:
-        """Return the scale of the page that ends at `end` seconds."""
+        """Return the compressed time scale of the page that ends at `end` seconds.
+
+        A page is the part of the history that is shown at once. It begins at one of the recent actions if possible.
+        """
         action_times = [action.time for action in self.actions if action.time <= end]
         possible_starts = action_times[-RECENT_ACTIONS:]
         if len(action_times) <= RECENT_ACTIONS and not self.timeline.is_partial:
@@ -186,9 +190,10 @@ class BlockChart(LaneChart):
         return compress_time(times, self.list_spans(state), possible_starts, end, self.width, latest_outage)
 
     def compress_latest(self) -> TimeScale:
-        """Return the scale of the last page. The clock is omitted if a short session then fits on that page."""
+        """Return the time scale of the last page, and turn `has_clock` off if a short session fits only without it."""
         scale = self.compress(self.timeline.end)
         is_short_session = len(self.actions) <= RECENT_ACTIONS / 2
+        # The time of day under each action takes width, which can push the first actions off the page.
         if self.has_clock and is_short_session and self.has_earlier(scale):
             self.has_clock = False
             without_clock = self.compress(self.timeline.end)
@@ -245,32 +250,37 @@ class BlockChart(LaneChart):
 
         # If the lanes are still too thin, take rows from the actions and then from the key, except for its notes.
         min_lane_height = MIN_LANE_EM if self.has_several_services else _THIN_LANE_EM
-        if self._measure_lane() < min_lane_height and not self.has_several_services:
+        if self._measure_lane_height() < min_lane_height and not self.has_several_services:
             self.action_rows = 1
         note_rows = len(self.wrap_key(self.list_omissions(self.blocks)))
-        while self.key_rows > note_rows and self._measure_lane() < min_lane_height:
+        while self.key_rows > note_rows and self._measure_lane_height() < min_lane_height:
             self.key_rows -= 1
 
         max_lane_height = inf if scale.is_linear else _MAX_LANE_EM
-        self.lane_height = clamp(self._measure_lane(), 1.2, max_lane_height)
+        self.lane_height = clamp(self._measure_lane_height(), 1.2, max_lane_height)
         self.place_rows(top=self.key_rows * LINE_HEIGHT + 0.2)
 
     def _choose_layout(self, scale: TimeScale, states: Collection[ChartState]) -> None:
-        """Set the numbers of rows to those of the first layout that leaves the lanes tall enough."""
+        """Set the numbers of rows to those of the first layout that leaves the lanes tall enough.
+
+        The key (legend) gets enough rows for each of the `states`, so that the lanes do not move during an animation.
+        """
         for min_lane_height, duration_rows, action_rows in self._list_layouts(scale):
             self.duration_rows = duration_rows
             self.action_rows = action_rows
             self.is_roomy = min_lane_height >= _ROOMY_LANE_EM
             self.key_rows = 1 if self.legend else 0
-            if self._measure_lane() < min_lane_height:
+            if self._measure_lane_height() < min_lane_height:
                 continue  # Even the shortest key leaves too little room, so there is no need to lay it out.
             keys = [self.wrap_key(self.list_key(scale, state)) for state in states]
             self.key_rows = max(map(len, keys))
-            if self._measure_lane() >= min_lane_height:
+            if self._measure_lane_height() >= min_lane_height:
                 return
 
     def _list_layouts(self, scale: TimeScale) -> list[tuple[float, int, int]]:
         """Return the (minimum lane height, duration rows, action rows) to try, from the best to the most compact."""
+        # A crowded axis has one summary row, a linear one staggers its labels, and a compressed one has a row each for
+        # the verb, the targets and the clock.
         if self.is_crowded(scale):
             action_rows = 1
         elif scale.is_linear:
@@ -288,13 +298,13 @@ class BlockChart(LaneChart):
         height = MIN_STRIP_EM if self.has_several_services else STRIP_HEIGHT_EM + LANE_GAP_EM
         return len(self.blocks) * (height + self.duration_rows * LINE_HEIGHT)
 
-    def _measure_lane(self) -> float:
+    def _measure_lane_height(self) -> float:
         """Return the height that the key, the strips and the actions leave for each lane."""
         room = self.height - (self.key_rows + self.action_rows) * LINE_HEIGHT - self.measure_strips() - 0.6
         return room / max(count_lanes(self.blocks), 1)
 
     def place_rows(self, top: float) -> None:
-        """Stack the blocks below `top`."""
+        """Set the y coordinates of each service's status strip and of the node lanes under it, from `top` downward."""
         if self.has_several_services:
             strip_height = _THIN_STRIP_EM
             gap = _STRIP_GAP_EM
@@ -358,6 +368,7 @@ class BlockChart(LaneChart):
     def _list_legend(self, scale: TimeScale, state: ChartState) -> list[KeyEntry]:
         """Return the entries of the key that explain colors and signs, followed by the total downtime."""
         lanes = [lane for block in state.blocks for lane in block.lanes]
+        # What is labeled in place needs no entry, but only an unsqueezed, compressed axis reserves room for labels.
         may_lack_room = scale.is_linear or scale.is_squeezed
         has_outage = any("down" in block.client.status.values for block in state.blocks)
         has_role_labels = self.is_roomy and not may_lack_room
@@ -392,7 +403,7 @@ class BlockChart(LaneChart):
         return highest
 
     def list_marks(self, scale: TimeScale, state: ChartState, highest: Mapping[str, int]) -> list[Mark]:
-        """Return the marks of one moment. `highest` has the fail count that fills a lane of each service."""
+        """Return the marks of one moment. `highest` has the top of each service's fail count axis."""
         scene = Scene(self.width, self.height)
         key_rows = self.wrap_key(self.list_key(scale, state))
         self.add_key(scene, key_rows[: self.key_rows], top=0)
@@ -439,6 +450,7 @@ class BlockChart(LaneChart):
             scene.marks.append(Rule((0, y), (scale.width, y), self.palette.border, gid="separator"))
             return
         self.add_strip(scene, scale, block.client, (heights.top, heights.strip_bottom), self.duration_rows)
+        # Write the current state and the total downtime into the last bar, whose fill is solid red during an outage.
         current = block.client.status.list_periods()[-1]
         rect = Rect.for_label(scale.locate(current.start), scale.width, y)
         color = self.background if current.value == "down" else None
@@ -454,6 +466,7 @@ class BlockChart(LaneChart):
         if not seconds or is_total_outdated:
             return [state]
         duration = format_duration(seconds, self.lang)
+        # "address" is the status of a running service that consists only of IP addresses.
         key = "plot.total.up" if status in ("served", "address") else "plot.total.state"
         return [translate(key, self.lang, state=state, duration=duration), duration]
 
@@ -479,9 +492,13 @@ class BlockChart(LaneChart):
                 scene.marks.append(line)
 
     def list_links(self, scale: TimeScale, later: TimeScale | None, *, is_clickable: bool) -> list[Mark]:
-        """Return links to the neighboring pages. The gid of a link has the time to show, in milliseconds."""
+        """Return links to the neighboring pages. The gid of a link has the time to show, in milliseconds.
+
+        `later` is the scale of the next page, or None on the last page.
+        """
         targets = []
         if self.has_earlier(scale):
+            # The previous page ends just before this one starts.
             targets.append(("earlier", scale.start - MILLISECOND / 2))
         if later:
             targets.append(("later", later.end))

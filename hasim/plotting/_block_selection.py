@@ -34,9 +34,13 @@ def select_lanes(block: ServiceBlock, capacity: int) -> ServiceBlock:
 
 
 def select_blocks(blocks: Sequence[ServiceBlock], height: float, selected: str) -> tuple[ServiceBlock, ...]:
-    """Return what fits into `height`. Idle lanes are dropped first, then all lanes of a block, and then its strip."""
+    """Return what fits into `height`. Idle lanes are dropped first, then all lanes of a block, and then its strip.
+
+    A block is the status strip of a service above a lane for each node. That of the `selected` resource is kept first.
+    """
     strip_count = max(1, int(height / MIN_STRIP_EM))
     if strip_count > _MANY_STRIPS:
+        # Leave room for two lanes, so that the most important failover is visible.
         strip_count = max(_MANY_STRIPS, int((height - 2 * MIN_LANE_EM) / MIN_STRIP_EM))
     ranked = sorted(blocks, key=lambda block: _rank_block(block, selected), reverse=True)[:strip_count]
     free_lanes = max(0, int((height - len(ranked) * MIN_STRIP_EM) / MIN_LANE_EM))
@@ -46,7 +50,8 @@ def select_blocks(blocks: Sequence[ServiceBlock], height: float, selected: str) 
 
 def _distribute_lanes(ranked: Sequence[ServiceBlock], free_lanes: int) -> dict[str, int]:
     """Return how many of the free lanes each service gets. The most important block comes first in `ranked`."""
-    # Serve the lanes that are not idle. If they do not fit, a less important block gets only those at the threshold.
+    # First, each block gets the lanes in which something happened. If those do not fit, any block but the first gets
+    # only the lanes whose fail count has reached the migration threshold.
     capacities = {}
     for block in ranked:
         wanted = sum(not lane.is_idle for lane in block.lanes)

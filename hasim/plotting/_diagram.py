@@ -82,6 +82,7 @@ class Diagram:
         """Return the width of the drawing, widened for the notes as far as the available space allows."""
         body_width, body_height = self.body
         available_width, available_height = available
+        # A diagram that is too tall is scaled down, so more ems fit into the same width.
         shrinkage = max(1, body_height / available_height)
         notes_width = min(available_width * shrinkage - 2 * BLEED, 42)
         return max(body_width, notes_width)
@@ -114,7 +115,7 @@ class _ScaledText(Text):
 
 
 def get_available_size(ax: Axes) -> Point:
-    """Return the size that the Axes will have when it is drawn."""
+    """Return the size in ems that the Axes will have when it is drawn."""
     em = get_font_size()
     figure = ax.figure
     width, height = get_size(ax)
@@ -193,7 +194,7 @@ def _arrange_in_direction(
     """Lay out the boxes, with room for the names of the lanes above them or on their left."""
     layout = compute_layout(graph, vertical=vertical, layer_gap=2.0 if vertical else 2.6)
     width, height = layout.size
-    header: float = 0
+    header: float = 0  # The height or width of the lane names. Lengths are in ems.
     if lanes and vertical:
         header = 2.2
         height += header + 0.6
@@ -231,6 +232,7 @@ def finish_diagram(ax: Axes, diagram: Diagram, title: str, alt_text: str, origin
         y = notes_top + SMALL_FONT_SCALE * LINE_HEIGHT * (row + 0.5)
         draw_text(ax, left, y, BoxLine(note, "muted"), "left")
 
+    # Wider limits shrink the diagram. y points down, and BLEED is a small margin around the drawing.
     scale = diagram.compute_scale(available)
     ax.set_xlim(left - BLEED, left - BLEED + available_width / scale)
     ax.set_ylim(top - BLEED + available_height / scale, top - BLEED)
@@ -255,9 +257,10 @@ def draw_graph(ax: Axes, diagram: GraphDiagram, title: str, alt_text: str) -> Ax
 
 def _draw_lanes(ax: Axes, diagram: GraphDiagram) -> None:
     """Draw a shaded band for each lane, with its name at the start."""
-    start = -diagram.header
+    start = -diagram.header  # The boxes begin at 0, and the names come before them.
     body_width, body_height = diagram.body
     for lane, name in enumerate(diagram.lanes):
+        # The edges of the band are x coordinates in a vertical diagram, and y coordinates otherwise.
         low, high = diagram.layout.lanes[lane]
         thickness = high - low
         middle = (low + high) / 2

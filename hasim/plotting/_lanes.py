@@ -88,6 +88,7 @@ def _list_shared_states(lanes: Sequence[Lane]) -> list[_SharedState]:
         for period in lane.state.list_periods():
             if period.value == "online":
                 continue
+            # Extend a matching period of the lane above to this lane, or else start a new one.
             for shared in states:
                 ends_in_lane_above = shared.last == index - 1
                 if ends_in_lane_above and _are_alike(shared.period, period):
@@ -147,7 +148,10 @@ class LaneChart(TimeChart):
         return NODE_STATES[state].format_word(self.lang)
 
     def label_current_count(self, block: ServiceBlock, lane: Lane) -> list[str]:
-        """Return the labels of a lane's current fail count from long to short, or none if it needs no label."""
+        """Return the labels of a lane's current fail count from long to short, or none if it needs no label.
+
+        An example is ["2 of 3", "2"], preceded by "httpd: 2 of 3" and "httpd: 2" if the group member must be named.
+        """
         is_needed = lane.has_failed or block.shows_several_members or not self.has_several_services
         if not (is_needed and lane.resource and self.has_counts):
             return []
@@ -168,10 +172,11 @@ class LaneChart(TimeChart):
         yield from self._list_role_spans(lane)
         count_spans = []
         for start, end, count in lane.fail_count.list_periods():
+            # A count that failure-timeout cleared needs room for the label of its expiry.
             if end in lane.expiries:
                 yield Span(start, end, _SHORT_EXPIRY_EM if self.has_several_services else _EXPIRY_EM)
             texts: list[str] = []  # From long to short.
-            if end == inf:
+            if end == inf:  # The current count.
                 texts = self.label_current_count(block, lane)
             elif count:
                 texts = [_abbreviate_count(count)]
@@ -183,6 +188,7 @@ class LaneChart(TimeChart):
     def _list_role_spans(self, lane: Lane) -> Iterator[Span]:
         """Yield the width of each role's bar. Only the current role and lasting conflicts get room for a label."""
         for start, end, role in lane.role.list_periods():
+            # The role is "" while the resource is stopped. A conflict is a role such as "duplicate".
             is_conflict = role and RESOURCE_STATES[role].tone == "error" and end - start > _BRIEF_SECONDS
             is_current = role and end == inf
             width = 0.4
@@ -191,7 +197,10 @@ class LaneChart(TimeChart):
             yield Span(start, end, width)
 
     def _list_state_spans(self, lane: Lane, counts: Sequence[Span]) -> Iterator[Span]:
-        """Yield the widths for the states of a node, whose labels share a row with those of the fail `counts`."""
+        """Yield the widths for the states of a node, whose labels share a row with those of the fail `counts`.
+
+        A span asks for a minimum width between two times. An end of inf stands for the right edge.
+        """
         # The label of the current count is at the right edge, and the others are where their count begins.
         current_count_width = sum(count.width for count in counts if count.end == inf)
         past_counts = [count for count in counts if count.end < inf]
@@ -203,6 +212,7 @@ class LaneChart(TimeChart):
             if end == inf:
                 counts_width += current_count_width
             else:
+                # Keep the label of the current count clear of a state that has ended.
                 yield Span(end, inf, current_count_width)
             width = measure_label(self._label_state(state)) + 2 * PADDING_EM + counts_width
             yield Span(start, end, width)
@@ -213,7 +223,10 @@ class LaneChart(TimeChart):
     # The key
 
     def list_role_key(self, lanes: Sequence[Lane], *, omit_current: bool, has_outage: bool) -> list[KeyEntry]:
-        """Return an entry for each role that the resource has had on the nodes."""
+        """Return a legend entry for each role that the resource has had on the nodes.
+
+        With `omit_current`, the current roles are left out, because their bars are already labeled.
+        """
         roles = {role for lane in lanes for role in lane.role.values}
         if omit_current:
             roles -= {lane.role.current for lane in lanes}
@@ -222,7 +235,7 @@ class LaneChart(TimeChart):
             if role not in roles:
                 continue
             text = self._label_role(role)
-            if has_outage and style.tone == "error":  # The strip has the same red.
+            if has_outage and style.tone == "error":  # Outages have the same red, so one entry explains both.
                 text = translate("plot.outage_or", self.lang, state=text)
             entries.append(KeyEntry(text, self._get_role_fill(role)))
         return entries
@@ -258,7 +271,10 @@ class LaneChart(TimeChart):
     # The marks
 
     def add_lanes(self, scene: Scene, scale: TimeScale, block: ServiceBlock, top: float, highest: int) -> None:
-        """Add the lanes of a block below `top`. `highest` is the fail count that fills a lane."""
+        """Add the lanes of a block below `top`. `highest` is the fail count that fills a lane.
+
+        Each lane belongs to a node. The bar of the resource's role is at its bottom, and the fail count rises above it.
+        """
         if self.is_roomy:
             height = self.lane_height - LANE_GAP_EM
             bar_height = _BAR_HEIGHT_EM
@@ -280,7 +296,7 @@ class LaneChart(TimeChart):
                 self._add_thresholds(scene, scale, lane, row)
             top += self.lane_height
         self._add_states(scene, scale, block.lanes, rows)
-        self._label_returns(scene, scale, block.lanes, rows)
+        self._label_rejoined_nodes(scene, scale, block.lanes, rows)
 
     def _add_roles(self, scene: Scene, scale: TimeScale, lane: Lane, row: _LaneHeights) -> None:
         """Add a bar for each period in which the resource had a role on the node."""
@@ -293,6 +309,7 @@ class LaneChart(TimeChart):
             gid = f"{prefix}role:{lane.resource}@{lane.node}={role}"
             fill = self._get_role_fill(role)
             rect = self.add_bar(scene, scale, (start, end), heights, fill, gid, style=RESOURCE_STATES[role])
+            # Only a tall lane has room for text. Past periods of simply running get none.
             if self.is_roomy and (is_current or role != "running"):
                 text_color = None if role in _PALE_ROLES else self.background
                 self.label_bar(scene, rect, [self._label_role(role)], text_color)
@@ -307,9 +324,10 @@ class LaneChart(TimeChart):
             rect = Rect.for_label(scale.locate(start), scale.locate(end), row.label_y)
             if end in lane.expiries and scale.shows(end):
                 self._label_expiry(scene, rect, end - start)
+            # Look just before the end, because the next count already applies at `end`.
             ends_at_threshold = lane.is_at_threshold(end - MILLISECOND / 2)
             color = self.palette.error if ends_at_threshold else None
-            if end == inf:
+            if end == inf:  # The current count.
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 self.label_bar(scene, rect, current_labels, color, "right", bold=bool(count), gid=gid)
             elif count:
@@ -328,7 +346,7 @@ class LaneChart(TimeChart):
                 self.add_bar(scene, scale, (start, end), heights, fill, f"failcount:{lane.node}", zorder=1.6)
 
     def _label_expiry(self, scene: Scene, bar: Rect, seconds: float) -> None:
-        """Mark the end of a fail count's bar, with a word if there is room."""
+        """Mark where a fail count expired after `seconds`, with the longest label that fits its bar, or only a sign."""
         right = bar.right + measure_label(_EXPIRY_SIGN) / 2
         sign = Label(right, bar.y, _EXPIRY_SIGN, self.palette.accent, "right", gid="expiry")
         texts = [translate("plot.expired", self.lang)]
@@ -354,12 +372,12 @@ class LaneChart(TimeChart):
 
     def _add_states(self, scene: Scene, scale: TimeScale, lanes: Sequence[Lane], rows: Sequence[_LaneHeights]) -> None:
         """Add a box for each state other than online. Neighbors that share a state share the box and its label."""
-        for period, first, last in _list_shared_states(lanes):
+        for period, first_lane, last_lane in _list_shared_states(lanes):
             start, end, state = period
             style = NODE_STATES[state]
-            heights = (rows[first].top, rows[last].bottom)
+            heights = (rows[first_lane].top, rows[last_lane].bottom)
             prefix = "current-" if end == inf else ""
-            nodes = ",".join(lane.node for lane in lanes[first : last + 1])
+            nodes = ",".join(lane.node for lane in lanes[first_lane : last_lane + 1])
             gid = f"{prefix}state:{nodes}={state}"
             fill = self.pale_fills[style.tone]
             zorder = 1.4 if state == "fenced" else 1.3
@@ -368,9 +386,9 @@ class LaneChart(TimeChart):
                 continue
 
             # The label takes the first free place, starting with the lanes near the middle of the box.
-            middle = (first + last - 1) / 2
+            middle = (first_lane + last_lane - 1) / 2
             places: list[Rect] = []
-            for index in sorted(range(first, last + 1), key=lambda index: abs(index - middle)):
+            for index in sorted(range(first_lane, last_lane + 1), key=lambda index: abs(index - middle)):
                 places += self._list_state_places(scale, lanes[index], rows[index], period, rect)
             for place, align in product(places, ("left", "center", "right")):
                 if self.label_bar(scene, place, [self._label_state(state)], align=align, gid="state"):
@@ -386,7 +404,7 @@ class LaneChart(TimeChart):
             yield Rect.for_label(scale.locate(free_since), box.right, (row.floor + row.bottom) / 2)
         yield box._replace(y=row.label_y)
 
-    def _label_returns(
+    def _label_rejoined_nodes(
         self, scene: Scene, scale: TimeScale, lanes: Sequence[Lane], rows: Sequence[_LaneHeights]
     ) -> None:
         """Label the nodes that are online again, so that the last label in their lanes is not a past state."""

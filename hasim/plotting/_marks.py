@@ -194,7 +194,7 @@ Mark: TypeAlias = Label | Box | VertexLabel | Edge | Rule | Hatch
 
 
 def list_state_marks(box: Box, style: StateStyle) -> list[Mark]:
-    """Return a box in the shape of a state: with its line style and, if the state has one, its hatch."""
+    """Return a box with the line style of a state, followed by its diagonal stripes if the state is hatched."""
     marks: list[Mark] = [box._replace(style=LINE_STYLES[style.line])]
     if style.is_hatched:
         is_solid = box.outline in ("none", box.fill)
@@ -240,7 +240,11 @@ def format_gid(name: str, visible: Sequence[bool]) -> str:
 
 
 def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform) -> list[Artist]:
-    """Draw each distinct mark once, and return the artists."""
+    """Draw each distinct mark once, and return the artists.
+
+    `moments` has the marks of each frame of an animation. The gid (SVG id) of an artist records the frames that show
+    it, as in "label|0110".
+    """
     em = get_font_size()
     marks_by_moment = [set(marks) for marks in moments]
     distinct_marks = dict.fromkeys(chain.from_iterable(moments))
@@ -264,7 +268,8 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
 def _create_artist(mark: Label | Box | Rule | Hatch, em: float) -> Artist:
     """Return the matplotlib artist for a mark. `em` is the font size in points."""
     if isinstance(mark, Label):
-        text = BaselineText(mark.x, mark.y + 0.33 * mark.scale, mark.text, color=mark.color, ha=mark.align)
+        baseline_y = mark.y + 0.33 * mark.scale  # `mark.y` is the middle of the text.
+        text = BaselineText(mark.x, baseline_y, mark.text, color=mark.color, ha=mark.align)
         text.set_fontsize(mark.scale * em)
         text.set_fontweight("bold" if mark.bold else "normal")
         return text
@@ -296,7 +301,8 @@ def _draw_vertex_label(ax: Axes, mark: VertexLabel, em: float) -> Artist:
         "verticalalignment": "baseline",
         "hide_ticks": False,
     }
-    position = {vertex: (label.x, label.y + 0.33 * label.scale)}
+    baseline_y = label.y + 0.33 * label.scale  # `label.y` is the middle of the text.
+    position = {vertex: (label.x, baseline_y)}
     artist: Artist = nx.draw_networkx_labels(mark.graph, position, {vertex: label.text}, ax=ax, **options)[vertex]
     return artist
 

@@ -51,7 +51,7 @@ def _round_phases(phases: Mapping[str, float]) -> dict[str, float]:
     start = 0.0
     for phase, seconds in phases.items():
         elapsed += seconds
-        end = float(format_seconds(elapsed))
+        end = float(format_seconds(elapsed))  # Round in the same way as the displayed total.
         if end > start:
             rounded[phase] = round(end - start, 1)
         start = end

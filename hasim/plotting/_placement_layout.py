@@ -114,7 +114,10 @@ def _select_nodes(graphs: Sequence[PlacementGraph], names: list[str], capacity: 
 
 
 def _select_resources(graphs: Sequence[PlacementGraph], names: list[str], capacity: int) -> list[str]:
-    """Return the resources that fit, in order. Those that have changed, failed or stopped are preferred."""
+    """Return the resources that fit, in order. Those that have changed, failed or stopped are preferred.
+
+    `graphs` has the placement at each moment of an animation.
+    """
     if len(names) <= capacity:
         return names
 
@@ -181,6 +184,7 @@ class GraphLayout:
         """Set the labels of the nodes and the width of their boxes, in a graph that is `width` wide."""
         self.node_names = shorten_names(nodes, 0.27 * width - 0.3, 1, bold=True)
         name_width = max(measure_text(name, 1, bold=True) for name in self.node_names.values())
+        # Two nodes stand on both sides of the resources. In a column, each box has room for its partition's letter.
         badge_width = 0 if self.has_sides else BADGE_WIDTH
         # The edges start at the box of a node, so a wide box keeps them away from the notes under it.
         share = 0.22 if self.has_sides else 0.29
@@ -189,10 +193,12 @@ class GraphLayout:
 
     def _size_resources(self, resources: list[str], width: float, height: float) -> None:
         """Set the labels, font scale, line thickness and box width of the resources."""
+        # Leave room for a node and its edges on the left and, with two nodes, on the right. Lengths are in ems.
         left_margin = self._node_width + _MIN_EDGE_SPAN
         right_margin = left_margin if self.has_sides else 3
         room = max(4, width - left_margin - right_margin)
 
+        # A crowded column gets a smaller font.
         has_many_rows = len(resources) * 2.4 > height
         has_long_name = any(measure_text(name, 1) > room - 0.5 for name in resources)
         self._is_compact = has_many_rows or has_long_name
@@ -209,7 +215,7 @@ class GraphLayout:
         """Center a graph of `width` in the Axes, and set the x coordinate of the resources."""
         self.left = (self.width - width) / 2 + 0.1
         self.right = (self.width + width) / 2 - 0.1
-        if self.has_sides:
+        if self.has_sides:  # The resources stand between two nodes.
             self.center = self.width / 2
         else:  # The resources stand on the right, but leave room for the arcs between them.
             free_width = width - self._node_width - self._resource_width
@@ -223,6 +229,7 @@ class GraphLayout:
 
     def _arrange_resources(self, names: list[str], height: float) -> None:
         """Stack the boxes of the resources, with a line for the name of each group if there is room."""
+        # The first member of each group has the name of the group above it as a caption.
         starts_group = [bool(group) and group != above for above, group in pairwise([None, *self.groups.values()])]
         group_count = sum(starts_group)
         row_count = max(1, len(names))
@@ -242,7 +249,10 @@ class GraphLayout:
             self.resources[name] = Rect(self.center, y, self._resource_width, max(1.1, box_height))
 
     def _arrange_nodes(self, names: list[str], height: float) -> None:
-        """Set the box of each node, and the y coordinate down to which its notes may reach."""
+        """Set the box of each node, and the y coordinate down to which its notes may reach.
+
+        With `has_sides`, two nodes stand left and right of the resources. Otherwise, the nodes form a left column.
+        """
         width = self._node_width
         row_height = height if self.has_sides else height / len(names)
         box_height = clamp(0.3 * row_height, 1.3, _BOX_HEIGHT)
@@ -277,11 +287,15 @@ class GraphLayout:
         return subject_lines + wrap_text(text, width + 1.1)
 
     def list_phrases(self, source: str, edge: Mapping[str, Any], *, to_node: bool) -> list[Phrase]:
-        """Return what an edge says about a node or about another resource, apart from simply running."""
+        """Return the labels of an edge from the resource `source`, such as "prefers +50", the most important first.
+
+        One edge can stand for several relations, its kinds. `to_node` selects those whose target is a node.
+        """
         if not self.legend:
             return []
         phrases = []
         for kind in list_kinds(edge, to_node=to_node):
+            # The line itself shows that the resource runs there.
             if kind in ("running", "reported"):
                 continue
             text = self._describe_kind(kind, source, edge)
@@ -293,13 +307,14 @@ class GraphLayout:
         return sorted(phrases)
 
     def _describe_kind(self, kind: str, source: str, edge: Mapping[str, Any]) -> str:
-        """Return the words for one kind of an edge that starts at the resource `source`."""
+        """Return the label of one relation, such as "ban" or "order", on an edge from the resource `source`."""
         if kind == "pending":
             return translate(f"caption.pending.{edge['operation']}", self.lang)
         if kind in INSTANCE_STATES:
             return INSTANCE_STATES[kind].format_word(self.lang)
         if kind == "ban" and "rule" in edge:
             return translate("placement.edge.rule", self.lang)
+        # An ordering that shares the arrow of a colocation can point backward. It then reads "after", not "then".
         if kind == "order" and edge["first"] != source:
             return translate("placement.edge.after", self.lang)
         return translate(f"placement.edge.{kind}", self.lang)

@@ -87,7 +87,7 @@ class Drawing:
         self._taken: list[Rect] = []  # The space that a new label must not overlap.
         self._paths: list[tuple[Edge, list[tuple[Point, Point]]]] = []  # Each edge, with its straight segments.
         # The notes of the footer, each with the resources that it describes and the names of their targets.
-        self._remarks: dict[Phrase, list[tuple[str, str]]] = defaultdict(list)
+        self._footer_remarks: dict[Phrase, list[tuple[str, str]]] = defaultdict(list)
 
         # The boxes and edges come first, because the labels take the space that they leave.
         self._nodes = {name: self._add_node(name) for name in list_nodes(graph) if name in layout.nodes}
@@ -108,6 +108,7 @@ class Drawing:
 
     def _label_edges(self, edges: Mapping[Edge, list[Phrase]]) -> None:
         """Label the edges to each node, and then the arrows between resources, starting with the most important."""
+        # Only the edges between two resources have arrowheads.
         to_nodes = [(edge, phrases) for edge, phrases in edges.items() if not edge.has_arrow]
         for node in self._nodes:
             self._label_node(node, {edge: phrases for edge, phrases in to_nodes if edge.target == node})
@@ -134,21 +135,21 @@ class Drawing:
         fill = layout.background if style.tone == "ok" else layout.pale_fills[style.tone]
         self._add_box(Box(rect, fill, style.get_color(self._palette), gid=gid), style)
         x = rect.x
-        if not layout.has_sides:  # The name leaves room for the letter of a partition, so that it never moves.
+        if not layout.has_sides:  # A column of nodes reserves room for a letter, so that a split moves no name.
             x += BADGE_WIDTH / 2
-            side = node.get("side")
-            if side:
-                self.marks.append(Label(rect.left + 0.7, rect.y, side, gid=f"partition:{name}"))
+            partition_letter = node.get("side")
+            if partition_letter:
+                self.marks.append(Label(rect.left + 0.7, rect.y, partition_letter, gid=f"partition:{name}"))
         self.marks.append(VertexLabel(self._graph, name, Label(x, rect.y, layout.node_names[name], scale=1, bold=True)))
         return rect
 
     def _add_boundaries(self) -> None:
         """Draw a line between the neighbors in a column of nodes that are in different partitions."""
-        if self._layout.has_sides:
+        if self._layout.has_sides:  # Two nodes stand on opposite sides, not in a column.
             return
-        sides = nx.get_node_attributes(self._graph, "side")
-        for above, below in pairwise(name for name in self._layout.nodes if name in sides):
-            if sides[above] != sides[below]:
+        partition_of = nx.get_node_attributes(self._graph, "side")
+        for above, below in pairwise(name for name in self._layout.nodes if name in partition_of):
+            if partition_of[above] != partition_of[below]:
                 rect = self._nodes[below]
                 y = rect.top - 0.3
                 start = (rect.left, y)
@@ -176,7 +177,10 @@ class Drawing:
         return rect
 
     def _find_shown_kind(self, name: str) -> str:
-        """Return the kind of a resource's worst instance, that of a clone's best one, or "" if it has none."""
+        """Return the state that colors a resource's box, such as "running" or "failed", or "" if it has no instance.
+
+        A clone gets the state of its healthiest node, and any other resource that of its worst. A lower rank is worse.
+        """
         worst_by_node: dict[str, str] = {}
         for node, kind in list_instances(self._graph, name):
             if node not in worst_by_node or RANKS[kind] < RANKS[worst_by_node[node]]:
@@ -192,6 +196,7 @@ class Drawing:
         for name in self._resources:
             resource = self._graph.nodes[name]
             instances = list_instances(self._graph, name)
+            # A blocked resource is unmanaged too, but its edge already has the more specific label.
             is_blocked = any(kind == "blocked" for _, kind in instances)
             if not instances:
                 names_by_key[RESOURCE_STATES["stopped"].message].append(name)
@@ -210,7 +215,8 @@ class Drawing:
             for label in filter(None, labels):
                 self._add(label)
         else:
-            self._remarks[Phrase(rank=-1, text=word, color=color)] += [(name, "") for name in names]
+            # The rank puts this note before those about edges, and "" means that it has no target.
+            self._footer_remarks[Phrase(rank=-1, text=word, color=color)] += [(name, "") for name in names]
 
     def _place_beside(self, name: str, text: str, color: str) -> Label | None:
         """Return a label under a resource or to its right, or None if there is no room."""
@@ -230,11 +236,12 @@ class Drawing:
         return source in self._pale_resources and (kinds == ("running",) or is_own_target)
 
     def _add_routine_instances(self, name: str) -> None:
-        """Show where a helper simply runs. A label replaces the edges that would cross those of other resources."""
+        """Show where a healthy fence device or ping resource runs, with a short label or else with faint edges."""
         layout = self._layout
         nodes = [node for node, _ in list_instances(self._graph, name) if self._is_routine(name, node)]
         if not nodes:
             return
+        # With a column of nodes, prefer the label, because the edges would cross those of other resources.
         if not layout.has_sides and layout.legend:
             label = self._place_beside(name, self._describe_hosts(nodes), self._palette.ok)
             if label:
@@ -278,8 +285,8 @@ class Drawing:
             self._add(label)
 
     def _add_edges(self, pairs: Iterable[tuple[str, str]]) -> Iterator[tuple[Edge, list[Phrase]]]:
-        """Add the edges, and yield each with its phrases."""
-        # A remote node and its connection share a vertex but have two boxes, so the kinds decide which one is meant.
+        """Draw the edges between (source, target) pairs, and yield each with the labels that it needs."""
+        # Try each target both as a node and as a resource: a remote node has the name of its connection resource.
         for (source, target), to_node in product(pairs, (True, False)):
             data = self._graph.edges[source, target]
             kinds = list_kinds(data, to_node=to_node)
@@ -295,10 +302,11 @@ class Drawing:
             yield edge, self._layout.list_phrases(source, data, to_node=to_node)
 
     def _create_edge(self, source: str, target: str, kinds: Sequence[str], *, to_node: bool) -> Edge:
-        """Return an edge in the style of the most important of its kinds."""
+        """Return an edge in the style of the most important of its `kinds`, which are relations such as "ban"."""
         main_kind = min(kinds, key=lambda kind: RANKS[kind])
         tone, width, style = STYLES[main_kind]
         color = getattr(self._palette, tone)
+        # Lines get thinner in a crowded plot, except the thick one that marks a promoted instance.
         if main_kind != "promoted":
             width = max(0.1, width * self._layout.thickness)
         if to_node:
@@ -352,6 +360,7 @@ class Drawing:
         bulge = min(room * share_of_room, 0.6 + 0.3 * length)
         if is_wide:
             bulge *= 1.4
+        # matplotlib takes the offset of the control point, which is twice the bulge, as a fraction of the length.
         bend = -2 * direction * bulge / length
         inset = 0.3 * direction * min(start.height, end.height)  # The middle of a side belongs to the edges of nodes.
         return (start.right, start.y + inset), (end.right, end.y - inset), bend
@@ -399,6 +408,7 @@ class Drawing:
         for fraction in fractions:
             x, y = edge.locate(fraction)
             rect = Rect(x, y, width, height)
+            # On an edge to a node, a label within a column of boxes could be taken for part of a box.
             if not edge.has_arrow and any(map(rect.overlaps, self._layout.columns)):
                 continue
             padded = Rect(x, y, width + 0.3, height + 0.3)
@@ -421,7 +431,7 @@ class Drawing:
             self._add(beside)
         elif not layout.share_group(edge.source, edge.target):  # The box of a group explains its arrows.
             remark = phrases[0]._replace(text=one_line)
-            self._remarks[remark].append((edge.source, layout.names[edge.target]))
+            self._footer_remarks[remark].append((edge.source, layout.names[edge.target]))
 
     def _label_node(self, node: str, edges: Mapping[Edge, Sequence[Phrase]]) -> None:
         """Write the states of a node under it, followed by the phrases that do not fit on their edges."""
@@ -462,7 +472,7 @@ class Drawing:
                 lines += [_NodeLine(line, phrase.color, "label") for line in note]
                 previous_names = names
             else:
-                self._remarks[phrase] += [(name, self._layout.node_names[node]) for name in names]
+                self._footer_remarks[phrase] += [(name, self._layout.node_names[node]) for name in names]
         return lines
 
     def _fit_note(self, subjects: Sequence[str], text: str, max_lines: int) -> list[str] | None:
@@ -476,19 +486,21 @@ class Drawing:
         """Return the text and color of each state of a node that is neither "online" nor in the footer."""
         layout = self._layout
         node = self._graph.nodes[name]
+        # "inquorate" hides a state such as "standby". List that state, and treat quorum separately.
         shown = node["shown_state"]
         states = [node["state"]] if shown == "inquorate" else [shown]
         if node["quorate"] is False and not self._inquorate_note:
             states.append("inquorate")
         styles = [NODE_STATES[state] for state in states if state != "online"]
         notes = [(style.format_word(layout.lang), style.get_color(self._palette)) for style in styles]
-        side = node.get("side")
-        if side and layout.has_sides:  # In a column of nodes, a letter takes less room.
-            notes.append((translate("placement.partition", layout.lang, side=side), self._palette.muted))
+        partition_letter = node.get("side")
+        if partition_letter and layout.has_sides:  # With a column of nodes, the letter is inside the box instead.
+            notes.append((translate("placement.partition", layout.lang, side=partition_letter), self._palette.muted))
         return notes
 
     def _format_inquorate_note(self) -> _FooterNote | None:
         """Return one note for all partitions without quorum, unless each of them is a single node."""
+        # The partition letter of each node without quorum. It is "" if the cluster is not split.
         sides = [node.get("side", "") for node in self._graph.nodes.values() if node.get("quorate") is False]
         letters = sorted(set(sides))
         if len(letters) == len(sides):  # No two of the nodes are in the same partition.
@@ -532,7 +544,10 @@ class Drawing:
             self._add(label)
 
     def _add_footer(self, *, has_key: bool) -> None:
-        """Write the notes from left to right in the last line, shortening or counting those that do not fit."""
+        """Write the notes from left to right in the last line, shortening or counting those that do not fit.
+
+        Each note has several `forms`, from long to short. The one with the gid "omitted" counts hidden boxes.
+        """
         layout = self._layout
         notes = self._list_footer_notes(has_key=has_key)
         x = layout.left
@@ -560,7 +575,7 @@ class Drawing:
             x += fitting.rect.width + 0.5
 
     def _list_footer_notes(self, *, has_key: bool) -> list[_FooterNote]:
-        """Return the counts of what was left out and the remarks or, if there are neither, a key."""
+        """Return the notes about quorum, hidden boxes and labels that did not fit or, without any, a legend entry."""
         layout = self._layout
         muted = self._palette.muted
         notes = [self._inquorate_note] if self._inquorate_note else []
@@ -571,10 +586,11 @@ class Drawing:
         ]
         if omitted:
             notes.append(_FooterNote([join_with_commas(omitted, layout.lang)], muted, "omitted"))
-        notes += [self._format_remark(phrase, pairs) for phrase, pairs in sorted(self._remarks.items())]
+        notes += [self._format_remark(phrase, pairs) for phrase, pairs in sorted(self._footer_remarks.items())]
         if notes:
             return notes
 
+        # Explain the letters of the partitions if they are shown, or else the line of a running instance.
         letters = sorted(set(nx.get_node_attributes(self._graph, "side").values()))
         if letters and not layout.has_sides and layout.legend:
             key = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
@@ -584,15 +600,18 @@ class Drawing:
         return []
 
     def _format_remark(self, phrase: Phrase, pairs: Sequence[tuple[str, str]]) -> _FooterNote:
-        """Return the note that says `phrase` about pairs of a resource and its target, which may be ""."""
+        """Return the footer note for a label that did not fit, such as "web → node1: prefers +50".
+
+        `pairs` are (resource, target) names. The target is "" if the label is about the resource alone.
+        """
         layout = self._layout
         resources = list(dict.fromkeys(name for name, _ in pairs))
         subjects = layout.list_subjects(resources)
         _, first_target = pairs[0]
         if first_target:
             arrows = join_with_commas([f"{layout.names[name]} → {target}" for name, target in pairs], layout.lang)
-            kind = list(STYLES)[phrase.rank]
-            if kind in RESOURCE_KINDS:
+            kind = list(STYLES)[phrase.rank]  # A rank is a position in STYLES.
+            if kind in RESOURCE_KINDS:  # A colocation or an ordering must name both resources.
                 subjects = [arrows]
             else:  # The short forms leave it to the edges to show which nodes are meant.
                 subjects = [arrows, *subjects]

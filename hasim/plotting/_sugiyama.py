@@ -54,6 +54,7 @@ def compute_layout(
         x, y = point
         return (y, x) if vertical else point
 
+    # Put each node into a layer. An edge that skips layers gets a dummy vertex in each of them.
     dag = _remove_cycles(graph)
     ranks = _assign_layers(dag)
     vertices = {}
@@ -62,11 +63,13 @@ def compute_layout(
         vertices[node] = _Vertex(ranks[node], data.get("lane", 0), width, height)
     chains = {(source, target): _insert_dummies(vertices[source], vertices[target]) for source, target in dag.edges}
     dummies = [vertex for chain in chains.values() for vertex in chain[1:-1]]
+    # Order the vertices within each layer, and compute the coordinates.
     layers = _reduce_crossings(_group_by_layer([*vertices.values(), *dummies]))
     lanes = _assign_coordinates(layers, node_gap)
     spans, length = _place_layers(layers, layer_gap)
     breadth = max((end for _, end in lanes.values()), default=0)
 
+    # Convert the result back to the nodes and edges of `graph`.
     positions = {node: orient((fmean(spans[vertex.layer]), vertex.y)) for node, vertex in vertices.items()}
     dag_routes = {edge: list(map(orient, _route(chain, spans))) for edge, chain in chains.items()}
     routes: dict[tuple[Hashable, Hashable], list[Point]] = {}
@@ -128,7 +131,10 @@ def _order_for_sweep(groups: list[list[_Vertex]], sweep: int) -> list[list[_Vert
 
 
 def _reduce_crossings(layers: list[list[_Vertex]]) -> list[list[_Vertex]]:
-    """Sort the layers by their barycenters in several sweeps, and return the order with the fewest crossings."""
+    """Sort the layers by their barycenters in several sweeps, and return the order with the fewest crossings.
+
+    The barycenter of a vertex is the mean position of its neighbors in the layer that the sweep has just left.
+    """
     for layer in layers:
         _number_vertices(layer)
     best_order = [list(layer) for layer in layers]
@@ -217,7 +223,10 @@ def _pack(group: list[_Vertex], targets: list[float], gap: float, extent: Point)
 
 
 def _route(chain: list[_Vertex], spans: dict[int, Point]) -> list[Point]:
-    """Route an edge straight through each layer and bend it only between layers, so that it crosses no box."""
+    """Route an edge straight through each layer and bend it only between layers, so that it crosses no box.
+
+    `chain` has the edge's vertex in each layer, and `spans` has the left and right x of each layer.
+    """
     source, *dummies, target = chain
     start_x = fmean(spans[source.layer]) + source.width / 2
     start_y = _locate_port(source, source.successors, neighbor=chain[1])

@@ -28,7 +28,7 @@ _LEAD_IN_FRACTION: Final = 0.06
 
 
 def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> None:
-    """Set up an x axis whose data is in seconds. The `margin` after the current time shows that time, without ticks."""
+    """Set up an x axis in seconds. It extends `margin` ems past the present, to make room for the current state."""
     width, _ = get_size_in_ems(ax)
     session_share = max(0.5, 1 - margin / width)
     left = timeline.start - _LEAD_IN_FRACTION * max(timeline.end - timeline.start, _MIN_SECONDS)
@@ -39,7 +39,8 @@ def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> Non
     ax.set_xlim(min(limits), max(limits))
 
     tick_scale = get_font_size(mpl.rcParams["xtick.labelsize"]) / get_font_size()
-    fitting_ticks = int(width / measure_text("000 min0", tick_scale))
+    tick_width = measure_text("000 min0", tick_scale)  # A long label, and one digit as a gap.
+    fitting_ticks = int(width / tick_width)
     ax.xaxis.set_major_locator(_SessionLocator(timeline.end, bins=max(2, min(8, fitting_ticks))))
 
     def format_tick(seconds: float, _: object) -> str:
@@ -88,9 +89,11 @@ class ChartUpdater(Artist):
         return round(width, 1), round(height, 1), *self._ax.get_xlim()
 
     def draw(self, renderer: RendererBase) -> None:
-        """Replace the chart's artists if necessary. The Axes has already listed the old ones, so draw the new ones."""
+        """Rebuild the chart if the Axes has been resized or zoomed."""
         if self._geometry == self._get_geometry():
             return
+        # The Axes has already collected the artists to draw, so the old ones must be hidden and the new ones drawn
+        # here.
         for artist in self._artists:
             artist.set_visible(False)
             if artist.axes is not None:

@@ -155,9 +155,10 @@ class TimeChart:
         return artists
 
     def get_linear_scale(self) -> TimeScale:
-        """Return the scale that the limits of the Axes define. It ends soon after the session, even if they do not."""
+        """Return the linear map from seconds to ems for the current x limits of the Axes."""
         left, right = self.ax.get_xlim()
         end = self.timeline.end
+        # The limits may reach far past the session. Use at most MAX_PRESENT_EM of the width after its end.
         session_share = (end - left) / (right - left)
         used_share = clamp(session_share + MAX_PRESENT_EM / self.width, 0.05, 1)
         last_time = left + used_share * (right - left)
@@ -203,7 +204,7 @@ class TimeChart:
             box = box._replace(outline=style.get_color(self.palette))
         scene.marks += list_state_marks(box, style) if style else [box]
 
-        # The line of `add_present` divides a current bar. The label gets the wider part.
+        # On a linear axis, a line at the present divides a bar that has not ended. The label gets the wider part.
         now_x = scale.locate(scale.end)
         if scale.is_linear and end == inf and left < now_x < scale.width:
             width = now_x - left
@@ -235,11 +236,12 @@ class TimeChart:
     # The client
 
     def list_strip_spans(self, client: ClientSeries, label: str) -> Iterator[Span]:
-        """Yield the widths that the bars of a strip need. The current bar must fit `label`."""
+        """Yield the minimum widths in ems of the bars that show a service's status. The last bar must fit `label`."""
         for start, end, _ in client.list_outages():
             seconds = end - max(start, self.timeline.start)
             width = 0.5 + 0.55 * log1p(seconds) if end < inf else 0  # A longer outage gets a somewhat wider bar.
             yield Span(start, end, width, is_outage=True)
+        # Even the shortest period stays visible. The current one ends at inf.
         periods = client.status.list_periods()
         for period in periods:
             yield Span(period.start, period.end, 0.3)
@@ -256,9 +258,12 @@ class TimeChart:
                 yield Span(outage.start, inf, width + measure_label(format_reason(client.reason.current, self.lang)))
 
     def label_status(self, client: ClientSeries, *, is_named: bool) -> list[str]:
-        """Return the labels of the current status, from long to short."""
+        """Return the labels of the current status, from long to short.
+
+        With `is_named`, the short form without the name of the service is left out.
+        """
         text = SERVICE_STATES[client.current_state].format_word(self.lang)
-        if not client.status.current:
+        if not client.status.current:  # No service is offered.
             return [text]
         labels = [f"{self._label_service(client)}: {text}"]
         if not is_named:
@@ -271,7 +276,10 @@ class TimeChart:
     def add_client(
         self, scene: Scene, scale: TimeScale, client: ClientSeries, top: float, rows: int, *, is_named: bool
     ) -> None:
-        """Add the strip below `rows` rows of durations. With `is_named`, its label names the service."""
+        """Add the "Client" strip, which shows when the service was up, below `rows` rows for the outage durations.
+
+        With `is_named`, the label of the current status names the service if there is room.
+        """
         strip_top = top + rows * LINE_HEIGHT
         heights = (strip_top, strip_top + STRIP_HEIGHT_EM)
         name = translate("plot.client", self.lang)
@@ -284,7 +292,10 @@ class TimeChart:
     def add_strip(
         self, scene: Scene, scale: TimeScale, client: ClientSeries, heights: tuple[float, float], rows: int
     ) -> Rect | None:
-        """Add the bars of a strip and `rows` rows of durations. Return the space for the label of the current bar."""
+        """Add a bar for each period of a service's status, and `rows` rows of outage durations above the bars.
+
+        Return the space for the label of the current bar. The status is "" while the service is not offered.
+        """
         brief_starts = self._find_brief_outages(scale, client)
         current_rect = None
         for start, end, status in reversed(client.status.list_periods()):
@@ -332,11 +343,13 @@ class TimeChart:
             outages.sort(key=lambda outage: outage.end - outage.start)
         texts = [format_outage(outage, self.timeline.start, self.lang) for outage in outages]
         for index in reversed(range(len(outages))):
-            xs = self._list_duration_places(scale, outages[index], texts[index])
+            candidate_xs = self._list_duration_places(scale, outages[index], texts[index])
             if index and not scale.is_linear:  # Leave the room that the scale has reserved for the previous label.
                 reserved_until = scale.locate(outages[index - 1].start) + measure_label(texts[index - 1]) + 0.5
-                xs.sort(key=lambda x: x < reserved_until)
-            candidates = (Label(x, y, texts[index], color, "left", gid="duration") for y in row_ys for x in xs)
+                candidate_xs.sort(key=lambda x: x < reserved_until)  # Places that intrude are tried last.
+            candidates = (
+                Label(x, y, texts[index], color, "left", gid="duration") for y in row_ys for x in candidate_xs
+            )
             scene.place(candidates, margin=0.25)
 
     def _list_duration_places(self, scale: TimeScale, outage: Period[str], text: str) -> list[float]:
@@ -365,9 +378,10 @@ class TimeChart:
     def _merge_actions(
         self, actions: Sequence[HistoryAction], changes: Sequence[float], scale: TimeScale | None = None
     ) -> list[_ActionLabel]:
-        """Give one label to simultaneous actions, and to a repeated action if none of the `changes` is in between.
+        """Return the labels of the actions, of which simultaneous and repeated ones share one.
 
-        On a linear `scale`, repetitions share a label if they are too close to have their own.
+        Repetitions are merged if none of the `changes`, the times at which the cluster changed, lies between them.
+        On a linear `scale`, they are merged if they are too close to have their own labels.
         """
         runs: list[list[HistoryAction]] = []
         placeholder = HistoryAction(-inf, "")  # It precedes the first action, which therefore starts a run.
@@ -404,12 +418,12 @@ class TimeChart:
         if last.is_skipped:
             return _ActionLabel(last.time, text, (translate("plot.skipped", self.lang),), is_skipped=True)
 
-        shared = []
+        shared_targets = []
         for name in last.targets:
             if all(name in action.targets for action in run if action.targets):
-                shared.append(self.node_names.get(name, name))
+                shared_targets.append(self.node_names.get(name, name))
         # Each shorter form drops one more target from the end.
-        forms = [" ".join(shared[:length]) for length in range(len(shared), 0, -1)]
+        forms = [" ".join(shared_targets[:length]) for length in range(len(shared_targets), 0, -1)]
         return _ActionLabel(last.time, text, tuple(forms), is_skipped=False)
 
     def list_action_spans(
@@ -558,6 +572,7 @@ class TimeChart:
         for wait in waits:
             width = max(map(measure_label, self._label_wait(wait))) + 2 * PADDING_EM
             yield Span(wait.start, wait.end, width, is_period=False)
+            # The label of the preceding action shares the row, so both must fit before the wait ends.
             for span in action_spans:
                 if span.start <= wait.start < span.end:
                     yield span._replace(end=wait.end, width=span.width + width)
@@ -598,6 +613,7 @@ class TimeChart:
             return
         x = scale.locate(scale.end)
         top, bottom = heights
+        # A line in the background color cuts a gap into the bars at the present.
         scene.marks.append(Rule((x, top), (x, bottom), self.background, width=0.15, zorder=2.4, gid="now"))
         margin_width = scale.width - x
         if margin_width > 4:
@@ -607,7 +623,7 @@ class TimeChart:
     # The key
 
     def wrap_key(self, entries: Sequence[KeyEntry]) -> list[list[KeyEntry]]:
-        """Divide the entries of the key into rows."""
+        """Divide the entries of the legend into rows, shortening any entry that is wider than a row."""
         rows: list[list[KeyEntry]] = []
         row_width = self.width + self.indent
         for entry in entries:

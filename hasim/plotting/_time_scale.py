@@ -101,7 +101,7 @@ def compress_time(
 
     def fits_from(index: int, squeeze: float = 1) -> bool:
         """Return whether the labels from ``times[index]`` on need at most `squeeze` times the width."""
-        return sum(_allocate(times[index:], spans, actions, end)) <= width * squeeze
+        return sum(_compute_min_widths(times[index:], spans, actions, end)) <= width * squeeze
 
     # Go back one action at a time for as long as everything fits. Only the last action may be squeezed in.
     action_indexes = sorted({bisect_left(times, time) for time in actions}, reverse=True)
@@ -134,8 +134,11 @@ def compress_time(
 def fit_time(
     times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float, width: float
 ) -> TimeScale:
-    """Return a scale that shows all the sorted `times`, even if it must be squeezed. See `compress_time`."""
-    min_widths = _allocate(times, spans, actions, end)
+    """Return a scale that shows all the sorted `times`, even if it must be squeezed. See `compress_time`.
+
+    The `times` divide the axis into periods. Each first gets the width that its labels (`spans`) need.
+    """
+    min_widths = _compute_min_widths(times, spans, actions, end)
     needed = sum(min_widths)
     is_squeezed = needed > width
     if is_squeezed:  # The current state matters most, so it keeps up to half the width. The past shares the rest.
@@ -144,7 +147,7 @@ def fit_time(
         widths = [each * (width - present_width) / (needed - min_present_width) for each in past_widths]
         widths.append(present_width)
     else:  # The periods share the spare width according to their weights.
-        weights = _weigh(times, spans, actions, end)
+        weights = _weigh_periods(times, spans, actions, end)
         spare_per_weight = (width - needed) / sum(weights)
         widths = [each + spare_per_weight * weight for each, weight in zip(min_widths, weights, strict=True)]
     positions = (0, *accumulate(widths))
@@ -157,8 +160,12 @@ def add_edge_times(times: Sequence[float], end: float) -> tuple[float, ...]:
     return start - MILLISECOND / 2, *times, end + MILLISECOND / 2
 
 
-def _weigh(times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float) -> list[float]:
-    """Return the weight of the lead-in and of the period after each time. Long periods shrink logarithmically."""
+def _weigh_periods(times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float) -> list[float]:
+    """Return the weights by which the periods of the axis share extra width.
+
+    The first is for the margin before ``times[0]``, and the others are for the period after each time. A weight grows
+    with the logarithm of the duration. `actions` are the times of the user's actions.
+    """
     # A recovery is an outage that ended before the next action.
     finished = (span for span in spans if span.is_outage and span.end < inf)
     recoveries = [span for span in finished if not any(span.start < time <= span.end for time in actions)]
@@ -181,7 +188,11 @@ def _weigh(times: Sequence[float], spans: Sequence[Span], actions: Sequence[floa
 def _pad_after_outages(
     widths: Sequence[float], times: Sequence[float], spans: Sequence[Span], actions: Sequence[float]
 ) -> list[float]:
-    """Return the widths, padded so that each outage starts clearly nearer to the previous action than to the next."""
+    """Return the widths, padded so that each outage starts clearly nearer to the previous action than to the next.
+
+    Otherwise, the next action would look like its cause. ``widths[0]`` is the margin before the first of the `times`,
+    and ``widths[i]`` is the period that begins at ``times[i - 1]``.
+    """
     padded = list(widths)
     # The indexes in `widths` of the periods that begin with an outage or an action.
     outage_indexes = [bisect_right(times, span.start) for span in spans if span.is_outage]
@@ -195,10 +206,15 @@ def _pad_after_outages(
     return padded
 
 
-def _allocate(times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float) -> list[float]:
-    """Return the minimum width of the lead-in and of the period after each time, such that all spans fit."""
+def _compute_min_widths(
+    times: Sequence[float], spans: Sequence[Span], actions: Sequence[float], end: float
+) -> list[float]:
+    """Return the minimum width of the margin before ``times[0]``, followed by that of the period after each time.
+
+    Each span asks for a total width between two times, which the periods in between share by weight.
+    """
     widths = [_LEAD_IN_EM] + [_MIN_GAP_EM] * len(times)
-    weights = _weigh(times, spans, actions, end)
+    weights = _weigh_periods(times, spans, actions, end)
 
     # Find the slice of `widths` that each visible span covers.
     demands = []

@@ -308,6 +308,7 @@ class PlotAccessor:
         figsize = kwargs.pop("figsize", None)
         lang = kwargs.pop("lang", None) or self._session.lang
 
+        # In a partitioned cluster, the title says whose view the plot shows.
         seen_from = ""
         if kind in _VIEWPOINT_KINDS:
             viewpoint = choose_viewpoint(self._session.world, kwargs.get("seen_from"), self._session.lang)

@@ -80,12 +80,16 @@ class _Column(NamedTuple):
 def _list_columns(
     original_actions: Sequence[HistoryAction], action_times: Sequence[tuple[float, float]], side: int
 ) -> list[_Column]:
-    """Return the columns of the original (`side` 0) or the alternative (1), given each action's time in both."""
+    """Return the columns of the original (`side` 0) or the alternative (1), given each action's time in both.
+
+    A column lines up an action in the two charts. Its anchor is the time at which it is drawn.
+    """
     pairs = list(dict.fromkeys(action_times))
     own_times = [pair[side] for pair in pairs]
     columns = []
     for index, (original_time, _) in enumerate(pairs):
         time = own_times[index]
+        # Actions that are simultaneous only in this session are moved slightly apart, keeping their order.
         later_tie_count = own_times[index + 1 :].count(time)
         anchor = time - _TIE_SECONDS * later_tie_count
         verbs = [action.verb for action in original_actions if action.time == original_time]
@@ -94,7 +98,7 @@ def _list_columns(
 
 
 def _align_actions(actions: Sequence[HistoryAction], columns: Sequence[_Column]) -> tuple[HistoryAction, ...]:
-    """Return the actions, each with the anchor of its column as its time."""
+    """Return the actions, each moved to the time at which its column is drawn (the anchor)."""
     aligned = []
     unused = columns
     for action in actions:
@@ -104,6 +108,7 @@ def _align_actions(actions: Sequence[HistoryAction], columns: Sequence[_Column])
             same_verb = (column for column in simultaneous if column.verb == action.verb)
             chosen = next(same_verb, simultaneous[0])
             action = action._replace(time=chosen.anchor)
+            # Columns are matched in order, and each only once.
             unused = unused[unused.index(chosen) + 1 :]
         aligned.append(action)
     return tuple(aligned)
@@ -117,12 +122,14 @@ class _AlignedChart(BlockChart):
     def __init__(
         self, ax: Axes, blocks: tuple[ServiceBlock, ...], comparison: ComparisonLike, side: int, indent: float
     ) -> None:
+        """Create the chart of the original session (`side` 0) or of the alternative (1)."""
         original, alternative = _get_timelines(comparison)
         timeline = alternative if side else original
         super().__init__(ax, timeline, comparison.lang, indent, blocks, selected=comparison.primitive)
         self.blocks = blocks  # `_arrange_rows` decides later what fits.
         self.has_clock = False
 
+        # The anchors are the times that line up with the other chart: the start, and each visible action.
         columns = _list_columns(original.actions, comparison.action_times[-MAX_ACTIONS:], side)
         action_anchors = dict.fromkeys(column.anchor for column in columns)
         self.anchors = [timeline.start - MILLISECOND, *action_anchors]
@@ -198,7 +205,8 @@ def _restrict_outages(client: ClientSeries, timeline: Timeline, resource: str) -
     if outages == service_outages:
         return client
 
-    # Outside those outages, the resource is up whenever the service is offered.
+    # Outside those outages, the resource is up unless the service is not offered, which has the status "".
+    # A service that is up has the status "served", or "address" if it consists only of IP addresses.
     up_status = "address" if "address" in client.status.values else "served"
     times = {time for time, _ in client.status.changes}
     times.update(*outages)
@@ -329,23 +337,33 @@ def _split_line(line: Rule, obstacles: Sequence[Rect]) -> Iterator[Rule]:
         left = gap_right
 
 
-def _list_outage_spans(charts: Sequence[_AlignedChart], common: list[float], times: Sequence[float]) -> list[Span]:
-    """Return spans on the shared axis that give each recovery a width in proportion to its duration."""
+def _list_outage_spans(
+    charts: Sequence[_AlignedChart], common_anchors: list[float], times: Sequence[float]
+) -> list[Span]:
+    """Return spans on the shared axis that give each recovery a width in proportion to its duration.
+
+    A recovery is an outage that ended before the next action. `common_anchors` (the start and the actions) and `times`
+    (all changes) are on the clock that both charts share.
+    """
     durations = [end - start for chart in charts for start, end in chart.list_recoveries()]
-    max_width = min(_MAX_OUTAGE_EM, 0.45 * charts[0].width / len(common))
+    max_width = min(_MAX_OUTAGE_EM, 0.45 * charts[0].width / len(common_anchors))
     em_per_second = max_width / max([10, *durations])  # Only an outage of 10 seconds or more gets the full width.
     spans = []
     for chart in charts:
         for start, end in chart.list_recoveries():
-            common_start = chart.convert_time(start, common)
-            common_end = chart.convert_time(end, common)
+            common_start = chart.convert_time(start, common_anchors)
+            common_end = chart.convert_time(end, common_anchors)
             times_within = [time for time in times if common_start <= time <= common_end]
             spans += [Span(early, late, (late - early) * em_per_second) for early, late in pairwise(times_within)]
     return spans
 
 
 def _build_common_clock(charts: Sequence[_AlignedChart]) -> tuple[list[float], float]:
-    """Return the times of the anchors and the end on a clock whose periods are as long as in the slower session."""
+    """Return the times of the anchors and of the end on a clock that both charts share.
+
+    The anchors are the start and the actions. If an action is followed by 10 seconds in one session and by 30 in the
+    other, it is followed by 30 on this clock.
+    """
     durations_by_chart = []
     for chart in charts:
         boundaries = [*chart.anchors, chart.timeline.end]
@@ -358,18 +376,18 @@ def _build_common_clock(charts: Sequence[_AlignedChart]) -> tuple[list[float], f
 
 
 def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
-    """Return the scale of each chart, on which corresponding anchors have the same position."""
+    """Return the time scale of each chart, such that each action has the same position in both."""
     width = charts[0].width
-    common, end = _build_common_clock(charts)
-    action_times = [-inf, *common[1:]]  # The first anchor is the start of the session.
-    times = sorted({chart.convert_time(time, common) for chart in charts for time in chart.times})
-    outage_spans = _list_outage_spans(charts, common, times)
+    common_anchors, end = _build_common_clock(charts)
+    action_times = [-inf, *common_anchors[1:]]  # The first anchor is the start of the session.
+    times = sorted({chart.convert_time(time, common_anchors) for chart in charts for time in chart.times})
+    outage_spans = _list_outage_spans(charts, common_anchors, times)
 
     # Fit one scale to all labels of both charts or, if that fails, to the essential ones.
     for is_crowded in (False, True):
         spans = list(outage_spans)
         for chart in charts:
-            spans += chart.list_common_spans(common, is_crowded=is_crowded)
+            spans += chart.list_common_spans(common_anchors, is_crowded=is_crowded)
         shared = fit_time(times, spans, action_times, end, width)
         if not shared.is_squeezed:
             break
@@ -379,7 +397,7 @@ def _align_scales(charts: Sequence[_AlignedChart]) -> list[TimeScale]:
     for chart in charts:
         now = chart.timeline.end
         own_times = add_edge_times(chart.times, now)
-        positions = [shared.locate(chart.convert_time(time, common)) for time in chart.times]
+        positions = [shared.locate(chart.convert_time(time, common_anchors)) for time in chart.times]
         scales.append(TimeScale(own_times, (0, *positions, width), width, now, is_squeezed=is_crowded))
     return scales
 
@@ -425,19 +443,21 @@ def _arrange_rows(
 ) -> tuple[list[list[KeyEntry]], float, float]:
     """Give all lanes the same height, dropping details until they fit.
 
-    Return the rows of the key, the gap below each chart, and the total height without titles.
+    Return the rows of the key (legend), the gap below each chart, and the total height without titles.
+    `height` is None if the figure may grow.
     """
     key = charts[0].wrap_key(entries)
     has_required_note = any(entry.gid in ("recent", "skipped") for entry in entries)
     min_key_rows = 1 if has_required_note else 0
     has_several_services = charts[0].has_several_services
     layouts = _list_layouts(len(key), min_key_rows, has_several_services=has_several_services)
+    # Use the first layout that leaves the lanes tall enough.
     for min_lane_height, duration_rows, action_rows, key_rows, gap in layouts:
         for chart in charts:
             chart.duration_rows = duration_rows
             chart.action_rows = action_rows
         labels_height = len(charts) * (action_rows * LINE_HEIGHT + gap) + key_rows * LINE_HEIGHT
-        if height is None or _measure_lane(charts, height - labels_height) >= min_lane_height:
+        if height is None or _measure_lane_height(charts, height - labels_height) >= min_lane_height:
             break
     else:  # Not even the most compact layout fits, so drop lanes and blocks.
         assert height is not None
@@ -451,7 +471,7 @@ def _arrange_rows(
     if height is None:
         lane_height = _THIN_LANE_EM if has_several_services else _DEFAULT_LANE_EM
     else:
-        lane_height = clamp(_measure_lane(charts, height - labels_height), MIN_LANE_EM, _MAX_LANE_EM)
+        lane_height = clamp(_measure_lane_height(charts, height - labels_height), MIN_LANE_EM, _MAX_LANE_EM)
     total = labels_height
     for chart in charts:
         chart.lane_height = lane_height
@@ -460,7 +480,7 @@ def _arrange_rows(
     return key[:key_rows], gap, max(height or 0, total)
 
 
-def _measure_lane(charts: Sequence[_AlignedChart], room: float) -> float:
+def _measure_lane_height(charts: Sequence[_AlignedChart], room: float) -> float:
     """Return the height of a lane if the blocks of both charts share `room`."""
     lanes = sum(count_lanes(chart.blocks) for chart in charts)
     return (room - sum(chart.measure_strips() for chart in charts)) / max(lanes, 1)
@@ -476,4 +496,5 @@ def _reduce_blocks(charts: Sequence[_AlignedChart], room: float) -> list[KeyEntr
             chart.blocks = (select_lanes(chart.all_blocks[0], max(capacity, 2)),)
     most_reduced = max(charts, key=lambda chart: count_failures(chart.all_blocks) - count_failures(chart.blocks))
     notes = most_reduced.list_omissions(most_reduced.blocks)
-    return [note for note in notes if note.color]  # The note about omitted nodes has no color.
+    # Drop the note about omitted nodes, the only one without a color, because each chart counts its own.
+    return [note for note in notes if note.color]

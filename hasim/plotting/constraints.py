@@ -96,10 +96,14 @@ def _list_unconstrained(graph: nx.MultiDiGraph[str], edges: list[_Hyperedge]) ->
 
 
 def _group_edges(graph: nx.MultiDiGraph[str]) -> list[_Hyperedge]:
-    """Merge the edges that have the same attributes: first those of each source, then those with the same targets."""
+    """Merge the edges that have the same attributes: first those of each source, then those with the same targets.
+
+    For example, a rule that gives a resource the same score on three nodes becomes one edge with three targets.
+    """
     groups: dict[object, _Hyperedge] = {}
     for source, vertex in graph.nodes.items():
         targets_by_attributes: dict[tuple[tuple[str, Any], ...], list[str]] = {}
+        # A location rule that matches no node becomes an edge without targets.
         for rule in vertex.get("unmatched_rules", ()):
             targets_by_attributes[tuple(rule.items())] = []
         for _, target, data in graph.out_edges(source, data=True):
@@ -167,10 +171,10 @@ def _add_vertex_box(boxes: nx.DiGraph[Any], graph: nx.MultiDiGraph[str], key: st
     if not compact:
         lines.append(BoxLine(translate(f"constraints.kind.{data['kind']}", lang), "muted"))
         lines += _list_members(graph, key, lang)
-    if "state" in data:
+    if "state" in data:  # Only tickets have a state.
         lines.append(BoxLine(translate(f"constraints.ticket.{data['state']}", lang)))
     color = {"node": "accent", "ticket": "series5"}.get(data["kind"], "muted")
-    is_resource = "parent" in data
+    is_resource = "parent" in data  # Every resource has this key, even if its value is None.
     add_box(boxes, key, lines, color, fill=0.16, rounding=0.35 if is_resource else 0)
 
 
@@ -184,7 +188,7 @@ def _add_constraint_box(
         color = "error"
     lines = _label_constraint(graph, edge, color, lang, compact=compact)
     add_box(boxes, index, lines, color, linestyle=linestyle, rounding=0.9)
-    # The primary usually starts first, so laying out a colocation backward avoids a cycle with the ordering.
+    # "web with ip" usually comes with "ip then web". Laying out the colocation backward avoids a cycle between them.
     reverse = edge.data["kind"] == "colocation"
     before, after = (edge.targets, edge.sources) if reverse else (edge.sources, edge.targets)
     style = {"color": color, "linestyle": linestyle, "reverse": reverse}
@@ -205,6 +209,7 @@ def _merge_cluster_nodes(graph: nx.MultiDiGraph[str], boxes: nx.DiGraph[Any], la
         if len(keys) >= MAX_NAMES:
             names = wrap_text(", ".join(graph.nodes[key]["name"] for key in keys), max_lines=6)
             heading = BoxLine(translate("constraints.nodes", lang, count=len(keys)), heading=True)
+            # The combined box replaces that of the first node, and so keeps its arrows.
             add_box(boxes, keys[0], [heading, *map(BoxLine, names)], "accent")
             boxes.remove_nodes_from(keys[1:])
 

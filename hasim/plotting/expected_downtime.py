@@ -163,7 +163,11 @@ def _wrap(sentences: Sequence[str], width: float, size: float, lang: str) -> lis
 
 
 def _choose_nines(rows: Sequence[DowntimeRow], duration: float) -> tuple[int, int]:
-    """Return the fewest and the most nines of availability that a scale needs to show all rows."""
+    """Return the fewest and the most nines of availability that a scale needs to show all rows.
+
+    n nines allow a downtime of ``duration / 10**n``, so three nines are 99.9%. The downtime of a row lies between the
+    `low` and `high` of its solution.
+    """
     shortest = max(min(row.solution.low for row in rows), duration / 10**8)
     longest = max(shortest, *(row.solution.high for row in rows))
     most_nines = max(ceil(log10(duration / shortest) + 0.1), 1)
@@ -172,7 +176,10 @@ def _choose_nines(rows: Sequence[DowntimeRow], duration: float) -> tuple[int, in
 
 
 def _set_nines_axis(ax: Axes, duration: float, nines: tuple[int, int], width: float, lang: str) -> float:
-    """Set up a logarithmic x axis with ticks at whole nines, and return the downtime at its first tick."""
+    """Set up a logarithmic x axis with ticks at whole nines, and return the downtime at its first tick.
+
+    n nines of availability allow a downtime of ``duration / 10**n``, so three nines are 99.9%.
+    """
     fewest_nines, most_nines = nines
     left = duration / 10**most_nines
     right = duration / 10**fewest_nines
@@ -182,7 +189,7 @@ def _set_nines_axis(ax: Axes, duration: float, nines: tuple[int, int], width: fl
     ax.set_xscale("log")
     ax.minorticks_off()
     ax.set_xticks(ticks, [_format_tick(seconds, duration, lang) for seconds in ticks], fontsize="small")
-    ax.set_xlim(left / 1.3, right * (right / left) ** 0.2)  # The figures need room on the right.
+    ax.set_xlim(left / 1.3, right * (right / left) ** 0.2)  # The labels of the dots need room on the right.
     return left
 
 
@@ -191,18 +198,18 @@ def _draw_totals(
 ) -> None:
     """Draw a dot, or a range for an incomplete result, on a scale of `nines` that is about `width` points wide."""
     palette = _axes.get_palette(ax)
-    left = _set_nines_axis(ax, duration, nines, width, lang)
+    min_downtime = _set_nines_axis(ax, duration, nines, width, lang)  # Shorter downtimes are drawn here.
     ax.grid(axis="x", color=palette.divider, linewidth=0.5)
 
     for position, row in enumerate(rows):
         solution = row.solution
         style: dict[str, Any] = {"textcoords": "offset points", "fontweight": "bold"}
         if solution.is_reliable:
-            x = max(solution.downtime, left)
+            x = max(solution.downtime, min_downtime)
             ax.plot(x, position, "o", color=palette.text)
             style |= {"xytext": (7, 0), "va": "center"}
         else:
-            x = max(solution.low, left)
+            x = max(solution.low, min_downtime)
             ax.plot([x, solution.high], [position] * 2, "|-", color=palette.text)
             style |= {"xytext": (4, 3), "va": "bottom"}
         ax.annotate(format_downtime(solution, lang), (x, position), **style)
@@ -213,7 +220,7 @@ def _format_tick(seconds: float, duration: float, lang: str) -> str:
 
 
 def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, dict[str, Any]]:
-    """Draw the causes of each result as a bar, if they are known, and return their styles by name."""
+    """Draw a stacked bar of each row's downtime by cause, and return the style of each cause for the legend."""
     palette = _axes.get_palette(ax)
     order = list(OutageCause)
     styles: dict[str, dict[str, Any]] = {}

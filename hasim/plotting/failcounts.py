@@ -141,7 +141,10 @@ def _paginate(
 
 
 def _draw_pages(chart: BlockChart, latest_scale: TimeScale, moments: Sequence[Moment]) -> list[Page]:
-    """Draw each moment on the page that contains it, or else only the present. Return the pages that are used."""
+    """Draw each moment on the page that contains it, or else only the present. Return the pages that are used.
+
+    A moment is a frame of the animation, and a page is a part of the history that fits the axis. Page 0 is the latest.
+    """
     times = chart.locate_moments(moments) or [chart.timeline.end]
     views: Sequence[ClusterView | None] = [moment.view for moment in moments] or [None]
     scales, indexes_by_page = _paginate(chart, latest_scale, times)
@@ -177,7 +180,10 @@ def _name_subject(blocks: Sequence[ServiceBlock]) -> str:
 def _add_title(
     ax: Axes, resource: str, alt_text: str, lang: str, indent: float, controls: float = 0, *, has_counts: bool = True
 ) -> Axes:
-    """Set the alternative text, and a title that names the resource and leaves the width `controls` free."""
+    """Set the alternative text, and a title that names the resource and leaves the width `controls` free.
+
+    `indent` is the width of the row names left of the Axes, and `controls` that of the Board's buttons, both in ems.
+    """
     title = translate("plot.failcounts.title" if has_counts else "plot.timeline.title", lang)
     width, _ = get_size_in_ems(ax)
     size = get_font_size(mpl.rcParams["axes.titlesize"]) / get_font_size()

@@ -125,17 +125,18 @@ class _HistoryChart(TimeChart):
         shown = _select_rows(rows, self.timeline, capacity)
         hidden = len(rows) - sum(len(row.names) for row in shown)
         line_count = len(shown) + 1 if hidden else len(shown)
-        pitch = (bottom - top) / line_count
+        row_height = (bottom - top) / line_count
         labels = shorten_names((row.names[0] for row in shown), _MAX_NAME_EM, SMALL_FONT_SCALE)
         for index, row in enumerate(shown):
-            heights = top + index * pitch, top + (index + _ROW_FILL) * pitch
+            heights = top + index * row_height, top + (index + _ROW_FILL) * row_height
+            # Resources with the same history may share a row, which is labeled as in "vip +2".
             name, *others = row.names
             text = f"{labels[name]} +{len(others)}" if others else labels[name]
             scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, text, align="right", gid="name"))
             self._add_periods(scene, scale, row, heights)
         if hidden:
             note = shorten_text(translate("plot.history.hidden", self.lang, count=hidden), self.width, SMALL_FONT_SCALE)
-            scene.add(Label(0, bottom - pitch / 2, note, self.palette.muted, "left"))
+            scene.add(Label(0, bottom - row_height / 2, note, self.palette.muted, "left"))
 
     def _add_periods(self, scene: Scene, scale: TimeScale, row: _Row, heights: tuple[float, float]) -> None:
         """Add a labeled bar for each period of a row. An outline separates the bars of different nodes."""

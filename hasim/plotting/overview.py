@@ -83,6 +83,7 @@ def plot_recent(
         plot_placement(build_cluster_view(session), ax=axes[0], lang=lang, moments=views, selected=selected)
     if only == "placement":
         return []
+    # In an animated figure with both plots, the Board's buttons share the row of the timeline's title.
     controls = _CONTROLS_WIDTH_EM if moments and not only else 0
     return plot_recent_failcounts(
         session, blocks, axes[-1], lang, indent, selected=selected, moments=moments, controls=controls
@@ -111,7 +112,7 @@ def _arrange(
     graph_width_em, graph_height_em = measure_graph(build_cluster_view(session))
     indent = measure_names(tuple(session.world.machines), blocks, lang)
     timeline_height = measure_height(blocks) * em + 2 * axis_height
-    if not axis_height:  # The figure below a cell must not push the lesson away.
+    if not axis_height:  # A figure without a time axis may appear below each cell, so it must stay short.
         timeline_height = min(timeline_height, _MAX_TIMELINE_HEIGHT_EM * em)
 
     width_inches, height_inches = size

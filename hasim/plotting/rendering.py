@@ -143,6 +143,7 @@ def encode_figure(
     if file_format == "svg":
         figure.savefig(file, format="svg", metadata={"Date": None, "Title": alt_text})
         return RenderedPlot(file.getvalue(), "image/svg+xml", alt_text, width, height)
+    # Lower the resolution if the longer side would exceed _MAX_PIXELS.
     figure.set_dpi(CSS_DPI * min(pixel_ratio, _MAX_PIXELS / max(width, height)))
     canvas: Any = FigureCanvasAgg(figure)
     pixels, size = canvas.print_to_buffer()
@@ -197,6 +198,7 @@ def render_moments(
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
         inches = _convert_to_inches(size)
+        # Reuse the last figure, because creating Axes and ticks is slow.
         cache_key = (palette, lang, only)
         figure = _LAST_FIGURE.pop(cache_key, blank)
         figure.set_dpi(72)  # A reused figure has the resolution of SVG, and a new one must round in the same way.
@@ -241,6 +243,7 @@ def _prepare_inline(svg: str) -> str:
     """Turn an SVG document into an element for a page, with ``data-gid`` and ``data-moments`` instead of IDs."""
     # In a page, the style sheet would apply to all elements, and the IDs would not be unique.
     svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", svg, flags=re.DOTALL)
+    # <g id="label|0110"> becomes <g data-gid="label" data-moments="0110">.
     return re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
 
 

@@ -113,10 +113,10 @@ def _arrange_grid(matrix: ScoreMatrix, kept: list[ScoreRow], max_width: float, l
     scores = [_format_score(score) for row in rows for score in row.scores.values()]
     chosen = [_format_chosen(row, lang) for row in rows]
     name_width = _measure_column([_format_name(row, lang) for row in rows])
-    cell_width = _measure_column([*matrix.nodes, *scores, "00000"])
+    cell_width = _measure_column([*matrix.nodes, *scores, "00000"])  # At least five digits wide.
     chosen_width = _measure_column([translate("scores.assigned", lang), *chosen])
 
-    # Drop the last column if all nodes then fit, because the outlines show the same.
+    # Drop the column of chosen nodes if all cells then fit. The cells of those nodes are outlined anyway.
     available = max_width / _diagram.get_min_scale() - name_width - 0.5
     all_cells_width = len(matrix.nodes) * cell_width
     if all_cells_width <= available < all_cells_width + chosen_width:
@@ -158,23 +158,26 @@ def _draw_labels(ax: Axes, grid: _ScoreGrid, lang: str) -> None:
         if x < grid_width:  # The last column may have been dropped.
             draw_text(ax, x, ROW_HEIGHT * (row + 0.5), line, align)
 
-    right = grid.label_width + grid.cell_width * len(grid.nodes) + 0.6
+    chosen_x = grid.label_width + grid.cell_width * len(grid.nodes) + 0.6
     for column, node in enumerate(grid.nodes):
         draw(grid.label_width + grid.cell_width * (column + 0.5), 0, node, "center")
-    draw(right, 0, translate("scores.assigned", lang), "left", "muted")
+    draw(chosen_x, 0, translate("scores.assigned", lang), "left", "muted")
     for index, row in enumerate(grid.rows, 1):
         draw(0, index, _format_name(row, lang), "left")
         if row.chosen:
             color = "text"
-        elif ":" in row.resource:  # A spare clone instance is not a problem.
+        elif ":" in row.resource:  # An unassigned clone instance, such as "ping:2", is not a problem.
             color = "muted"
         else:
             color = "error"
-        draw(right, index, _format_chosen(row, lang), "left", color)
+        draw(chosen_x, index, _format_chosen(row, lang), "left", color)
 
 
 def _draw_cells(ax: Axes, grid: _ScoreGrid) -> None:
-    """Draw each score in a cell whose color shows its sign and size, and outline the chosen nodes."""
+    """Draw each score in a cell whose color shows its sign and size, and outline the chosen nodes.
+
+    An implied score, a -INFINITY that only follows from other assignments, is gray and in parentheses.
+    """
     palette = get_palette(ax)
     magnitudes = [abs(score) for row in grid.rows for score in row.scores.values()]
     largest_finite = max((magnitude for magnitude in magnitudes if magnitude < INFINITY), default=1)

@@ -118,7 +118,10 @@ def _arrange_actions(
 
 
 def _add_action(boxes: nx.DiGraph[int], action: int, data: dict[str, Any], lang: str, *, compact: bool) -> None:
-    """Add a box with the operation, the resources and the state of an action, or a dot for a junction."""
+    """Add a box with the operation, the resources and the state of an action, or a dot for a junction.
+
+    A junction is a pseudo-action that only orders other actions. The state is None in a planned transition.
+    """
     if data["junction"]:
         add_box(boxes, action, [], "muted", fill=1)
         return
@@ -171,6 +174,7 @@ def _list_notes(graph: nx.DiGraph[int], hidden: list[dict[str, Any]], lang: str,
 
     omitted = [data for data in hidden if not data["junction"]]
     if omitted:
+        # One box can stand for several merged actions and their recurring monitors.
         count = sum(len(data["actions"]) + len(data["monitors"]) for data in omitted)
         names = list(dict.fromkeys(map(_format_operation, omitted)))
         notes.append(translate("transition.omitted", lang, count=count, operations=abbreviate_list(names, 3, lang)))
@@ -184,6 +188,7 @@ def _list_notes(graph: nx.DiGraph[int], hidden: list[dict[str, Any]], lang: str,
 def _describe(graph: nx.DiGraph[int], title: str, lang: str) -> str:
     """Return the alternative text, with a sentence for each action and those that it waits for."""
     graph = graph.copy()
+    # Leave out the pseudo-actions that only order other actions.
     junctions = [action for action, data in graph.nodes.items() if data["junction"]]
     for action in junctions:
         bypass_action(graph, action)

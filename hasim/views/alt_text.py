@@ -106,7 +106,7 @@ def _describe_network(view: ClusterView, lang: str) -> Iterator[str]:
                 yield translate("placement.sentence.cut", lang, one=name, other=host.name)
     for first, second in view.cut_within_partitions:
         yield translate("placement.sentence.cut", lang, one=first, other=second)
-    sides = label_sides(view)
+    sides = label_sides(view)  # For example, {"node1": "A", "node2": "B"}.
     for side in dict.fromkeys(sides.values()):
         names = [name for name in sides if sides[name] == side]
         yield translate("placement.sentence.partition", lang, side=side, nodes=format_list(names, lang))
@@ -154,6 +154,7 @@ def describe_failcounts(timeline: Timeline, lang: str, blocks: Sequence[ServiceB
 
 def _describe_lanes(block: ServiceBlock, placement: StepSeries[PlacementSegment], lang: str) -> Iterator[str]:
     """Yield the clauses about the placement, the fail counts and the threshold of a service."""
+    # `block.primitive` is the member that represents the service, or "" if there are no resources.
     own_lanes = [lane for lane in block.lanes if lane.resource == block.primitive]
     if not block.primitive or not own_lanes:
         return

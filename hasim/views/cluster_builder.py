@@ -60,10 +60,11 @@ class ClusterConditions:
 
 @lru_cache(maxsize=16)
 def read_conditions(source: SchedulerInput) -> ClusterConditions:
-    """Unpack the CIB without scheduling. The result is cached and must not be modified."""
+    """Return the flags of each primitive and the kind of each node. The result is cached and must not be modified."""
     cluster = cluster_status.unpack_cached(source.cib, source.now, source.timezone)
     resources: dict[str, ResourceConditions] = {}
     for leaf in cluster.leaves():
+        # Skip implicit resources, such as the connection to a guest node, and deleted ones that no longer run.
         if leaf.implied or (leaf.removed and not leaf.active_on):
             continue
         _add_instance(resources.setdefault(leaf.configured_id, ResourceConditions()), leaf)
@@ -79,6 +80,7 @@ def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
         if leaf.failed:
             condition.failed |= active
     condition.managed = condition.managed and leaf.managed
+    # An orphan is no longer configured. A surplus clone instance, which has an instance number, does not count.
     condition.orphan = leaf.removed and leaf.instance is None
     bundle = leaf.bundle
     condition.bundle = bundle.configured_id if bundle is not None else ""
@@ -248,6 +250,7 @@ def _collect_remote_nodes(
         if name in world.nodes or not kinds.get(name):  # Full cluster nodes have the kind "".
             continue
         power = str(world.machines[name].power) if name in world.machines else "off"
+        # The carrier of a virtual machine or a container is the node on which it runs.
         host = world.network.carriers.get(name, "") if power != "off" else ""
         state = "booting" if power == "booting" else reported_state
         yield NodeView(name, state, kind=kinds[name], host=host)
@@ -316,22 +319,26 @@ def _list_web_servers(cib: Cib, candidates: Collection[str]) -> list[str]:
 
 
 def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[HostView]:
-    """Yield gateways, the quorum device, SBD storage, unreachable hosts and hosts that the configuration names."""
+    """Yield gateways, the quorum device, SBD storage, unreachable hosts and hosts that the configuration names.
+
+    `arbiter` is the address of the quorum device, or "".
+    """
     network = world.network
     gateways = {machine.gateway for machine in world.machines.values()}
     storage = set(list_sbd_storage(world).values())
     needed = {host for _, host in network.unreachable} | network.down | storage | {arbiter}
-    devices: dict[str, tuple[str, ...]] = {}
+    fence_ids_by_address: dict[str, tuple[str, ...]] = {}
     if cib:
-        devices = _find_fence_addresses(cib)
+        fence_ids_by_address = _find_fence_addresses(cib)
         needed |= _find_possible_host_names(cib)
 
     # A host that has several purposes gets the last of these kinds.
-    kinds = dict.fromkeys((network.power_switch, network.hypervisor, *devices), "fence")
+    kinds = dict.fromkeys((network.power_switch, network.hypervisor, *fence_ids_by_address), "fence")
     kinds |= dict.fromkeys(storage, "sbd")
     kinds |= dict.fromkeys(gateways, "gateway")
     kinds[arbiter] = "quorum"
 
+    # The candidates include arbitrary words from the configuration, so keep only the hosts that exist.
     for name in sorted((needed | gateways) & network.hosts):
         cut_off = sorted(node for node in world.nodes if not network.is_host_reachable(node, name))
         yield HostView(
@@ -339,7 +346,7 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
             kind=kinds.get(name, "other"),
             down=name in network.down,
             unreachable_from=tuple(cut_off),
-            devices=devices.get(name, ()),
+            devices=fence_ids_by_address.get(name, ()),
         )
 
 

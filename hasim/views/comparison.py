@@ -65,11 +65,14 @@ def format_change(change: SettingChange, lang: str) -> str:
 
 
 def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuilder[ReplayT] | None:
-    """Return a builder that adds `ENFORCE_QUORUM`, or None unless a larger alternative ignored a loss of quorum."""
+    """Return a builder for the same alternative with ``no-quorum-policy=stop``, or None if that is not worth trying.
+
+    It is worth trying if the alternative has added nodes, but ignored a loss of quorum.
+    """
     alternative = builder.alternative
     if len(alternative.nodes) <= len(builder.original.nodes):
         return None
-    policy = read_setting(alternative.world, ENFORCE_QUORUM.name).get("")
+    policy = read_setting(alternative.world, ENFORCE_QUORUM.name).get("")  # A cluster property has the key "".
     if policy != "ignore" or not reasons.list_inquorate(alternative.replay.timeline()):
         return None
     others = [change for change in builder.changes if change.name != ENFORCE_QUORUM.name]
@@ -83,6 +86,7 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
         notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
     for action, reason in builder.skipped:
         notes.append(translate("what_if.skipped", lang, action=_name_action(builder, action, lang), reason=reason))
+    # Hardware failures are replayed only on the original nodes, which favors a larger cluster.
     has_more_nodes = len(builder.alternative.nodes) > len(builder.original.nodes)
     if has_more_nodes and any(each.action.verb == "broken" for each in builder.actions):
         notes.append(translate("what_if.added_nodes_never_fail", lang))
@@ -114,13 +118,13 @@ class ComparisonWriter:
         self._builder = builder
         self._lang = lang
         self._is_on_board = is_on_board
-        self._first = builder.original.replay.timeline()
-        self._second = builder.alternative.replay.timeline()
-        self._with_clients = list_with_clients(self._first)
+        self._original_timeline = builder.original.replay.timeline()
+        self._alternative_timeline = builder.alternative.replay.timeline()
+        self._with_clients = list_with_clients(self._original_timeline)
         preferred = self._choose_preferred()
         self._summaries = summarize_resources(builder.original, builder.alternative, preferred)
-        self.resource = choose_subject(self._summaries, self._first, preferred)
-        self.primitive = choose_member(self._summaries, self._first, self.resource, preferred)
+        self.resource = choose_subject(self._summaries, self._original_timeline, preferred)
+        self.primitive = choose_member(self._summaries, self._original_timeline, self.resource, preferred)
         self.before, self.after = self._summaries[self.resource]
 
     def _choose_preferred(self) -> str:
@@ -130,43 +134,45 @@ class ComparisonWriter:
         points to the last primitive with clients that failed. Otherwise, it is the one that changed last,
         unless only others were ever down.
         """
-        failures = [row.resource for row in self._first.fail_counts if row.cause == "failure"]
+        failures = [row.resource for row in self._original_timeline.fail_counts if row.cause == "failure"]
         failed: list[str] = [name for name in failures if name in self._with_clients]
         for change in self._builder.changes:
             if change.resource:
-                return choose_resource(self._first, change.resource)
+                return choose_resource(self._original_timeline, change.resource)
             if change.name in reasons.FAILURE_SETTINGS and failed:
                 return failed[-1]
-        last_changed = choose_resource(self._first)
-        interrupted = [outage.resource for outage in self._first.select_outages(self._with_clients)]
+        last_changed = choose_resource(self._original_timeline)
+        interrupted = [outage.resource for outage in self._original_timeline.select_outages(self._with_clients)]
         if interrupted and last_changed not in interrupted:
             return interrupted[-1]
         return last_changed
 
-    def _say(self, key: str, **fields: object) -> str:
+    def _translate(self, key: str, **fields: object) -> str:
         return translate(f"what_if.{key}", self._lang, **fields)
 
     def describe_outcomes(self) -> tuple[str, str]:
         """Return a line for each session, such as "httpd runs on node2, down for 19.1 s (3 outages)"."""
-        return self._describe_outcome(self.before, self._first), self._describe_outcome(self.after, self._second)
+        original = self._describe_outcome(self.before, self._original_timeline)
+        alternative = self._describe_outcome(self.after, self._alternative_timeline)
+        return original, alternative
 
     def _describe_outcome(self, summary: ResourceOutcome, timeline: Timeline) -> str:
         """Return a resource's final state, followed by its duplication, its downtime and the fenced nodes."""
         if not summary.resource:
-            return self._say("outcome.empty")
+            return self._translate("outcome.empty")
         lang = self._lang
         parts = [self._describe_state(summary, timeline)]
         if summary.duplicated:
             key = "outcome.still_duplicated" if summary.state == "duplicated" else "outcome.overlap"
-            parts.append(self._say(key, time=format_duration(summary.duplicated, lang)))
+            parts.append(self._translate(key, time=format_duration(summary.duplicated, lang)))
         outages = timeline.select_outages([summary.resource])
         if outages:
             key = "outcome.still_down" if outages[-1].end is None else "outcome.down"
-            parts.append(self._say(key, time=format_duration(summary.downtime, lang), count=summary.outages))
+            parts.append(self._translate(key, time=format_duration(summary.downtime, lang), count=summary.outages))
         elif summary.is_healthy:  # For an unhealthy resource, "no downtime" would read as a success.
-            parts.append(self._say("outcome.no_downtime"))
+            parts.append(self._translate("outcome.no_downtime"))
         if summary.fenced:
-            parts.append(self._say("outcome.fenced", nodes=format_list(summary.fenced, lang)))
+            parts.append(self._translate("outcome.fenced", nodes=format_list(summary.fenced, lang)))
         return join_with_commas(parts, lang)
 
     def _describe_state(self, summary: ResourceOutcome, timeline: Timeline) -> str:
@@ -179,32 +185,35 @@ class ComparisonWriter:
         unpromoted = format_list([node for node in summary.nodes if node not in summary.promoted], self._lang)
         if state == "promoted" and unpromoted:
             state = "promoted.partly"
-        return self._say(f"outcome.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
+        return self._translate(f"outcome.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
 
     def explain(self) -> list[str]:
         """Return the fullest explanation that is short enough."""
-        versions = self._list_versions()
+        versions = self._list_explanations()
         for version in versions:
             if count_words(join_sentences(version, self._lang), self._lang) <= MAX_SUMMARY_WORDS:
                 return version
         return versions[-1]
 
-    def _list_versions(self) -> list[list[str]]:
+    def _list_explanations(self) -> list[list[str]]:
         """Return the ways to explain the first difference, from long to short. Some of their sentences are empty."""
         builder = self._builder
         if not builder.commands and builder.original.nodes == builder.alternative.nodes:
-            return [[self._say("unchanged")]]
-        same = self._describe_sameness()
+            return [[self._translate("unchanged")]]
+        same_result = self._describe_sameness()
         risk = self._describe_risk()
-        members = self._first.list_members(self.resource)
+        members = self._original_timeline.list_members(self.resource)
+        # Look for the first decision that differs, for the main primitive or else for any member of its resource.
         branches = find_divergence(builder, [self.primitive]) or find_divergence(builder, members)
         if not branches:
             reason = self._explain_downtime() or self._explain_same_decisions()
-            fallback = self._say("why.same_decisions", resource=self.resource)
-            return [[same, reason or fallback, risk], [same, fallback, risk]]
-        return self._list_divergence_versions(*branches, same, risk)
+            fallback = self._translate("why.same_decisions", resource=self.resource)
+            return [[same_result, reason or fallback, risk], [same_result, fallback, risk]]
+        return self._list_divergence_explanations(*branches, same_result, risk)
 
-    def _list_divergence_versions(self, original: Branch, alternative: Branch, same: str, risk: str) -> list[list[str]]:
+    def _list_divergence_explanations(
+        self, original: Branch, alternative: Branch, same: str, risk: str
+    ) -> list[list[str]]:
         """Return the ways to describe two different decisions, each between the sentences `same` and `risk`."""
         lead = reasons.locate_divergence(original, alternative, self._lang)
         first, second, reason = self._contrast_decisions(original, alternative)
@@ -217,12 +226,16 @@ class ComparisonWriter:
         ]
 
     def _contrast_decisions(self, original: Branch, alternative: Branch) -> tuple[str, str, reasons.Reason]:
-        """Return a sentence on what each session did, and the reason for the one that is told second."""
+        """Return a sentence on what each session did, and the reason for the one that is told second.
+
+        The reason is printed after both sentences, so the session that it explains comes second. A branch has no
+        `decision` if it merely did not do what the other did.
+        """
         old, old_reason = reasons.explain_branch(original, alternative, self.primitive, self._lang)
         new, new_reason = reasons.explain_branch(alternative, original, self.primitive, self._lang)
-        new_sentence = self._say("why.alternative", text=new)
-        # A fence race may differ only in its reason.
-        old_sentence = "" if old == new else self._say("why.original", text=old)
+        new_sentence = self._translate("why.alternative", text=new)
+        # Do not say the same twice: both sessions may fence the same node, for different reasons.
+        old_sentence = "" if old == new else self._translate("why.original", text=old)
 
         # If only the alternative ends with the resource stopped, explain what keeps it stopped.
         only_alternative_stopped = self.after.state == "stopped" and self.before.is_healthy
@@ -230,7 +243,7 @@ class ComparisonWriter:
         if only_alternative_stopped and not only_original_acted:
             decided_to_stop = alternative.decision and alternative.decision.key[0] == "stopped"
             if not decided_to_stop:
-                new_sentence = self._say("why.ends_stopped", text=new, resource=self.primitive)
+                new_sentence = self._translate("why.ends_stopped", text=new, resource=self.primitive)
             obstacle = reasons.explain_state(self._builder.alternative, self.primitive, self._lang)
             return old_sentence, new_sentence, obstacle
 
@@ -244,10 +257,11 @@ class ComparisonWriter:
         """Say that the results are the same, or return ""."""
         if list_differences(self.before, self.after):
             return ""
+        # The compared resource fares the same. Use a narrower wording if other resources or the fencings differ.
         has_other_difference = any(list_differences(*pair) for pair in self._summaries.values())
-        old_fenced = sorted(event.node for event in self._first.fencings)
-        new_fenced = sorted(event.node for event in self._second.fencings)
-        return self._say("same.services" if has_other_difference or old_fenced != new_fenced else "same")
+        old_fenced = sorted(event.node for event in self._original_timeline.fencings)
+        new_fenced = sorted(event.node for event in self._alternative_timeline.fencings)
+        return self._translate("same.services" if has_other_difference or old_fenced != new_fenced else "same")
 
     def _explain_same_decisions(self) -> str:
         """Say why the changes have altered no decision, or else what keeps the resource down, or return ""."""
@@ -255,7 +269,7 @@ class ComparisonWriter:
         lang = self._lang
         changes_preference = any(change.name == "preferred_node" for change in builder.changes)
         if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
-            return self._say("no_actions")
+            return self._translate("no_actions")
         for change in builder.changes:
             fact = reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board)
             if fact:
@@ -279,17 +293,17 @@ class ComparisonWriter:
         is_trial_safer = enforced.is_healthy and (overlaps_less or fences_fewer)
         if not is_trial_safer:
             return []
-        added_count = len(self._second.nodes) - len(self._first.nodes)
-        inquorate = format_list(reasons.list_inquorate(self._second), lang)
+        added_count = len(self._alternative_timeline.nodes) - len(self._original_timeline.nodes)
+        inquorate = format_list(reasons.list_inquorate(self._alternative_timeline), lang)
         return [
-            self._say("why.quorum.defeats", count=added_count, nodes=inquorate),
-            self._say("why.quorum.enforced", outcome=self._describe_outcome(enforced, trial_timeline)),
+            self._translate("why.quorum.defeats", count=added_count, nodes=inquorate),
+            self._translate("why.quorum.enforced", outcome=self._describe_outcome(enforced, trial_timeline)),
         ]
 
     def _explain_downtime(self) -> str:
         """Return the durations of the phase that accounts for most of a difference in downtime, or ""."""
         added_downtime = self.after.downtime - self.before.downtime
-        phases = compare_phases(self._first, self._second, self.resource)
+        phases = compare_phases(self._original_timeline, self._alternative_timeline, self.resource)
         # Waiting is no reason, because it depends on what ends it, which may be the user's next action.
         phases.pop("waiting", None)
         if not any(change.name in ("monitor_interval", "node_count", COMMAND) for change in self._builder.changes):
@@ -297,6 +311,7 @@ class ComparisonWriter:
         if abs(added_downtime) <= TOLERANCE_SECONDS or not phases:
             return ""
 
+        # Find the phase that contributes the largest fraction of the difference.
         shares = {phase: (new - old) / added_downtime for phase, (old, new) in phases.items()}
         main_phase = max(shares, key=lambda phase: shares[phase])
         if shares[main_phase] < _MIN_PHASE_SHARE:
@@ -304,28 +319,28 @@ class ComparisonWriter:
         numbers = map(format_seconds, phases[main_phase])
         before, after = (translate("duration.seconds", self._lang, number=number) for number in numbers)
         reason = self._explain_detection(added_downtime) if main_phase == "detection" else ""
-        return join_sentences([self._say(f"part.{main_phase}", before=before, after=after), reason], self._lang)
+        return join_sentences([self._translate(f"part.{main_phase}", before=before, after=after), reason], self._lang)
 
     def _explain_detection(self, added_downtime: float) -> str:
         """Return why the alternative detected failures sooner or later, or "" if the reason is unknown."""
-        intervals = reasons.describe_intervals(self._first, self._second, self._lang)
+        intervals = reasons.describe_intervals(self._original_timeline, self._alternative_timeline, self._lang)
         if intervals:
             return intervals
         # The token timeout grows with the number of nodes, which explains a change in the same direction.
-        added_nodes = len(self._second.nodes) - len(self._first.nodes)
+        added_nodes = len(self._alternative_timeline.nodes) - len(self._original_timeline.nodes)
         is_same_direction = added_nodes * added_downtime > 0
-        return self._say("why.token") if is_same_direction else ""
+        return self._translate("why.token") if is_same_direction else ""
 
     def _describe_risk(self) -> str:
         """Return a warning if only one session ran a resource twice, or acted without quorum or fencing, or ""."""
         original = self._builder.original
         alternative = self._builder.alternative
         if bool(self.before.duplicated) != bool(self.after.duplicated):
-            return self._say("risk.duplicates")
+            return self._translate("risk.duplicates")
         if reasons.has_acted_without_quorum(original) != reasons.has_acted_without_quorum(alternative):
-            return self._say("risk.quorum")
+            return self._translate("risk.quorum")
         if self.before.is_healthy and reasons.is_unprotected(original, alternative):
-            return self._say("risk.fencing")
+            return self._translate("risk.fencing")
         if self.after.is_healthy and reasons.is_unprotected(alternative, original):
-            return self._say("risk.fencing")
+            return self._translate("risk.fencing")
         return ""

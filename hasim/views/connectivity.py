@@ -23,6 +23,7 @@ def find_partitions(names: Sequence[str], cut: Collection[frozenset[str]]) -> li
 
 def group_nodes(view: ClusterView) -> list[list[str]]:
     """Group the running machines by connectivity, then split the groups by Corosync membership."""
+    # Guest nodes, which have a host, are left out.
     nodes = {node.name: node for node in view.nodes if node.is_up and not node.host}
     groups: list[list[str]] = []
     for connected in find_partitions(list(nodes), view.mechanisms.severed):
@@ -45,7 +46,10 @@ def label_sides(view: ClusterView) -> dict[str, str]:
 
 
 def find_broken_links(partitions: Sequence[Sequence[str]], cut: Collection[frozenset[str]]) -> list[list[str]]:
-    """Return the cut pairs within a partition, and between partitions that other links still connect."""
+    """Return the cut pairs within a partition, and between partitions that other links still connect.
+
+    If all links between two partitions are cut, the split itself already shows that.
+    """
     pairs = [pair for partition in partitions for pair in combinations(partition, 2)]
     for one, other in combinations(partitions, 2):
         crossing = list(product(one, other))

@@ -187,6 +187,7 @@ def _read_location(element: Element, cluster: WorkingSet) -> _Edges:
             options = {"score": entry.score, "rule": text, "role": _format_role(location.role)}
             yield resource, entry.node.name, {**defaults, **options}
 
+    # Add the rules that currently match no node.
     resources = _list_ids(location.resource for location in locations)
     for resource, rule in product(resources, rules.values()):
         if (resource, rule.id) not in matched:
@@ -213,6 +214,7 @@ def _resolve_ids(element: Element, attribute: str, cluster: WorkingSet) -> list[
 
 def _read_colocation(element: Element, cluster: WorkingSet) -> _Edges:
     """Yield an edge from the dependent to the primary for each colocation that a constraint or its sets create."""
+    # A colocation within a resource set has the id of that set.
     ids = {element.id, *(child.id for child in iter_sets(cluster, element))}
     for item in cluster.colocations:
         if item.explicit and item.id in ids:

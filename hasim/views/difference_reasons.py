@@ -47,6 +47,7 @@ def _explain_present(session: Replay, resource: str, lang: str) -> Explanation |
         explanation = explain_subject(session.world, records, resource, lang)
     except KeyError:  # The cluster is down, or does not have the resource.
         return None
+    # If it announces an action, such as a start, test on a copy of the world whether that would happen.
     if explanation.situation in PLANS:
         return Verifier(session.world, records, lang).verify(explanation)
     return explanation
@@ -57,17 +58,17 @@ def explain_state(session: Replay, resource: str, lang: str, *, is_past: bool = 
 
     `is_past` asks what put it there instead.
     """
-    present = _explain_present(session, resource, lang)
-    if present is None:
+    explanation = _explain_present(session, resource, lang)
+    if explanation is None:
         return Reason()
     episodes = session.replay.timeline().episodes
     explainer = ReactionExplainer(episodes, session.world, lang)
-    if present.situation != "running":
-        clauses = explainer.list_obstacles(present)
+    if explanation.situation != "running":
+        clauses = explainer.list_obstacles(explanation)
     elif not is_past and len(session.running().get(resource, ())) == 1:
-        clauses = explainer.list_reasons_to_stay(present)
-    else:
-        return _get_reason(add_reaction(present, episodes, session.world).reaction)
+        clauses = explainer.list_reasons_to_stay(explanation)
+    else:  # It runs twice, or the question is about the past, so explain the decision that started it.
+        return _get_reason(add_reaction(explanation, episodes, session.world).reaction)
     return Reason(explainer.format_sentence(clauses), explainer.format_sentence(clauses, brief=True))
 
 
@@ -81,6 +82,7 @@ def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
     if not decisions:
         return ""
     first = min(decisions, key=lambda decision: decision.time)
+    # A change of a resource has known triggers. For a fencing or a failed start, take all that preceded it.
     if isinstance(first.event, Outcome):
         triggers = first.episode.find_triggers(first.event)
     else:
@@ -96,6 +98,7 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
     """
     session = branch.session
     counterpart = other.decision.event if other.decision else None
+    # If this session has no comparable decision, say what it did not do.
     if branch.decision is None or _is_unrelated(branch.decision.event, counterpart):
         return _explain_omission(branch, counterpart, resource, lang)
     event = branch.decision.event
@@ -128,6 +131,7 @@ def _explain_omission(
     branch: Branch, omitted: Outcome | Fencing | OperationRecord | None, resource: str, lang: str
 ) -> tuple[str, Reason]:
     """Return what happened instead of the `omitted` event, which only the other session had, and the reason."""
+    # Rewind a copy of the session to just before the action that follows the difference.
     past = branch.session.fork()
     past.replay.seek(branch.end)
     timeline = past.replay.timeline()
@@ -150,7 +154,7 @@ def _explain_omission(
     elif omitted:
         key = "stays"
     else:
-        key = "starts_out"
+        key = "starts_out"  # Neither session acted, so this is the initial placement.
     text = translate(f"what_if.decision.{key}", lang, resource=resource, node=format_list(nodes, lang))
     return text, explain_state(past, resource, lang)
 
@@ -177,6 +181,7 @@ def has_acted_without_quorum(session: Replay) -> bool:
     decisions = []
     for episode in session.replay.timeline().episodes:
         decisions += [each.decision for each in episode.outcomes if each.kind in ("started", "moved", "promoted")]
+        # `each.decision.node` is the DC that decided, and `each.node` is the target.
         decisions += [each.decision for each in episode.fencings if each.decision and each.decision.node != each.node]
     return any(each.cib.root.get("have-quorum") == "0" for each in decisions)
 
@@ -195,10 +200,10 @@ def describe_setting(
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "preferred_node" if builder.actions and session.running().get(resource) == [change.value]:
-            # It has ended up there without the preference too, so only the start can need explaining.
+            # It has ended up there without the preference too, so explain only where it ran initially.
             _, first_action_position = builder.actions[0].positions  # In the original and in the alternative.
             start = Branch(session, decision=None, end=first_action_position)
-            text, reason = _explain_omission(start, None, resource, lang)
+            text, reason = _explain_omission(start, omitted=None, resource=resource, lang=lang)
             return join_sentences([text, reason.full], lang)
         case "stickiness" | "preferred_node" if resource not in alternative.cloned:
             return _describe_placement_setting(session, alternative, change, resource, lang)
@@ -248,7 +253,7 @@ def _describe_failure_timeout(
     is_on_board: bool,
 ) -> str:
     """Say whether a failure has expired. `counts` are the alternative's fail counts that the change concerns."""
-    if not seconds:
+    if not seconds:  # With a timeout of 0, failures never expire.
         return ""
     if any(row.cause == "expired" for row in counts):
         return translate("what_if.why.expired", lang, resource=resource, seconds=seconds)
@@ -288,7 +293,7 @@ def list_inquorate(timeline: Timeline) -> list[str]:
 def _describe_policy(session: Replay, lang: str) -> str:
     """Say which nodes lost quorum, and what no-quorum-policy made of that."""
     timeline = session.replay.timeline()
-    policy = read_setting(session.world, "no_quorum_policy").get("")
+    policy = read_setting(session.world, "no_quorum_policy").get("")  # A cluster property has the key "".
     key = policy if policy in ("ignore", "freeze", "stop") else "other"
     nodes = format_list(list_inquorate(timeline), lang)
     return translate(f"what_if.why.quorum.{key}", lang, nodes=nodes, policy=policy)

@@ -128,7 +128,11 @@ def _is_blocked(session: Replay, name: str) -> bool:
 
 
 def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Difference]:
-    """Return the ways in which a resource fares differently, starting with the largest."""
+    """Return the ways in which a resource fares differently, starting with the largest.
+
+    `before` is its outcome in the original session, and `after` in the alternative. Their `duplicated` is the time for
+    which it was active on too many nodes.
+    """
     if before.state != after.state:
         # A problem that has not ended can look shorter than one that has, so the durations are not compared.
         severity = _ENDS_DUPLICATED if "duplicated" in (before.state, after.state) else _OTHER_STATE
@@ -146,6 +150,7 @@ def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Di
 
     is_elsewhere = (after.nodes, after.promoted) != (before.nodes, before.promoted)
     if is_elsewhere:
+        # Ending up on another node ranks like this many seconds of downtime.
         differences.append(Difference(_ORDINARY, _MOVE_SECONDS, "placement"))
 
     downtime_change = abs(after.downtime - before.downtime)
@@ -166,7 +171,7 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
     for service in timeline.configuration.services:
         service_of |= dict.fromkeys((service, *members[service]), service)
 
-    def is_typical(name: str) -> bool:
+    def represents_service(name: str) -> bool:
         """Return whether a resource has the outages of its whole service, which the plot shows."""
         for own, whole in zip(summaries[name], summaries[service_of.get(name, name)], strict=True):
             if own.outages != whole.outages or abs(own.downtime - whole.downtime) > TOLERANCE_SECONDS:
@@ -179,7 +184,7 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         if has_clients and (differences := list_differences(before, after)):
             largest[name] = differences[0]
     if not largest:
-        return preferred if is_typical(preferred) else service_of[preferred]
+        return preferred if represents_service(preferred) else service_of[preferred]
     largest = _prefer_acted_on(largest, timeline, service_of)
     top = max(largest.values())
 
@@ -190,7 +195,14 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         is_primitive = members.get(name, (name,)) == (name,)
         is_moved_instance = difference.kind == "placement" and name in timeline.cloned
         is_promoted_twice = any(each.state == "duplicated" and each.promoted for each in summaries[name])
-        return is_largest, is_typical(name), is_primitive, is_promoted_twice, not is_moved_instance, name == preferred
+        return (
+            is_largest,
+            represents_service(name),
+            is_primitive,
+            is_promoted_twice,
+            not is_moved_instance,
+            name == preferred,
+        )
 
     return max(reversed(largest), key=rank)  # Of equally ranked resources, the last one wins.
 
@@ -224,16 +236,16 @@ def compare_phases(first: Timeline, second: Timeline, resource: str) -> dict[str
     Detection by an unchanged monitor counts as "chance", because it depends only on when the failure occurs.
     """
     is_same_interval = find_longest_interval(first) == find_longest_interval(second)
-    parts: defaultdict[str, list[float]] = defaultdict(lambda: [0.0, 0.0])
+    seconds_by_phase: defaultdict[str, list[float]] = defaultdict(lambda: [0.0, 0.0])
     for side, timeline in enumerate((first, second)):
         for outage in timeline.select_outages([resource]):
             phases = timeline.split_outage(resource, outage.start, outage.end)
             seconds = phases.seconds
-            if is_same_interval and _get_interval(phases.detected_by):
+            if is_same_interval and _get_interval(phases.detected_by):  # It is 0 unless a monitor found the failure.
                 seconds["chance"] = seconds.pop("detection")
             for part, length in seconds.items():
-                parts[part][side] += length
-    return parts
+                seconds_by_phase[part][side] += length
+    return seconds_by_phase
 
 
 def _get_interval(record: EventRecord | None) -> float:

@@ -39,7 +39,10 @@ def read_protection(world: World) -> SplitBrainProtection:
 
 
 def list_design_caveats(row: DowntimeRow, resource: str | None, lang: str) -> Iterator[str]:
-    """Yield a sentence for each part of a design that makes its result easy to misread."""
+    """Yield a sentence for each part of a design that makes its result easy to misread.
+
+    A design is one of the compared configurations. `resource` is the one that the user asked about, if any.
+    """
     world, chain = row.start, row.chain
     sample, cib = StateSampler().sample(world), get_current_cib(world)
     assert cib is not None
@@ -51,9 +54,9 @@ def list_design_caveats(row: DowntimeRow, resource: str | None, lang: str) -> It
         yield translate("downtime.caveat.unmanaged", lang)
     if any(element.tag == "date_expression" for element in cib.configuration.walk()):
         yield translate("downtime.caveat.date_rules", lang)
-    if any(world.stacks[node].remoted for node in world.nodes):
+    if any(world.stacks[node].remoted for node in world.nodes):  # A node runs Pacemaker Remote.
         yield translate("downtime.caveat.remote", lang)
-    if any(state.is_restless for state in chain.states):
+    if any(state.is_restless for state in chain.states):  # The cluster keeps retrying in some state.
         yield translate("downtime.caveat.restless", lang)
     yield from _explain_largest_cause(row, lang)
     if chain.runner.worker_error:
@@ -61,13 +64,14 @@ def list_design_caveats(row: DowntimeRow, resource: str | None, lang: str) -> It
 
 
 def _explain_largest_cause(row: DowntimeRow, lang: str) -> Iterator[str]:
-    """Yield a sentence if the largest cause is one that its name does not make clear."""
+    """Yield a sentence about the largest cause of downtime if its name alone does not explain it."""
     if not row.solution.causes:
         return
     largest = row.solution.causes[0]
     if largest.cause in (OutageCause.NO_MONITOR, OutageCause.UNCOUNTED_LOOP):
         yield translate(f"downtime.caveat.{largest.cause}", lang, resource=largest.members[0])
     elif largest.cause is OutageCause.FAIL_COUNT and row.model.resource_mttf:
+        # Processes fail at random, and without a failure-timeout their fail counts add up to the threshold.
         resources = read_resources(row.start)
         if largest.members and not any(resources[name].failure_timeout for name in largest.members):
             yield translate("downtime.caveat.no_failure_timeout", lang)
@@ -75,9 +79,11 @@ def _explain_largest_cause(row: DowntimeRow, lang: str) -> Iterator[str]:
 
 def list_comparison_caveats(rows: Sequence[DowntimeRow], lang: str) -> Iterator[str]:
     """Yield a sentence for each assumption that decides which of several designs looks best."""
+    # Fencing and quorum show their benefit only if the model has network partitions.
     protections = {read_protection(row.start) for row in rows}
     if len(protections) > 1 and not any(row.model.partition_mttf for row in rows):
         yield translate("downtime.needs_partitions", lang)
+    # A migration threshold shows its benefit only if the model has crash loops.
     thresholds = {_read_thresholds(row.start) for row in rows}
     if len(thresholds) > 1 and not any(row.model.crash_loop_mttf for row in rows):
         yield translate("downtime.needs_crash_loops", lang)
@@ -94,10 +100,12 @@ def _depends_on_start_time(first: DowntimeRow, second: DowntimeRow) -> bool:
     """Return whether slower starts would outweigh the difference between two designs, as one has more outages."""
     if first.model != second.model or not (first.solution.is_reliable and second.solution.is_reliable):
         return False
-    fewer, more = sorted(sum(cause.frequency for cause in row.solution.causes) for row in (first, second))
+    outage_counts = [sum(cause.frequency for cause in row.solution.causes) for row in (first, second)]
+    fewer_outages, more_outages = sorted(outage_counts)
     difference = abs(first.solution.downtime - second.solution.downtime)
     slower_start = _SLOW_START_SECONDS + _measure_start(first)
-    return more > 1.1 * fewer and (more - fewer) * slower_start > difference
+    # Each extra outage costs one more slow start. Numbers of outages within 10% count as equal.
+    return more_outages > 1.1 * fewer_outages and (more_outages - fewer_outages) * slower_start > difference
 
 
 def _measure_start(row: DowntimeRow) -> float:
@@ -105,10 +113,12 @@ def _measure_start(row: DowntimeRow) -> float:
     cib = get_current_cib(row.start)
     assert cib is not None
     milliseconds: dict[str, int] = defaultdict(int)
+    # The history has the form <lrm_resource id="web"><lrm_rsc_op operation="start" exec-time="120"/>.
     for resource in cib.status.walk():
         for operation in resource.all("lrm_rsc_op"):
             if operation.get("operation") == "start":
                 milliseconds[resource.id] = int(operation.get("exec-time") or 0)
+    # The members of a service start one after another, so their times add up.
     members = StateSampler().sample(row.start).catalog.members
     return max(sum(milliseconds[name] for name in members[service]) for service in row.chain.services) / 1000
 
@@ -122,6 +132,7 @@ def describe_lone_change(before: World, after: World, lang: str) -> list[str]:
         if not path.startswith("/etc/"):
             continue
         changed = [node for node in nodes if _read_file(before, node, path) != _read_file(after, node, path)]
+        # A change that makes the file the same on all nodes needs no warning.
         if len(changed) == 1 and len({_read_file(after, node, path) for node in nodes}) > 1:
             return [translate("downtime.caveat.one_node", lang, path=path, node=changed[0])]
     return []

@@ -56,7 +56,10 @@ def format_period(seconds: float, lang: str) -> str:
 
 
 def format_values(values: Mapping[str, Any], lang: str) -> str:
-    """Return the label of a combination of settings and rates."""
+    """Return the label of a combination of settings and rates.
+
+    `values` maps the name of a setting to its value, and that of a rate, such as "node_mttf", to its mean seconds.
+    """
     labels = []
     for name, value in values.items():
         if name == NODE_COUNT.name:
@@ -96,7 +99,9 @@ def format_availability(fraction: float) -> str:
     """
     if fraction >= 1:
         return "100%"
-    decimals = max(1, floor(-log10(1 - fraction)) - 1)
+    nines = floor(-log10(1 - fraction))
+    decimals = max(1, nines - 1)  # Two of the nines come before the decimal point.
+    # The inner rounding keeps a floating-point error from turning 99.9 into 99.89.
     percent = floor(round(100 * fraction * 10**decimals, 4)) / 10**decimals
     return f"{percent:.{decimals}f}".rstrip("0").rstrip(".") + "%"
 
@@ -119,7 +124,10 @@ def format_rounded(seconds: float, lang: str) -> str:
 
 
 def name_cause(cause: CauseTotal, measured: Sequence[str], lang: str) -> str:
-    """Return the name of a cause, and of its services unless they are all of the `measured` ones."""
+    """Return the name of a cause, and of its services unless they are all of the `measured` ones.
+
+    The fullest form is "CAUSE (httpd) for web", where httpd is the member of the service web that has failed.
+    """
     name = translate(f"downtime.cause.{cause.cause}", lang)
     if cause.members and set(cause.members) != set(cause.services):
         members = translate("list.separator", lang).join(cause.members)
@@ -130,15 +138,19 @@ def name_cause(cause: CauseTotal, measured: Sequence[str], lang: str) -> str:
 
 
 def describe_frequency(frequency: float, duration: float, lang: str) -> str:
-    """Say how often something happens that is expected `frequency` times in `duration` seconds."""
+    """Say how often something happens that is expected `frequency` times in `duration` seconds.
+
+    The result has the form "3 times in PERIOD" or "once in PERIOD".
+    """
     if round(frequency, 1) == 1:
         return translate("downtime.frequency.rare", lang, period=format_period(duration, lang))
     if frequency > 1:
-        count = round(frequency) if frequency >= 10 else format_seconds(frequency)
+        count = round(frequency) if frequency >= 10 else format_seconds(frequency)  # At most one decimal.
         return translate("downtime.frequency.often", lang, number=count, period=format_period(duration, lang))
     interval = duration / frequency
     if interval >= 2 * YEAR_SECONDS:
-        period = translate("downtime.years", lang, count=int(float(f"{interval / YEAR_SECONDS:.2g}")))
+        years = int(float(f"{interval / YEAR_SECONDS:.2g}"))  # At most two significant digits.
+        period = translate("downtime.years", lang, count=years)
     else:
         period = format_rounded(interval, lang)
     return translate("downtime.frequency.rare", lang, period=period)
@@ -165,6 +177,7 @@ def describe_dead_ends(row: DowntimeRow, lang: str, *, is_labeled: bool) -> list
     if not causes:
         return []
     services = format_services(causes[0].services, lang)
+    # The route is the events that lead to the outage. Without any, the service is down from the start.
     sentence = translate(
         "downtime.never_recovers" if causes[0].route else "downtime.never_starts", lang, services=services
     )
@@ -182,16 +195,17 @@ def describe_model(models: Sequence[FailureModel], lang: str) -> list[str]:
         "administrator": ("response_time",),
     }
     for kind, names in kinds.items():
-        fixed = {}
+        shared_means = {}
         for name in names:
             first, *others = (getattr(model, name) for model in models)
             if first and all(other == first for other in others):
-                fixed[name] = first
-        if all(isinstance(fixed.get(name), float) for name in names):
-            fields = {name: format_period(mean, lang) for name, mean in fixed.items()}
+                shared_means[name] = first
+        # The sentence of a kind needs one number for each of its means. A mean may also be a mapping by resource.
+        if all(isinstance(shared_means.get(name), float) for name in names):
+            fields = {name: format_period(mean, lang) for name, mean in shared_means.items()}
             sentences.append(translate(f"downtime.model.{kind}", lang, **fields))
-        elif fixed:
-            sentences.append(translate("downtime.model.other", lang, rates=format_values(fixed, lang)))
+        elif shared_means:
+            sentences.append(translate("downtime.model.other", lang, rates=format_values(shared_means, lang)))
     return sentences
 
 

@@ -74,7 +74,7 @@ def _label_state(instance: InstanceView, lang: str) -> str:
         return translate(_STATE_MESSAGES[instance.state], lang)
     if instance.state == "pending":
         return translate(f"caption.pending.{resource.pending[node.name]}", lang)
-    if instance.state == "dead":
+    if instance.state == "dead":  # The cluster believes that it runs, but it does not.
         is_node_lost = node.state in ABSENT_STATES or node.state == "unclean"
         return translate("caption.dead" if is_node_lost else "caption.dead.undetected", lang)
 
@@ -93,7 +93,7 @@ def list_restrictions(view: ClusterView, node: str, lang: str) -> list[tuple[str
     """Return (ID, label) pairs for the resources that are inactive on `node` and have failed there."""
     labels: dict[str, str] = {}
     for resource in view.resources:
-        if node in resource.roles:
+        if node in resource.roles:  # The cluster reports it as active there.
             continue
         count = resource.fail_counts.get(node, 0)
         if count >= INFINITY:

@@ -263,6 +263,7 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
             rule = "auto_tie_breaker"
         elif corosync.is_quorum_withheld:
             rule = "wait_for_all"
+        # The policy matters only without quorum, and needs a CIB to be read from.
         policy = ""
         if not corosync.quorate and sim.stacks[node].cib is not None:
             policy = get_cluster_option(sim, node, "no-quorum-policy")
@@ -279,12 +280,15 @@ def _collect_votes(sim: Simulation) -> Iterator[tuple[str, VoteCount]]:
 
 
 def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown]]:
-    """Yield each node that has lost a peer, with the timeout or the quorum device that it is waiting for."""
+    """Yield each node that has lost a peer, with the timeout or the quorum device that it is waiting for.
+
+    Corosync first waits for the token timeout and then for the consensus timeout, before it forms a new ring.
+    """
     # The events are read in reverse, so that the first one of each node overwrites the others.
     token_loss_times = {event.node: event.time for event in reversed(sim.list_pending(events.TokenLost))}
     new_ring_times: dict[str, int] = {}
     for formation in reversed(sim.list_pending(events.RingFormationDue)):
-        if not formation.data.announced:
+        if not formation.data.announced:  # An orderly leave involves no timeout.
             new_ring_times |= dict.fromkeys(formation.data.group, formation.time)
 
     for node, new_ring_time in new_ring_times.items():
@@ -299,6 +303,7 @@ def _collect_membership_timers(sim: Simulation) -> Iterator[tuple[str, Countdown
         else:
             yield node, Countdown("consensus", left=new_ring_time - sim.time, total=corosync.conf.consensus)
 
+    # A ring that has formed may still wait for the quorum device.
     for sync in sim.list_pending(events.SyncCompletionDue):
         for node in sync.data.group:
             yield node, Countdown("device", left=sync.time - sim.time, total=sync.data.wait_ms)
@@ -361,7 +366,11 @@ def _collect_fencing(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> I
 
 
 def _explains_target_state(sim: Simulation, operation: FenceOperation, state: str) -> bool:
-    """Return whether a completed fencing operation still explains the state of its target."""
+    """Return whether a completed fencing operation still explains the state of its target.
+
+    `state` is the reported state of the target. A failed fencing explains why it is still UNCLEAN, and a successful one
+    why it is absent.
+    """
     if operation.phase is FencePhase.FAILED:
         return state == "unclean"
     if operation.target not in sim.machines or state not in ("offline", "unclean"):
@@ -387,14 +396,14 @@ def _is_retry(sim: Simulation, operation: FenceOperation) -> bool:
 
 
 def _describe_fencing(sim: Simulation, operation: FenceOperation) -> FencingView:
-    """Return the view of a fencing operation. Its origin is the node that used the device, or else the owner."""
+    """Return the view of a fencing operation, which starts at the node that used the device or handles the request."""
     origin = operation.delegate if operation.delegate in sim.machines else operation.owner
     if operation.phase is FencePhase.FAILED:
         return FencingView(origin, operation.target, "failed")
     if operation.phase is FencePhase.DONE:
         if operation.delegate == HUMAN:
             method = "manual"
-        elif operation.used:
+        elif operation.used:  # The devices that have succeeded.
             method = "device"
         else:
             method = "watchdog"
@@ -429,6 +438,7 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
         if device:
             left_ms = operation.delay + device.delay(target, operation.id)
     delay = None
+    # Only the wait before the agent's first run counts as a delay. Very short waits come from a busy device.
     if operation.attempt <= 1 and left_ms >= _MIN_FENCE_DELAY_MS:
         elapsed_ms = sim.time - operation.started_at
         delay = Countdown("delay", left=left_ms, total=elapsed_ms + left_ms)
@@ -455,6 +465,7 @@ def _collect_failures(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> 
                 continue
             for entry in history.children:
                 operation = entry.get("operation") or ""
+                # Pacemaker keeps the last failure in an entry with an id such as "httpd_last_failure_0".
                 if entry.id.endswith("_last_failure_0") and operation != "monitor":
                     yield FatalFailure(node, resource, operation, entry.get("exit-reason") or "")
 
@@ -475,9 +486,10 @@ def _collect_watchdogs(sim: Simulation) -> Iterator[tuple[str, WatchdogView]]:
 
 
 def _list_shared_disks(storage: DiskStorage, volume: str) -> tuple[str, ...]:
-    """Return the shared disks that hold a volume, given its key."""
+    """Return the shared disks that hold a volume. Its key names a disk, a partition, or a logical volume."""
     places: Iterable[str] = [volume]
     if volume.startswith("lv:"):  # A logical volume is on all disks of its volume group.
+        # The key has the form "lv:GROUP/NAME".
         group_key, _, _ = volume.removeprefix("lv:").rpartition("/")
         group = storage.groups.get(group_key)
         if group:
@@ -500,12 +512,13 @@ def _collect_disks(storage: DiskStorage) -> Iterator[DiskView]:
 def _collect_mounts(storage: DiskStorage) -> Iterator[MountView]:
     """Yield the mounts of shared disks and of DRBD devices."""
     for (node, directory), mount in storage.attached.items():
-        disks = _list_shared_disks(storage, mount.place)
+        disks = _list_shared_disks(storage, volume=mount.place)
         if not disks and not mount.place.startswith("drbd:"):
             continue
         writers = {
             name for (name, _), other in storage.attached.items() if other.place == mount.place and not other.readonly
         }
+        # Only a cluster file system, such as GFS2, can have writers on several nodes.
         is_unsafe = len(writers) > 1 and mount.fstype not in CLUSTER_TYPES
         yield MountView(node, directory, mount.fstype, disks, is_unsafe)
 
@@ -531,6 +544,7 @@ def _collect_replicas(sim: Simulation) -> Iterator[ReplicaView]:
 def _collect_monitors(world: World) -> dict[tuple[str, str], Countdown]:
     """Return the countdown to the next recurring monitor, by primitive and node."""
     monitors: dict[tuple[str, str], Countdown] = {}
+    # The agenda has the scheduled events. Dormant ones are periodic events whose runs the simulation skips.
     for event in (*world.agenda, *world.dormant.values()):
         if not isinstance(event.data, events.MonitorDue):
             continue

@@ -136,7 +136,11 @@ def _add_scored_constraint(
     target: str,
     data: dict[str, Any],
 ) -> None:
-    """Add a location or an explicit colocation, unless its score is 0. A rule counts only on the `usable` nodes."""
+    """Add a location or an explicit colocation, unless its score is 0. A rule counts only on the `usable` nodes.
+
+    `source` is a resource, and `target` is a node or another resource. `members` has the primitives of each resource,
+    and `data` has the attributes of the constraint.
+    """
     score = data.get("score")
     if not score:
         return
@@ -151,7 +155,10 @@ def _add_scored_constraint(
 
 
 def _add_location(graph: nx.DiGraph[str], resources: list[str], node: str, data: dict[str, Any]) -> None:
-    """Add a preference to the first of the primitives, or a ban to all of them."""
+    """Add the edges of a location constraint on a resource whose primitives are `resources`.
+
+    A preference is drawn once, from the first primitive. A ban (-INFINITY) is drawn from each of them.
+    """
     score = data["score"]
     if data["role"] in PROMOTED_ROLES:
         _add_kind(graph, resources[0], node, "promotion", score)

@@ -54,6 +54,7 @@ def build_score_matrix(source: SchedulerSource, seen_from: str | None = None) ->
 
     rows = []
     for top in cluster.resources:
+        # A resource that is no longer configured gets a row only if the scheduler has scored it.
         leaves = [leaf for leaf in top.leaves() if not leaf.removed or leaf.id in scores]
         rows += [_build_row(leaf, leaves, scores) for leaf in leaves]
         promotion_row = _build_promotion_row(top, leaves, promotion_scores)
@@ -65,19 +66,19 @@ def build_score_matrix(source: SchedulerSource, seen_from: str | None = None) ->
 def _build_row(leaf: Resource, leaves: Sequence[Resource], scores: _ScoreTable) -> ScoreRow:
     """Return the row of a primitive or clone instance. `leaves` are all those of its top-level resource."""
     instances = [other for other in leaves if other.configured_id == leaf.configured_id]
-    # The nodes on which a score of -INFINITY would only follow from other assignments. See `ScoreRow.implied`.
-    explained = {instance.assigned.name for instance in instances if instance.assigned}
+    # A score of -INFINITY is "implied" if it is no real ban: another instance has the node, or the group is elsewhere.
+    otherwise_allowed = {instance.assigned.name for instance in instances if instance.assigned}
     if leaf.assigned and isinstance(leaf.parent, Group) and leaf.parent.colocated:
         # The whole group could have run on the nodes that its first member allows.
         leader = leaf.parent.children[0]
-        explained |= {node for node, score in scores[leader.id].items() if score > -INFINITY}
+        otherwise_allowed |= {node for node, score in scores[leader.id].items() if score > -INFINITY}
     excluded = {node for node, score in scores[leaf.id].items() if score <= -INFINITY}
     return ScoreRow(
         resource=leaf.id,
         primitives=frozenset({leaf.configured_id}),
         scores=scores[leaf.id],
         chosen=(leaf.assigned.name,) if leaf.assigned else (),
-        implied=frozenset(explained & excluded),
+        implied=frozenset(otherwise_allowed & excluded),
     )
 
 

@@ -27,6 +27,7 @@ def measure_step_downtime(before: World, steps: Sequence[Step]) -> float:
         samples.extend(trace)
         world = step.world
     spans = find_service_spans(samples, WEBSITE, end_ms=world.time)
+    # The nodes of a span are those that serve the website. Its times are in milliseconds.
     outages = [span for span in spans if not span.nodes]
     # The part of an outage before time 0 does not count.
     return sum(max(0, outage.end - max(outage.start, 0)) for outage in outages) / 1000

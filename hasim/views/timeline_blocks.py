@@ -153,7 +153,10 @@ class ServiceBlock(NamedTuple):
         return sorted(times)
 
     def select_actions(self, actions: Sequence[HistoryAction]) -> list[HistoryAction]:
-        """Return the actions that name the service, or that its next change follows, unless that is an expiry."""
+        """Return the actions that concern the service: they name it, or it changes before the next action.
+
+        A fail count that expires is not the effect of an action.
+        """
         changes = [*self.list_changes(), inf]
         expiries = {time for lane in self.lanes for time in lane.expiries}
         next_action_times = [action.time for action in actions[1:]] + [inf]
@@ -233,6 +236,7 @@ def build_blocks(
     is_single = len(members) == 1
 
     blocks = []
+    # The first two lists only set the order.
     for service in dict.fromkeys([*timeline.services, *timeline.resources, *members]):
         if service not in members:
             continue
@@ -246,6 +250,7 @@ def build_blocks(
                 names.append(primitive)
             lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
 
+        # Among several blocks, a resource without clients has an empty status strip.
         client = ClientSeries(service, _BLANK, _BLANK)
         if is_single or service in timeline.services:
             client = build_client_series(timeline, service)
@@ -299,7 +304,7 @@ def _build_lane(timeline: Timeline, resource: str, node: str, state: StepSeries[
         is_exclusive=is_exclusive(timeline, resource),
         role=build_roles(timeline, resource, node),
         fail_count=StepSeries.from_changes(initial_count, [(row.time, row.fail_count) for row in counts]),
-        threshold=StepSeries.from_intervals(thresholds, timeline.start, 0),
+        threshold=StepSeries.from_intervals(thresholds, timeline.start, default=0),
         state=state,
         expiries=tuple(row.time for row in counts if row.cause == "expired"),
     )

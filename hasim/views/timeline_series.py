@@ -104,6 +104,7 @@ class StepSeries(Generic[_V]):
         """Return a series that has `value` from `time` on, instead of any change at that time."""
         changes = self.changes
         last_time, _ = changes[-1]
+        # The first entry holds the initial value, and always stays.
         if last_time == time and len(changes) > 1:
             changes = changes[:-1]
         _, last_value = changes[-1]
@@ -175,6 +176,7 @@ def choose_resource(timeline: Timeline, within: str = "") -> str:
     Primitives with clients are preferred. `within` limits the choice to the members of a resource.
     """
     action_times = [action.time for action in timeline.actions]
+    # Each change is (resource, time, whether it is a change of a fail count).
     failures = [(row.resource, row.time, True) for row in timeline.fail_counts]
     starts_and_stops = [(row.resource, row.end or row.start, False) for row in timeline.placement]
     # Changes after the same action are equally recent. Among them, a fail count marks the cause.
@@ -206,6 +208,7 @@ def find_latest_outage(timeline: Timeline, client: ClientSeries) -> tuple[float,
         return None
     with_clients = list_with_clients(timeline)
     latest = outages[-1]
+    # Check the reactions of the cluster that began after the outage. Their times are in milliseconds.
     for episode in reversed(timeline.episodes):
         if episode.start / 1000 <= latest.end:
             break
@@ -218,6 +221,7 @@ def list_by_importance(timeline: Timeline) -> list[str]:
     """Return the current primitives, starting with the server of the main service and ending with fence devices."""
     configuration = timeline.configuration
     names: list[str] = []
+    # The website comes first. The keys of `timeline.spans` add the other services.
     for service in (configuration.website, *timeline.spans):
         if service in configuration.resources:
             # Within a service, web servers come first and addresses last. Otherwise, later parts come first.
@@ -239,21 +243,26 @@ def find_service(timeline: Timeline, resource: str) -> str:
 
 
 def _choose_strip(timeline: Timeline, resource: str) -> str:
-    """Return the key in `Timeline.spans` for a resource. One without clients gets the main service."""
+    """Return the name of the service whose status the Client strip shows for a resource.
+
+    A resource without clients, such as a fence device, gets the main service.
+    """
     configuration = timeline.configuration
     service = find_service(timeline, resource)
     if service not in timeline.spans:
         return timeline.main_resource
+    # The website has an additional history under the key WEBSITE, which is preferred while it continues.
     website_spans = timeline.spans.get(WEBSITE, ())
     has_website = bool(website_spans) and website_spans[-1].is_current
     return WEBSITE if has_website and service == configuration.website else service
 
 
 def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
-    """Return the Client strip for a resource, by default the one from `choose_resource`."""
+    """Return when the service of a resource was up or down, and why. The default is that of `choose_resource`."""
     configuration = timeline.configuration
     service = _choose_strip(timeline, resource or choose_resource(timeline))
     parts = configuration.resources[service].parts if service in configuration.resources else ()
+    # An IP address alone serves nobody, so it has its own status.
     is_only_address = {part.kind for part in parts} == {ServicePartKind.ADDRESS}
     up_status = "address" if is_only_address else "served"
     statuses = []
@@ -264,8 +273,8 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
     reasons = [(row.reason, row.start, row.end) for row in timeline.outage_reasons if row.resource == service]
     return ClientSeries(
         service=service,
-        status=StepSeries.from_intervals(statuses, timeline.start, ""),
-        reason=StepSeries.from_intervals(reasons, timeline.start, ""),
+        status=StepSeries.from_intervals(statuses, timeline.start, default=""),
+        reason=StepSeries.from_intervals(reasons, timeline.start, default=""),
     )
 
 

@@ -86,6 +86,7 @@ def build_transition_graph(
     graph = None
     if world and current:
         graph = _read_running(world, current.node, number)
+    # The planned transition takes precedence if it has any actions (synapses) and no number was requested.
     prefers_planned = number is None and current is not None and bool(current.decision.graph.synapses)
     if graph is None and world and not prefers_planned:
         graph = _find_past(world, records, starts, number)
@@ -142,11 +143,11 @@ def _describe_unknown_number(number: int, starts: Mapping[int, TransitionRecord]
 def _read_planned(current: SchedulerInput | None) -> nx.DiGraph[int]:
     """Return the transition that the scheduler would start now, which is empty if no cluster is running."""
     if current is None:
-        return _convert(Transition(), status="unavailable", dc=None)
-    return _convert(current.decision.graph, status="planned", dc=current.node or None)
+        return _convert_to_graph(Transition(), status="unavailable", dc=None)
+    return _convert_to_graph(current.decision.graph, status="planned", dc=current.node or None)
 
 
-def _convert(transition: Transition, state: str = "pending", **attributes: Any) -> nx.DiGraph[int]:
+def _convert_to_graph(transition: Transition, state: str = "pending", **attributes: Any) -> nx.DiGraph[int]:
     """Return the graph of a transition, with every action in `state` and with the given graph attributes."""
     import networkx as nx
 
@@ -154,6 +155,7 @@ def _convert(transition: Transition, state: str = "pending", **attributes: Any) 
     graph.graph.update({"number": None, "time": None, "blocked": [], **attributes})
     for action in transition.actions.values():
         graph.add_node(action.id, **_describe_action(action), state=state)
+    # In Pacemaker's graph, a synapse holds actions and the ids of those that they wait for (its inputs).
     for synapse in transition.synapses:
         for first, then in product(synapse.inputs, synapse.actions):
             if first in graph:
@@ -184,24 +186,27 @@ def _read_running(world: World, dc: str, number: int | None) -> nx.DiGraph[int] 
     """Return the transition that the DC is running, or None if there is none or it has another number."""
     controller = world.stacks[dc].controller
     run = controller.run if controller else None
+    # A transition without synapses has no actions.
     if run is None or not run.graph.synapses or number not in (None, run.number):
         return None
-    graph = _convert(run.graph, status="running", number=run.number, dc=dc)
+    graph = _convert_to_graph(run.graph, status="running", number=run.number, dc=dc)
     _set_state(graph, run.confirmed, "completed")
     _set_state(graph, run.pending, "in-flight")
     _set_state(graph, run.failed, "failed")
     return graph
 
 
-def _read_past(world: World, start: TransitionRecord, records: Sequence[EventRecord]) -> nx.DiGraph[int]:
+def _read_past(world: World, start: TransitionRecord, later_records: Sequence[EventRecord]) -> nx.DiGraph[int]:
     """Recompute a transition from its saved input, and read its results from the later records."""
     time = start.time / 1000
     saved_input = SchedulerInput(start.cib, now=int(world.start + time), node=start.node, timezone=world.timezone)
     transition = saved_input.decision.graph
-    graph = _convert(transition, state="unconfirmed", status="past", number=start.number, dc=start.node, time=time)
+    graph = _convert_to_graph(
+        transition, state="unconfirmed", status="past", number=start.number, dc=start.node, time=time
+    )
     # Another partition may run its own transitions at the same time.
-    own_records = (record for record in records if record.node == start.node)
-    end = next((record for record in own_records if isinstance(record, TransitionRecord | TransitionEndRecord)), None)
+    dc_records = (record for record in later_records if record.node == start.node)
+    end = next((record for record in dc_records if isinstance(record, TransitionRecord | TransitionEndRecord)), None)
     if isinstance(end, TransitionEndRecord) and end.number == start.number:
         actions = set(graph)
         _set_state(graph, actions, "skipped")  # This remains for those that neither completed nor failed.
@@ -209,7 +214,7 @@ def _read_past(world: World, start: TransitionRecord, records: Sequence[EventRec
         _set_state(graph, end.failed_actions & actions, "failed")
     else:
         # No end is recorded if the DC was lost or every initiated action failed.
-        _infer_states(graph, transition, records)
+        _infer_states(graph, transition, later_records)
     return graph
 
 
@@ -288,9 +293,13 @@ def simplify_transition(graph: nx.DiGraph[int]) -> nx.DiGraph[int]:
 
 
 def _remove_junctions(graph: nx.DiGraph[int]) -> None:
-    """Remove redundant edges, and the junctions that can be bypassed without adding edges, until none is left."""
+    """Remove redundant edges, and the junctions that can be bypassed without adding edges, until none is left.
+
+    A junction is a pseudo-action that only orders other actions.
+    """
     import networkx as nx
 
+    # Finding redundant edges takes quadratic time, and requires a graph without cycles.
     is_reducible = len(graph) <= MAX_REDUCED_ACTIONS and nx.is_directed_acyclic_graph(graph)
     previous_size = None
     while len(graph) != previous_size:

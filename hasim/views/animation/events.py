@@ -85,7 +85,7 @@ def list_messages(claims: Iterable[Claim]) -> Iterator[DrawnMessage]:
     """Yield the failed monitors and the lost tokens that the diagram draws for the claims."""
     for claim in claims:
         for node in claim.nodes:
-            if claim.family == "detected":
+            if claim.family == "detected":  # A monitor has found a failure.
                 for resource in claim.resources:
                     yield DrawnMessage("monitor", node, resource)
             elif claim.key == "token_lost":
@@ -112,17 +112,18 @@ def mention_duplicate(claim: Claim, view: ClusterView) -> Claim:
 
 def caption_client_records(narrative: Narrative) -> Iterator[Claim]:
     """Yield a claim for each change in the response that the client gets."""
-    # The last request may be older than the view.
-    seen = narrative.first.client.result if narrative.first.client else ""
-    for number, step in enumerate(narrative.steps):
+    # Start from the result in the first view, because the last recorded request may be older.
+    last_result = narrative.first.client.result if narrative.first.client else ""
+    for step_index, step in enumerate(narrative.steps):
         for count, record in enumerate(step.records, 1):
-            if isinstance(record, ClientRecord) and record.seen != seen:
-                seen = record.seen
-                yield Claim(f"availability.{seen}", HINT, time=record.time, step=number, event_count=count)
+            if isinstance(record, ClientRecord) and record.seen != last_result:
+                last_result = record.seen
+                yield Claim(f"availability.{last_result}", HINT, time=record.time, step=step_index, event_count=count)
 
 
 def merge_events(claims: Sequence[Claim]) -> Iterator[Claim]:
     """Yield the claims that have a text in chronological order, merging similar ones that follow closely."""
+    # The key selects the text, so a claim with an empty key has none.
     ordered = sorted((claim for claim in claims if claim.key), key=lambda claim: claim.time)
     # A run consists of claims with the same key. All kinds of starts count as the same.
     for _, run in groupby(ordered, key=lambda claim: "started" if claim.key in START_KEYS else claim.key):

@@ -181,6 +181,7 @@ def build_first_frame(before: World, steps: Sequence[Step], lang: str) -> Animat
     step = steps[keyframe.step]
     world = step.world
     ends_much_later = world.time - keyframe.time >= LONG_GAP_MS
+    # An event count of None means that the keyframe is at the end of its step.
     if keyframe.event_count is not None and ends_much_later:
         # Replay the step from its start up to the keyframe.
         start = steps[keyframe.step - 1].world if keyframe.step else before
@@ -203,7 +204,10 @@ def _limit_replay(keyframes: Sequence[Keyframe]) -> list[Keyframe]:
 
 
 def _choose_snapshots(keyframes: Sequence[Keyframe], claims: Sequence[Claim]) -> set[tuple[int, int]]:
-    """Return the step and event count of each keyframe and, if the limits allow it, of each claim."""
+    """Return the moments whose state to recover by replay, as (step index, number of events into the step).
+
+    Those of the keyframes are always included, and those of the claims only if there are few enough.
+    """
     required = {(keyframe.step, keyframe.event_count) for keyframe in keyframes if keyframe.event_count}
     extended = required | {(claim.step, claim.event_count) for claim in claims if claim.event_count}
     # Each step is replayed once, up to its last snapshot. Sorting makes the dict keep the highest count of each.
@@ -228,6 +232,7 @@ class _Replay:
     """The states of the cluster at the keyframes and, within the limits, at all other claims of a narrative."""
 
     def __init__(self, narrative: Narrative, keyframes: Sequence[Keyframe], claims: Sequence[Claim]) -> None:
+        """Replay the steps, and keep the states that the keyframes and claims need."""
         steps = narrative.steps
         self._steps = steps
         self._at_end = _list_keyframes_at_end(keyframes, steps)
@@ -238,6 +243,7 @@ class _Replay:
         """The states by step and event count, which is None for the end of the step."""
 
         intermediate = [keyframe for keyframe in keyframes if keyframe not in self._at_end]
+        # The last claim shows the final state, so it needs no snapshot.
         wanted = _choose_snapshots(intermediate, claims[:-1])
         start = narrative.before
         for number, step in enumerate(steps):
@@ -356,6 +362,7 @@ def _build_frames(
         changes = [replace(item, time=keyframe.time) for item in _caption_view_changes(old, new, keyframe, narrative)]
         gap = 0 if previous_time is None else keyframe.time - previous_time
         text, stated = _format_frame_text([*claims, *changes], gap, narrative.context, lang)
+        # The last frame stays on screen, so it omits passing signs such as a failed monitor or a lost token.
         messages = () if new is narrative.last else tuple(list_messages(claims))
         yield AnimationFrame(new, text, messages=messages, claims=tuple(stated))
         old = new
@@ -367,12 +374,16 @@ def _reword_for_view(claims: Iterable[Claim], view: ClusterView) -> Iterator[Cla
     locations = locate_resources(view)
     for claim in claims:
         if claim.key:
-            for part in _reconcile(claim, locations):
+            for part in _reword_ended_starts(claim, locations):
                 yield drop_outdated_count(mention_duplicate(part, view), view)
 
 
-def _reconcile(claim: Claim, locations: Mapping[str, frozenset[str]]) -> Iterator[Claim]:
-    """Split and reword the claim of a start so that it agrees with the `locations` in its frame."""
+def _reword_ended_starts(claim: Claim, locations: Mapping[str, frozenset[str]]) -> Iterator[Claim]:
+    """Reword a start as "ran briefly" for the resources that the frame no longer shows on that node.
+
+    `locations` has the nodes on which the frame shows each resource. This may split the claim into several.
+    """
+    # A spread claim does not say which resource is on which node, so it cannot be checked.
     if claim.key not in START_KEYS or claim.is_spread:
         yield claim
         return
@@ -412,9 +423,11 @@ def _caption_view_changes(
     old: ClusterView, new: ClusterView, keyframe: Keyframe, narrative: Narrative
 ) -> Iterator[Claim]:
     """Yield claims for what has changed between two views: undetected failures, quorum, and the client's result."""
+    # A dead instance no longer runs, although the cluster believes that it does.
     newly_dead = _find_dead_instances(new) - _find_dead_instances(old)
     members = {node.name for node in new.nodes if node.display_state in MEMBER_STATES}
     if any(node in members for node, _ in newly_dead):
+        # The child processes of a killed web server may still answer.
         has_workers = new.client is not None and new.client.is_served_by_workers
         yield Claim("undetected.workers" if has_workers else "undetected", HINT)
     nodes = _list_quorum_losses(old, new, keyframe, narrative)
@@ -433,13 +446,13 @@ def _list_quorum_losses(
     old: ClusterView, new: ClusterView, keyframe: Keyframe, narrative: Narrative
 ) -> tuple[str, ...]:
     """Return the nodes that have lost quorum between two views."""
-    quorate = {node.name for node in old.nodes if node.quorate}
+    had_quorum = {node.name for node in old.nodes if node.quorate}
     for claim in keyframe.claims:
         if claim.key in ("joined", "cluster_formed"):
-            quorate -= set(claim.nodes)  # Their votes count later.
+            had_quorum -= set(claim.nodes)  # A node that is joining has yet to gain quorum.
     # Pacemaker also reports no quorum while it starts, although the node has lost no member.
-    quorate &= _find_nodes_that_lost_members(narrative.steps, new.time)
-    return tuple(node.name for node in new.nodes if node.quorate is False and node.name in quorate)
+    had_quorum &= _find_nodes_that_lost_members(narrative.steps, new.time)
+    return tuple(node.name for node in new.nodes if node.quorate is False and node.name in had_quorum)
 
 
 def _find_nodes_that_lost_members(steps: Sequence[Step], end: int) -> set[str]:

@@ -62,6 +62,7 @@ def _merge_similar(claims: Sequence[Claim]) -> list[Claim]:
     result: list[Claim] = []
     starts: list[Claim] = []  # The current run of starts, which a minor claim does not interrupt.
     for claim in claims:
+        # The starts of clones and fence devices have a lower priority, and are merged like any other claim.
         if claim.key in START_KEYS and claim.priority == RESULT:
             starts.append(claim)
             result.append(claim)
@@ -103,6 +104,7 @@ def _merge_starts(claims: list[Claim], starts: Sequence[Claim]) -> list[Claim]:
 def _summarize_starts(starts: Sequence[Claim]) -> list[Claim]:
     """Return one claim for each kind of start on each node or, if those are too many, one claim for all."""
     last = starts[-1]
+    # The key of a claim is the kind of start, such as "restarted" or "moved".
     merged: dict[tuple[str, tuple[str, ...]], Claim] = {}
     for start in starts:
         group = (start.key, start.nodes)
@@ -120,7 +122,8 @@ def _summarize_starts(starts: Sequence[Claim]) -> list[Claim]:
 
 
 def _drop_isolated_hints(claims: Sequence[Claim]) -> Iterator[Claim]:
-    """Drop hints that are not promptly followed by another claim. Keep them if there is no STEP or RESULT claim."""
+    """Drop the hints, such as a changed node attribute, that no other kind of claim follows promptly."""
+    # If the cluster did nothing more notable, the hints are all there is to show.
     keep_all = not any(claim.priority in (STEP, RESULT) for claim in claims)
     for index, claim in enumerate(claims):
         next_non_hint = next((other for other in claims[index + 1 :] if other.priority != HINT), None)
@@ -159,7 +162,7 @@ def _group_by_time(claims: Sequence[Claim]) -> list[Keyframe]:
 
 
 def _add_major_claim(keyframes: list[Keyframe], claim: Claim) -> None:
-    """Add a claim to the last keyframe, where it replaces any minor claims, or else to a new one."""
+    """Add a claim to the last keyframe if it follows closely, replacing any minor claims, or else start a new one."""
     if keyframes:
         last = keyframes[-1]
         window = MINOR_MERGE_MS if last.priority <= MINOR else _SIMULTANEOUS_MS

@@ -58,9 +58,11 @@ class LogIndex:
             "node": _match_any(claim.nodes),
             "name": _match_any([str(claim.values.get("name"))]),
         }
+        # Each template is a regular expression with fields, such as "Peer {node} was terminated".
         templates = _PATTERNS.get(claim.key) or _PATTERNS.get(claim.family, ())
         for template in templates:
             pattern = re.compile(template.format(**fields))
+            # A daemon may log the event in the second before or after it was recorded.
             for offset in _SEARCH_OFFSETS_MS:
                 clock = format_clock(self._world, claim.time + offset)
                 for line in self._lines.get(clock, ()):

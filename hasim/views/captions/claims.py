@@ -89,7 +89,7 @@ class Claim:
         """Return the fields of the message. `count` selects its plural form."""
         values = {}
         for name, value in self.values.items():
-            if isinstance(value, tuple):
+            if isinstance(value, tuple):  # A tuple always holds node names.
                 values[name] = format_nodes(value, lang, context.max_names)
             else:
                 values[name] = abbreviate(str(value))
@@ -109,7 +109,10 @@ class Claim:
         return translate("caption.one_side", lang, clause=clause, node=abbreviate(self.side)) if self.side else clause
 
     def merge(self, other: Claim) -> Claim | None:
-        """Merge with a later claim that differs only in its resources or nodes, or return None."""
+        """Merge with a later claim that differs only in its resources or nodes, or return None.
+
+        For example, the starts of vip and of httpd on node1 become one claim about both resources.
+        """
         is_alike = (self.key, self.values, self.side) == (other.key, other.values, other.side)
         is_never_merged = self.key in ("", "promoted", "cluster_formed", "fenced.stop_failed")
         if is_never_merged or not is_alike:
@@ -117,6 +120,7 @@ class Claim:
         # The nodes of a link claim are a pair, not a list.
         is_link = self.key.startswith(("fault.cut", "fault.heal"))
         differs_in_nodes = self.nodes != other.nodes
+        # If the resources differ too, the result would no longer say which is on which node.
         if differs_in_nodes and (is_link or self.resources != other.resources):
             return None
         resources = dict.fromkeys((*self.resources, *other.resources))

@@ -75,6 +75,7 @@ def build_caption_context(*sources: World | Cib) -> CaptionContext:
             kinds[primitive.id] = primitive.kind
             if primitive.parents:
                 groups[primitive.id] = primitive.parents[-1].id
+        # Collect the node attributes that the rules of constraints test.
         for element in cib.constraints.walk():
             if element.tag == "expression":
                 attributes.add(element.get("attribute") or "")

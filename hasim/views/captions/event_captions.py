@@ -81,7 +81,10 @@ class MembershipTracker:
 
 
 def _classify_join(before: Partitions, ring: frozenset[str]) -> tuple[str, frozenset[str]]:
-    """Return the message key and the nodes for a membership `ring` that has formed. The key is "" if it is not new."""
+    """Return "joined" with the new nodes, "cluster_formed" with all nodes, or "" if no node is new.
+
+    `ring` has the members of the new Corosync membership, and `before` has the partitions that preceded it.
+    """
     # The others are said to join the largest group that was already together.
     groups = [partition & ring for partition in before]
     largest = max(groups, key=lambda group: (len(group), sorted(group)), default=frozenset())
@@ -172,17 +175,18 @@ class EventCaptioner:
 
     def on_killed(self, record: records.KillRecord) -> Claim | None:
         """Caption a killed process, unless an agent may have killed it during an operation."""
-        is_server = record.pid is not None
-        kill = (record.time, record.node, record.process)  # A server has several processes.
+        is_web_server = record.pid is not None  # Only the records of web servers have a PID.
+        kill = (record.time, record.node, record.process)  # The processes of one server share one caption.
+        # Operations on clones and fence devices do not count.
         has_operation = any(
             node == record.node and not self.context.is_background(name) for name, node in self.operations
         )
-        if kill == self.last_kill or (is_server and has_operation):
+        if kill == self.last_kill or (is_web_server and has_operation):
             return None
         self.last_kill = kill
         if record.died:
             key = "died"
-        elif is_server:
+        elif is_web_server:
             key = "killed"
         else:
             key = "killed.daemon"
@@ -227,6 +231,7 @@ class EventCaptioner:
         """Caption a changed node attribute if a rule refers to it."""
         name = record.name
         value = record.value
+        # A node announces a clean shutdown with this attribute. Its departure is then not reported as a loss.
         if name == "shutdown" and value is not None:
             self.leaving.add(record.node)
         if value is None or name not in self.context.attributes:
@@ -259,7 +264,7 @@ class EventCaptioner:
             return None if target in self.fenced_nodes else Claim("fencing.failed", RESULT, nodes=(target,))
         self.fenced_nodes.add(target)
         self._mark_off(target)
-        if not record.devices:
+        if not record.devices:  # No device acted, as after a manual confirmation.
             return Claim("fenced.confirmed", RESULT, nodes=(target,))
         self.rebooting.add(target)
         return Claim("fenced", RESULT, nodes=(target,))
@@ -290,6 +295,7 @@ class EventCaptioner:
             return _caption_failed_operation(record)
         if task == "promote":
             return Claim("promoted", RESULT, resources=(name,), nodes=(record.node,))
+        # migrate_from completes a live migration on the target node.
         if task not in ("start", "migrate_from"):
             return None
         key = "migrated" if task == "migrate_from" else self._name_start(record)
@@ -298,12 +304,14 @@ class EventCaptioner:
 
     def _name_start(self, start: records.OperationRecord) -> str:
         """Return the message key that says whether a start was a restart, a move, a failover, or a plain start."""
+        # The history has already classified each start as an outcome, so look up the one for this operation.
         for episode in self.episodes:
             for outcome in episode.outcomes:
                 if (outcome.resource, outcome.node, outcome.time) != (start.resource, start.node, start.time):
                     continue
                 if outcome.kind == "restarted":
                     return outcome.kind
+                # Clones and fence devices are never said to move or fail over.
                 if outcome.kind in ("started", "moved") and not self.context.is_background(start.resource):
                     return "failed_over" if episode.is_failover(outcome) else outcome.kind
         return "started"
@@ -339,6 +347,7 @@ def _caption_failed_operation(record: records.OperationRecord) -> Claim | None:
 
 def drop_outdated_count(claim: Claim, view: ClusterView) -> Claim:
     """Remove the fail count from the claim of a failure if the view next to it shows another count."""
+    # That the threshold was reached stays true, whatever the count is now.
     if "failures" not in claim.values or claim.key in ("detected.threshold", "failure.threshold"):
         return claim
     resources = [resource for resource in view.resources if resource.id in claim.resources]

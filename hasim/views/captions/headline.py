@@ -127,6 +127,7 @@ def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
 
 def compose_headline(narrative: Narrative, lang: str) -> Headline:
     """Return the most detailed headline that fits and has all essential clauses, falling back to the most compact."""
+    # Only the last cause and its consequences are told. Without earlier ones, that is the narrative itself.
     episode = find_last_episode(narrative)
     is_abridged = episode is not narrative
     causes = _list_causes(episode)
@@ -139,6 +140,7 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
         # The cluster was still reacting to something else, which may be the real cause.
         results = [restate_start(result) for result in results]
 
+    # Add the effect on the website's clients.
     impact = find_client_impact(narrative, with_downtime=not is_abridged)
     old_client = narrative.first.client
     was_served = old_client is not None and old_client.served
@@ -152,7 +154,11 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
 
 
 def _choose_layout(full: Headline, episode: Narrative, lang: str, *, has_obstacle: bool) -> Headline:
-    """Fit the claims of `full` in each wording and layout, and return the first headline with the least flaws."""
+    """Fit the claims of `full` in each wording and layout, and return the first headline with the least flaws.
+
+    `full` has everything that could be said. With `has_obstacle`, its reason says what keeps a service down or in
+    place. Flaws compare as tuples, so an earlier field outweighs all later ones.
+    """
     starts = [claim for claim in episode.claims if claim.key in START_KEYS]
     candidates: dict[_Flaws, Headline] = {}
     wordings = (full.results, unify_moves(full.results))
@@ -181,7 +187,10 @@ def _select_essential(claims: Sequence[Claim]) -> list[Claim]:
 def _format_headline(
     full: Headline, selected: Sequence[Claim], remark: str, starts: Sequence[Claim], context: CaptionContext, lang: str
 ) -> Headline:
-    """Return the headline that has only the `selected` claims of `full`, in their original order."""
+    """Return the headline that has only the `selected` claims of `full`, in their original order.
+
+    `remark` is the closing note about the website, or "". `starts` are the claims of all resource starts.
+    """
     selected = _add_rejoins(selected, full.results)
     causes = [cause for cause in full.causes if cause in selected]
     results = [result for result in full.results if result in selected]
@@ -217,7 +226,7 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
     ranked_causes = [claim for claim in ranked if claim in full.causes]
     ranked_results = [claim for claim in ranked if claim in full.results]
     main = ranked_causes[:1] + ranked_results[:1]
-    if main[0].side and not fits(main):  # A change that reached only one side takes more words.
+    if main[0].side and not fits(main):  # A change that reached only one partition takes more words.
         main = main[:1]
 
     # The remaining room goes to the essential claims, the remark about the website, and the other claims, in turn.
@@ -244,8 +253,9 @@ def _rank_claims(full: Headline) -> list[Claim]:
 
 
 def _restate_earlier_starts(results: list[Claim], causes: Sequence[Claim], starts: Sequence[Claim]) -> list[Claim]:
-    """Reword the results of the resources that started before the first cause, which cannot have led to them."""
-    if not causes or causes[0].family in ("failure", "failed"):  # Merged failures are dated at the last one.
+    """Say "is running" instead of "started" for resources that started before the first cause, and so not due to it."""
+    # Repeated failures are merged and have the time of the last one, so an earlier start may still be their result.
+    if not causes or causes[0].family in ("failure", "failed"):
         return results
     started_earlier = {name for start in starts if start.time < causes[0].time for name in start.resources}
     restated = []
@@ -258,7 +268,10 @@ def _restate_earlier_starts(results: list[Claim], causes: Sequence[Claim], start
 
 
 def _add_rejoins(selected: Sequence[Claim], results: Sequence[Claim]) -> list[Claim]:
-    """Return the selected claims, plus the join of any node that they report both as down and as hosting a resource."""
+    """Return the selected claims, plus the join of any node that they report both as down and as hosting a resource.
+
+    Otherwise, a headline could say that node1 was fenced and that httpd started on node1, with nothing in between.
+    """
     down: set[str] = set()
     hosts: set[str] = set()
     for claim in selected:
@@ -285,7 +298,7 @@ def _list_causes(narrative: Narrative) -> list[Claim]:
             if not key:
                 continue
             if key == "failure.restart" and event.nodes[0] in running.get(event.resources[0], ()):
-                continue  # A later attempt succeeded.
+                continue  # "Could not be restarted" would be wrong, because a later attempt succeeded.
             if key.endswith(".links") and earlier is not causes[-1]:
                 continue  # The faults of two links are combined only if nothing came between them.
             if key == "fenced.stop_failed":  # The message names every resource that failed to stop.
@@ -311,7 +324,8 @@ def _merge_neighbors(causes: Sequence[Claim]) -> list[Claim]:
 
 
 def _count_constraints(earlier: Claim, later: Claim) -> Claim | None:
-    """Merge the claims of several created or deleted constraints, which would not all fit by name."""
+    """Merge two claims about constraints into a count, as in "3 constraints were created", or return None."""
+    # Changes that were made in different partitions stay separate.
     if later.family != "constraint" or earlier.side != later.side:
         return None
     several_key = f"{later.key}.several"
@@ -347,6 +361,7 @@ def _rank_events(narrative: Narrative) -> Iterator[Claim]:
 
         if claim.matches(DOWN_KEYS) and claim.family != "fenced":
             down.update(claim.nodes)
+        # Resuming management only reveals an existing problem, so a later symptom may still become the cause.
         if priority == CAUSE and key not in ("maintenance.off", "managed"):
             has_cause = True
         yield replace(claim, key=key, priority=priority)
@@ -361,9 +376,9 @@ def _rank_event(claim: Claim, context: CaptionContext, down: set[str], has_cause
     if claim.priority == CAUSE:  # An input or a fault.
         return STEP if claim.matches(SETTING_KEYS) else CAUSE
     if claim.resources and down.issuperset(claim.resources):
-        return None  # Skip the connection to a remote node that is off.
+        return None  # A resource with the name of a lost node is the connection to that remote node.
     if key == "fenced.confirmed" and down.issuperset(claim.nodes):
-        return HINT
+        return HINT  # The loss of the node is already reported.
     if has_cause:
         return _rank_consequence(claim, context)
     # No cause is known so far, so the first sign of trouble stands in for it.
@@ -374,21 +389,27 @@ def _rank_event(claim: Claim, context: CaptionContext, down: set[str], has_cause
 
 
 def _rank_consequence(claim: Claim, context: CaptionContext) -> int | None:
-    """Return the priority of an event that follows a cause, or None to leave it out."""
-    is_background = any(map(context.is_background, claim.resources))
+    """Return the priority of an event that follows a cause, or None to leave it out.
+
+    The priorities are, from high to low, ESSENTIAL, REACTION, HINT and MINOR.
+    """
+    is_clone_or_fence_device = any(map(context.is_background, claim.resources))
     if claim.key == "fenced":
         return ESSENTIAL
     if claim.matches(REACTION_KEYS):
-        return MINOR if is_background else REACTION
+        return MINOR if is_clone_or_fence_device else REACTION
     if claim.key in MONITOR_KEYS:
-        return MINOR if is_background else HINT
+        return MINOR if is_clone_or_fence_device else HINT
     if claim.family == "split":
         return MINOR
     return None
 
 
 def _find_combined_key(earlier: Claim, later: Claim) -> str:
-    """Return the message key that combines two claims, or an empty string."""
+    """Return the key of one message that can replace both claims, or "" if there is none.
+
+    For example, stopping and then starting the cluster software on a node is "software.restarted".
+    """
     keys = (earlier.key, later.key)
     is_same_node = earlier.nodes == later.nodes
     is_same_object = is_same_node and earlier.resources == later.resources

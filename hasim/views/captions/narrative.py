@@ -102,10 +102,12 @@ def find_last_episode(narrative: Narrative) -> Narrative:
     if episode is None:
         return narrative
     steps = narrative.steps
-    # The index of the step that starts from the state before the episode. Counting from 1 gives the following step.
+    # The episode begins in the step after the one that ended in `episode.before`, hence the count from 1.
     first_step = next((count for count, step in enumerate(steps, 1) if step.world is episode.before), 0)
     claims = [claim for claim in narrative.claims if claim.step >= first_step and claim.time >= episode.start]
-    if episode.triggers[0].kind != "attribute":  # The previous reaction can end just after the next input has begun.
+    # Drop what precedes the cause, because the previous reaction can end just after the next input has begun. A changed
+    # node attribute has no claim with the priority CAUSE to start from.
+    if episode.triggers[0].kind != "attribute":
         from_first_cause = list(dropwhile(lambda claim: claim.priority != CAUSE, claims))
         claims = from_first_cause or claims
     before = _replay_to_episode(episode, steps[first_step])
@@ -113,7 +115,11 @@ def find_last_episode(narrative: Narrative) -> Narrative:
 
 
 def _find_last_new_cause(narrative: Narrative) -> Episode | None:
-    """Return the last episode whose own cause came after a fencing or a change of a service, or None."""
+    """Return the last episode that has a cause of its own and follows a visible reaction to an earlier one, or None.
+
+    An episode is a trigger with the cluster's reaction. That is visible if it fences a node, or affects a resource
+    other than a clone or a fence device.
+    """
     last = None
     has_reacted = False  # Whether the cluster has visibly reacted since the start, or since `last` began.
     for episode in narrative.episodes:
@@ -166,6 +172,7 @@ def locate_resources(view: ClusterView) -> dict[str, frozenset[str]]:
     locations: dict[str, set[str]] = {}
     for instance in view.instances:
         has_failed = instance.state in ("dead", "failed", "blocked")
+        # A failed instance counts only if it actually still runs.
         if not has_failed or instance.node.name in instance.resource.running:
             locations.setdefault(instance.resource.id, set()).add(instance.node.name)
     return {name: frozenset(nodes) for name, nodes in locations.items()}

@@ -39,7 +39,7 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     world = narrative.steps[-1].world
     explainer = ReactionExplainer(narrative.episodes, world, lang)
     keys = {claim.key for claim in claims}
-    subjects = _list_subjects(claims, keys)
+    subjects = _list_claims_to_explain(claims, keys)
     if not subjects or "role.stopped" in keys:  # A requested stop needs no explanation.
         return ""
     claim = _choose_subject(subjects, get_current_cib(world))
@@ -50,6 +50,7 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
         return ""  # The headline already reports the lack of quorum, and `find_reason` adds the votes.
 
     clauses = []
+    # Ignore the causes that pass by themselves, such as a failure that the next monitor will find.
     notable_causes = present.cause_keys - _EVIDENT_CAUSES
     if present.is_problem and notable_causes:
         triggers = [trigger for episode in narrative.episodes for trigger in episode.triggers]
@@ -57,12 +58,13 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
         if "failure.threshold" in keys:  # The headline already names the threshold, so prefer another obstacle.
             other_clauses = [clause for clause in clauses if clause.setting != "migration-threshold"]
             clauses = other_clauses or clauses
+    # For a move that did not happen, prefer the reason why the resource is not on the requested node.
     if claim.key == "move_requested" and present.situation in ("running", "stopped"):
         clauses = explainer.list_reasons_to_stay(present, claim.nodes[0]) or clauses
     return explainer.format_sentence(clauses[:1], brief=True)
 
 
-def _list_subjects(claims: Sequence[Claim], keys: set[str]) -> list[Claim]:
+def _list_claims_to_explain(claims: Sequence[Claim], keys: set[str]) -> list[Claim]:
     """Return the moves that started nothing, followed by the outages. `keys` are those of all claims."""
     subjects = [claim for claim in claims if claim.key == "move_requested" and keys.isdisjoint(START_KEYS)]
     subjects += [claim for claim in claims if claim.key in OUTAGE_KEYS]
@@ -98,16 +100,19 @@ def _explain_present(narrative: Narrative, name: str, side: str, lang: str) -> E
 
 
 def _find_reason_to_stay(narrative: Narrative, claim: Claim, explainer: ReactionExplainer) -> str:
-    """Return a short sentence on why the first service that an input could have moved has stayed, or ""."""
+    """Return a short sentence on why a service did not move back after an input such as a cleanup, or "".
+
+    `claim` describes the input. If it names no resource, it concerns all of them. Only one service is explained.
+    """
     target = claim.nodes[0] if claim.nodes else ""
     for resource in narrative.last.resources:
         is_concerned = not claim.resources or {resource.id, *resource.parents}.intersection(claim.resources)
         could_move = not (resource.is_helper or resource.cloned or target in resource.running)
         if not (is_concerned and could_move):
             continue
-        present = _explain_present(narrative, resource.id, claim.side, explainer.lang)
-        if present and present.situation == "running" and resource.running:
-            clauses = explainer.list_reasons_to_stay(present, target)
+        explanation = _explain_present(narrative, resource.id, claim.side, explainer.lang)
+        if explanation and explanation.situation == "running" and resource.running:
+            clauses = explainer.list_reasons_to_stay(explanation, target)
             return explainer.format_sentence(clauses[:1], brief=True)
     return ""
 
@@ -127,6 +132,7 @@ def _choose_subject(claims: Sequence[Claim], cib: Cib | None) -> Claim:
 
 def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:
     """Return a short sentence with the reason for the first of the claims that has one, or ""."""
+    # A ban that is still in place takes precedence over any other reason.
     banned = {node for resource in narrative.last.resources for node in resource.banned}
     for claim in claims:
         if claim.key == "ban" and claim.nodes[0] in banned:
@@ -135,6 +141,7 @@ def find_reason(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str
         return ""  # The headline already states the reason.
 
     explainer = ReactionExplainer(narrative.episodes, narrative.steps[-1].world, lang)
+    # After an input in _RETURN_KEYS, such as a cleanup, a service may move back. If nothing happened, say why.
     has_reacted = any(claim.priority >= RESULT and claim.key not in _RETURN_KEYS for claim in claims)
     for claim in claims:
         if claim.key in _RETURN_KEYS and not has_reacted:

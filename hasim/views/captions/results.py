@@ -85,6 +85,7 @@ def list_results(episode: Narrative, narrative: Narrative) -> list[Claim]:
         # That the web server runs apart from its address replaces the plain statements that something runs.
         results = [result for result in results if result.key not in ("started", "result.running")]
         results.append(misplaced)
+    # If no service has changed, report those that are still down.
     if all(result.priority < RESULT for result in results):
         results += _list_lasting_outages(episode)
     if not results:
@@ -110,9 +111,11 @@ def _list_damage(narrative: Narrative) -> list[Claim]:
 def _list_lasting_outages(episode: Narrative) -> Iterator[Claim]:
     """Yield the services that remain stopped after an attempt to recover them or the return of a node."""
     attempts = [claim for claim in episode.claims if claim.key in _RECOVERY_KEYS]
+    # While the cluster is still busy, a service may yet start.
     if not attempts or not is_only_monitoring(Simulation(episode.steps[-1].world)):
         return
     for resource in episode.last.resources:
+        # Skip what runs or is believed to run, as well as fence devices and ping resources.
         if resource.running or resource.roles or resource.is_helper:
             continue
         names = {resource.id, *resource.parents}
@@ -170,6 +173,7 @@ def merge_results(results: Sequence[Claim], *, across_nodes: bool) -> list[Claim
 def _merge_group(group: Sequence[Claim]) -> Claim:
     """Return one claim with the resources and nodes of results that have the same key."""
     key = group[0].key
+    # A spread claim does not name the nodes, because each resource is on only some of them.
     is_spread = any(result.nodes != group[0].nodes for result in group)
     if is_spread and key in SPREAD_KEYS:
         key += ".spread"
@@ -206,6 +210,7 @@ def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[s
         return ResourceStatus("result.blocked", tuple(failed))
     if active:
         return ResourceStatus("running", active)
+    # It runs nowhere. On the dead nodes, the cluster still believes that it does.
     dead = [node for node, state in states.items() if state == "dead"]
     has_quorum = any(node.quorate for node in view.nodes)
     if dead and (resource.is_unmanaged or (unclean and not has_quorum)):
@@ -247,6 +252,7 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
         # A start is dated when it happened, and any other state at the end.
         time = starts[-1].time if starts and new.key == "running" else last.time
         create_claim = partial(Claim, resources=(resource.id,), time=time)
+        # Clones and fence devices get the lowest priority, and problems such as a split brain the highest.
         if narrative.context.is_background(resource.id) or resource.cloned:
             change = _find_background_change(resource, old, new, starts, last)
             if change:
@@ -278,7 +284,10 @@ def _find_stops(old: ResourceStatus, new: ResourceStatus, view: ClusterView) -> 
 
 
 def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus, starts: Sequence[Claim]) -> str:
-    """Return the message key for a resource that went from `old` to `new`, or "" if there is nothing to say."""
+    """Return the message key for a resource that went from `old` to `new`, or "" if there is nothing to say.
+
+    "result.single" says that a duplicate has ended, and "result.returned" that the resource moved away and back.
+    """
     if new.key != "running":  # Any other status is a message key already.
         return new.key
     if old.key in _DUPLICATE_KEYS:
@@ -292,7 +301,7 @@ def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus,
             return "result.single"
         if any(start.nodes != new.nodes for start in starts):
             return "result.returned"
-    # The first of its last starts on the final node brought it there. Any others only restarted it.
+    # After starts on node1, node2 and node2, the second brought it to its final node. The third was only a restart.
     arrivals = list(takewhile(lambda start: start.nodes == new.nodes, reversed(starts)))
     if not arrivals:
         return "" if new.nodes == old.nodes else "started"
@@ -301,7 +310,10 @@ def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus,
 
 
 def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[str, ...]) -> bool:
-    """Return whether a resource also ran elsewhere for a while, but never moved away from its node."""
+    """Return whether a resource also ran elsewhere for a while, but never moved away from its node.
+
+    `home` is where it runs both before and after the narrative, and `starts` are its starts in between.
+    """
     elsewhere = [start for start in starts if start.nodes != home]
     if not elsewhere:
         return False
@@ -356,6 +368,7 @@ def _find_last_time(narrative: Narrative, *keys: str) -> int:
 
 def _find_joins(narrative: Narrative) -> Claim | None:
     """Return the claim for the nodes that joined and still share a partition with another member, if any."""
+    # `quorate` is None for a node that reports no status of its own.
     members = [node for node in narrative.last.nodes if node.state in MEMBER_STATES and node.quorate is not None]
     partitions = [node.partition for node in members]
     arrived = _find_claimed_nodes(narrative, *_JOIN_KEYS)
@@ -379,6 +392,7 @@ def _list_newly_unclean(narrative: Narrative) -> tuple[str, ...]:
 
 def _find_quorum_loss(narrative: Narrative) -> Claim | None:
     """Return the claim for the nodes without quorum, unless they all lacked it before."""
+    # None, unlike False, means that the node reported no status.
     was_quorate = {node.name: node.quorate for node in narrative.first.nodes}
     inquorate = tuple(node.name for node in narrative.last.nodes if node.quorate is False)
     if all(was_quorate.get(name) is False for name in inquorate):  # This includes the case that there are none.
@@ -393,15 +407,16 @@ def _find_quorum_loss(narrative: Narrative) -> Claim | None:
 
 def _has_spare_link(narrative: Narrative) -> bool:
     """Return whether a link has failed and Corosync still reaches every node."""
-    faults = [claim.key for claim in narrative.claims if claim.key.endswith(".link")]
-    if not faults or faults[-1] not in ("fault.cut.link", "fault.unplug.link"):
+    # These keys end in ".link" only in a cluster with two links. They include repairs, so the last one decides.
+    link_changes = [claim.key for claim in narrative.claims if claim.key.endswith(".link")]
+    if not link_changes or link_changes[-1] not in ("fault.cut.link", "fault.unplug.link"):
         return False
     sim = Simulation(narrative.steps[-1].world)
-    nodes = [node.name for node in narrative.last.nodes if node.quorate is not None]
-    for node, other in combinations(nodes, 2):
+    running_nodes = [node.name for node in narrative.last.nodes if node.quorate is not None]
+    for node, other in combinations(running_nodes, 2):
         if not any(is_link_up(sim, node, other, link) for link in range(count_links(sim, node))):
             return False
-    return len(nodes) > 1
+    return len(running_nodes) > 1
 
 
 def _has_placement_stayed(narrative: Narrative) -> bool:
@@ -417,24 +432,25 @@ def _has_placement_stayed(narrative: Narrative) -> bool:
 
 def find_client_impact(narrative: Narrative, *, with_downtime: bool) -> Claim | None:
     """Return the remark that gives the duration of the client's outage, or states that the outage is ongoing."""
-    old = narrative.first.client
-    new = narrative.last.client
-    if new is None or new.misplaced:  # A misplaced web server is reported as a result.
+    old_client = narrative.first.client
+    new_client = narrative.last.client
+    if new_client is None or new_client.misplaced:  # A misplaced web server is reported as a result.
         return None
     if any(instance.state == "dead" for instance in narrative.last.instances):
         # The cluster has yet to react, so only say whether child processes still answer.
-        return Claim("impact.workers", HINT) if new.is_served_by_workers else None
-    if not new.served:
-        has_several_servers = len(new.servers) > 1
+        return Claim("impact.workers", HINT) if new_client.is_served_by_workers else None
+    if not new_client.served:
+        # An address on several nodes is a conflict rather than a plain outage.
+        has_several_servers = len(new_client.servers) > 1
         return None if has_several_servers else Claim("impact.down", HINT)
 
-    # The client is served now, but a second copy prolongs the outage.
+    # The client is served now, but a website that runs twice still counts as down.
     has_copy = any(len(resource.running) > 1 and not resource.cloned for resource in narrative.last.resources)
     if has_copy and is_website_down(narrative.steps[-1].world):
         return None
-    if old is not None and not old.served:
+    if old_client is not None and not old_client.served:
         return Claim("impact.restored", HINT)
-    if old is None or not with_downtime:
+    if old_client is None or not with_downtime:
         return None
     seconds = measure_step_downtime(narrative.before, narrative.steps)
     return Claim("impact.downtime", HINT, values={"seconds": format_seconds(seconds)}) if seconds else None

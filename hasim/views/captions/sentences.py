@@ -67,8 +67,9 @@ def format_sentence(
             groups.append([clause])
         previous_subject = subject
 
-    joined_groups = [_join(group, "same", lang) for group in groups]
-    text = _join(joined_groups, "last", lang)
+    # In English, clauses with the same subject are joined by "and", and the groups by ", and".
+    joined_groups = [_join(group, last_key="same", lang=lang) for group in groups]
+    text = _join(joined_groups, last_key="last", lang=lang)
     if is_abridged:
         text = translate("caption.abridged", lang, text=text)
     return CJK_SPACE.sub("", text)
@@ -83,7 +84,10 @@ def _complete_clause(clause: str, lang: str, ending: str, remark: str) -> str:
 
 
 def _join(clauses: Sequence[str], last_key: str, lang: str) -> str:
-    """Join clauses into one text. `last_key` selects the conjunction before the last one."""
+    """Join clauses into one text. `last_key` selects the conjunction before the last one.
+
+    In English, "same" gives "a, b and c", and "last" gives "a, b, and c".
+    """
     if not clauses:
         return ""
     text = clauses[0]

@@ -240,6 +240,7 @@ def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator
     inquorate = {each.name for each in view.nodes if each.quorate is False}
     is_fencing_target = any(fencing.target == node.name for fencing in view.mechanisms.fencing)
     for observer, belief in view.mechanisms.beliefs.get(node.name, {}).items():
+        # The observer has lost the node, has not noticed that it is down, or takes a running member for offline.
         if belief == "unclean" and node.state != "unclean":
             if not has_wide_cards and observer in inquorate:
                 continue
@@ -255,7 +256,10 @@ def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator
 
 
 def _label_fencing(fencing: FencingView, target: NodeView, lang: str) -> str:
-    """Return the line about a fencing operation on the card of its target."""
+    """Return the line about a fencing operation on the card of its target.
+
+    The message key consists of the phase and the method, as in "diagram.fencing.done.device".
+    """
     key = f"diagram.fencing.{fencing.phase}.{fencing.method}".rstrip(".")  # The method can be "".
     if (fencing.phase, fencing.method, target.state) == ("done", "device", "off"):
         key += ".off"  # The requested action may be "reboot" although the node stays off.
@@ -281,13 +285,13 @@ def _list_storage_facts(view: ClusterView, node: str, lang: str) -> Iterator[Fac
             yield _create_fact("cut", "error", translate("diagram.disk.lost", lang, disk=disk.path))
 
 
-def _list_running(view: ClusterView) -> list[str]:
+def _list_running_nodes(view: ClusterView) -> list[str]:
     return [node.name for node in view.nodes if node.is_up and not node.host]
 
 
 def _list_disconnected(view: ClusterView, host: HostView) -> list[str]:
     """Return the running nodes that cannot reach a host. For a gateway, unplugged nodes are left out."""
-    running = _list_running(view)
+    running = _list_running_nodes(view)
     if host.down:
         return running
     ignored = frozenset().union(*view.mechanisms.unplugged) if host.gateway else frozenset()
@@ -295,8 +299,11 @@ def _list_disconnected(view: ClusterView, host: HostView) -> list[str]:
 
 
 def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
-    """Serialize a host outside the cluster, with its wires to the nodes if it votes or is unreachable."""
-    running = _list_running(view)
+    """Serialize a host outside the cluster, with its wires to the nodes if it votes or is unreachable.
+
+    A wire is a line in the diagram. Its state is "lost", "vote" (from a quorum device), or "" for a plain line.
+    """
+    running = _list_running_nodes(view)
     lost = _list_disconnected(view, host)
     wires = dict.fromkeys(running, "") | dict.fromkeys(lost, "lost")
     if host.down:
@@ -333,8 +340,9 @@ def _serialize_host(view: ClusterView, host: HostView, lang: str) -> DeviceData:
 
 def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> DeviceData:
     """Serialize a shared disk, with a wire to each running node."""
-    running = _list_running(view)
+    running = _list_running_nodes(view)
     mounts = [mount for mount in view.mechanisms.mounts if disk.path in mount.disks]
+    # The state of each line in the diagram. "" is a plain connection, and later assignments take precedence.
     wires = dict.fromkeys(running, "")
     for mount in mounts:
         wires[mount.node] = "conflict" if mount.unsafe else "mounted"
@@ -344,6 +352,7 @@ def _serialize_disk(view: ClusterView, disk: DiskView, lang: str) -> DeviceData:
     if any(mount.unsafe for mount in mounts):
         note, tone = translate("diagram.disk.unsafe", lang), "error"
     else:
+        # The LVM system ID of a volume group names the node that owns it.
         owners = [(group, node) for group, node in disk.owners.items() if node]
         note = "; ".join(translate("diagram.disk.owner", lang, group=group, node=node) for group, node in owners)
         tone = ""

@@ -37,6 +37,7 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
         return None
     first = leaves[0]
     parent = first.parent
+    # A group member that is on the same node as the first member shows the scores of the group.
     if isinstance(parent, Group) and name == first.configured_id:
         follows_group = first.assigned is parent.children[0].assigned
         if follows_group:
@@ -85,6 +86,7 @@ def _serialize_scores(
 def _schedule_with_causes(current: SchedulerInput) -> Decision:
     """Run the scheduler, or reuse the last decision if it is still valid (which is true for most clock ticks)."""
     for previous, decision in _RECENT:
+        # `recheck_by` is when time alone can change the decision, as with a date rule or a failure timeout.
         has_expired = decision.recheck_by and current.now >= decision.recheck_by
         if previous.cib is current.cib and previous.now <= current.now and not has_expired:
             return decision
@@ -96,6 +98,7 @@ def _schedule_with_causes(current: SchedulerInput) -> Decision:
 def _find_scores(decision: Decision, instances: Iterable[Resource]) -> dict[str, ScoreRecord]:
     """Return the highest final score on each node across all the instances."""
     ids = {instance.id for instance in instances}
+    # Only allocation scores name a scheduler function. A later record overwrites an earlier one.
     final = {(item.resource, item.node): item for item in decision.scores if item.function and item.resource in ids}
     ascending = sorted(final.values(), key=lambda record: record.score)
     return {record.node: record for record in ascending}  # A higher score overwrites a lower one.
@@ -139,11 +142,12 @@ def _is_group_colocation(cause: ScoreCause) -> bool:
 
 def _describe_term(cause: ScoreCause, lang: str) -> str:
     """Return the words for the cause of one term of a score. The id of a group's own constraint starts with "#"."""
-    if cause.kind is CauseKind.DEPENDENT:
+    if cause.kind is CauseKind.DEPENDENT:  # The score comes from a resource that is colocated with this one.
         key = "diagram.scores.member" if cause.id.startswith("#") else "diagram.scores.dependent"
         return translate(key, lang, resource=cause.resource)
     if _is_group_colocation(cause):
         return translate("diagram.scores.group", lang, resource=cause.resource)
+    # The resource must run with one that is elsewhere. An anti-colocation would have the detail "apart".
     if cause.kind is CauseKind.COLOCATION and cause.score <= -INFINITY and cause.detail is None:
         return translate("diagram.scores.elsewhere", lang, resource=cause.resource, id=cause.id)
     return describe_score_cause(cause, lang)

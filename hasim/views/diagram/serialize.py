@@ -45,8 +45,8 @@ def describe_outage(view: cluster.ClusterView, lang: str, world: World | None = 
     if view.client is None or view.client.served:
         return ""
     misplaced = caption_misplaced_server(view)
-    if misplaced:
-        return format_sentence([misplaced], CaptionContext({view.client.misplaced: ""}), lang)
+    if misplaced:  # The web server and its address are on different nodes.
+        return format_sentence([misplaced], CaptionContext(kinds={view.client.misplaced: ""}), lang)
     symptom = translate(f"caption.availability.{view.client.result}", lang)
     down = [resource.id for resource in view.inactive if resource.kind not in (cluster.CLONE, cluster.FENCE)]
     if not down:
@@ -58,7 +58,7 @@ def describe_outage(view: cluster.ClusterView, lang: str, world: World | None = 
 
 def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[cluster.InstanceView] = ()) -> SceneData:
     """Serialize a view with labels in `lang`. The `stopped` instances are drawn grayed out where they last ran."""
-    # Without quorum everything stops, so a stopped helper says nothing.
+    # Without quorum everything stops, so a stopped fence device or ping resource is not worth listing.
     has_quorum = any(node.quorate for node in view.nodes)
     inactive = [resource for resource in view.inactive if has_quorum or not resource.is_helper]
     return {
@@ -92,7 +92,7 @@ def _serialize_node(
     # A fence device that is drawn as a host appears on a card only if its resource has a problem.
     drawn_devices = {device for host in view.hosts for device in host.devices}
     resources = [item for item in resources if not (item["is_helper"] and item["id"] in drawn_devices)]
-    # The frame of a partition tells whether it has quorum.
+    # Leave quorum out of the short label if the diagram draws partitions, because they already show it.
     labeled_node = replace(node, quorate=None) if view.has_network else node
     short_label = list_node_labels(labeled_node, lang)[-1]  # The most important label.
     style = classify_node(view, node)
@@ -116,7 +116,10 @@ def _serialize_node(
 
 
 def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
-    """Serialize a node's rows for the resources that have failed there, are banned from it, or were moved to it."""
+    """Serialize a node's rows for the resources that have failed there, are banned from it, or were moved to it.
+
+    `allowed` is whether the resource may still run there. `can_unmove` is whether a move created the constraint.
+    """
 
     def create_row(name: str, note: str, *, allowed: bool, can_unmove: bool) -> RestrictionData:
         selection = str(cluster.Selection("resource", (name, node)))
