@@ -102,6 +102,7 @@ class Board(widgets.Box):  # type: ignore[misc]
         self.view = view = BoardView(controller, title)
         super().__init__([view.widget])
         self.add_class("hasim-embedded")  # Only a container renders this box. The dock renders its child.
+        # Set when the Board is displayed by itself, as opposed to inside a container.
         self._has_placeholder = False
         view.observe_embedding(self._on_embedded)
         # Observers run in this order: a step is drawn, then saved, and then the result of saving is reported.
@@ -114,8 +115,9 @@ class Board(widgets.Box):  # type: ignore[misc]
         controller.observe(lambda change: rebind_variables(change["old"].current, controller.session), "branches")
         register_magics()
         kernel.activate(view)
+        # The page is rerunning the cell to restore the notebook, so resume without asking.
         if DOCK.resuming and controller.autosave:
-            controller.autosave.resume(lambda done, total: None)
+            controller.autosave.resume(progress=lambda done, total: None)
         controller.refresh()
         DOCK.add(view)
         if is_batch_run():
@@ -278,6 +280,7 @@ class Board(widgets.Box):  # type: ignore[misc]
         DOCK.add(view)
         text = translate("board.side_panel", self.lang)
         CELL.has_board = True
+        # The page picks one MIME type. The extension renders this one, which refers to the dock.
         placeholder: BoardPlaceholder = {"key": view.name, "cell": view.cell_id, "lang": self.lang, "text": text}
         bundle = {PLACEHOLDER_MIME_TYPE: placeholder, "text/plain": translate("board.static", self.lang)}
         if is_batch_run():

@@ -53,6 +53,7 @@ class BoardView:
         self._log = widgets.HTML().add_class("hasim-output")
         self._listener = InputListener(self.name, HANDLED_KEYS, self._handle_input)
         self._autosave_bar: AutosaveBar | None = None
+        # The cache of `_list_items`.
         self._menu_key: tuple[str, int] | None = None
         self._menu_world: World | None = None
         self._menu_items: list[MenuItem] = []
@@ -164,7 +165,7 @@ class BoardView:
         """Open the overflow menu, or the context menu of a selection in the diagram, such as "node:node1"."""
         controller = self.controller
         lang = self.controller.lang
-        self._menu_key = None
+        self._menu_key = None  # Invalidate the cached items.
         if pick == OVERFLOW:
             self._listener.show_menu(pick, translate("toolbar.more", lang), self._list_items(pick), lang)
         elif not controller.has_hidden_steps:  # The menu items would reveal the result.
@@ -175,7 +176,10 @@ class BoardView:
             self._listener.show_menu(pick, title, self._list_items(pick), lang)
 
     def run_menu_item(self, pick: str, key: str) -> None:
-        """Run an item of a menu or open its submenu, if it still applies."""
+        """Run the item `key` of the menu for `pick`, such as "node:node1", or open its submenu.
+
+        Nothing happens if the cluster has changed so that the menu no longer has the item.
+        """
         items = self._list_items(pick)
         submenu_items = [child for parent in items for child in parent.submenu]
         for item in items + submenu_items:
@@ -220,7 +224,7 @@ class BoardView:
         self._open_panel("" if self.controller.terminal_open else "terminal")
 
     def _follow_link(self, link: str) -> None:
-        """Open the explanation of the caption or of the status line, or a setting such as "what_if:fencing"."""
+        """Open the panel for a clicked link: "why", "commands", or a setting such as "what_if:fencing"."""
         panel, _, setting = link.partition(":")
         if panel == "why":
             self.controller.explain(CAPTION)
@@ -231,7 +235,7 @@ class BoardView:
             self.panels.open("commands")
 
     def _handle_input(self, message: dict[str, str]) -> None:
-        """Handle a click or key press that the page reports."""
+        """Handle a click or a key, such as ``{"selection": "node:node1", "item": "reboot"}`` or ``{"key": "u"}``."""
         if self.controller.investigating and message.get("key") not in INVESTIGATION_KEYS:
             return
         try:
@@ -259,23 +263,24 @@ class BoardView:
         """Update the lecture note, the diagram, and the log."""
         controller, lang = self.controller, self.controller.lang
         self._update_lecture_rows()
-        previous = self.cluster_widget.number
+        previous_animation = self.cluster_widget.number
         reply = controller.outcome.reply
-        controller.outcome.reply = ""
+        controller.outcome.reply = ""  # A reply is shown only once.
         self.animator.second_language = controller.lecture.second_language
         try:
             self._update_diagram(reply)
         except Exception as error:
             self.animator.show_message(controller.session, self.title, controller.handle_error(error))
         controller.captioned_steps = self.animator.captioned_steps
-        if self.cluster_widget.number != previous and not controller.is_ticking:
-            wait_for_delivery()  # This step had no separate first frame.
+        if self.cluster_widget.number != previous_animation and not controller.is_ticking:
+            wait_for_delivery()  # Let the page start the new animation before the other widgets update.
         self._log.value = render_log(lang, controller.outcome, hidden=controller.hidden)
 
     def _update_lecture_rows(self) -> None:
         """Show the note of the scene or of a test copy. The rows are created when they are first needed."""
         controller, lang = self.controller, self.controller.lang
         note = controller.lecture.note
+        # The temporary branch on which a test or a solution plays is recognized by its name.
         if controller.branches.name == translate("exercise.trial_branch", lang):
             warning = translate("exercise.trial_warning", lang, button=translate("exercise.return", lang))
             note = {lang: controller.trial_note or warning}

@@ -95,10 +95,10 @@ class BoardDock:
     def _bring_to_front(self, view: BoardView) -> None:
         """Put a Board in front, note that the running cell uses it, and tell the page if either is new."""
         cell_id = get_cell_id()
-        is_new_cell = bool(cell_id) and self._cells.get(cell_id) != view.name
-        if is_new_cell:
+        has_cell_switched = bool(cell_id) and self._cells.get(cell_id) != view.name
+        if has_cell_switched:
             self._cells[cell_id] = view.name
-        if is_new_cell or self._front != view.name:
+        if has_cell_switched or self._front != view.name:
             self._front = view.name
             self.send_state()
 

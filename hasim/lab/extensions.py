@@ -55,7 +55,10 @@ def install_extensions() -> None:
 
 
 def _map_files(package: str, prefix: str, folder: Path) -> dict[Path, Path]:
-    """Map each file that a package has installed below `prefix` to the corresponding path in `folder`."""
+    """Map each file that a package has installed below `prefix` to the corresponding path in `folder`.
+
+    With the prefix "share/jupyter/", "../../share/jupyter/labextensions/x.js" maps to "labextensions/x.js" in `folder`.
+    """
     files = next((distribution.files for distribution in distributions(name=package)), None)
     targets: dict[Path, Path] = {}
     for file in files or ():

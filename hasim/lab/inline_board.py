@@ -36,6 +36,7 @@ def move_board(view: BoardView, *, replay: bool = False) -> widgets.VBox:
         children = previous.children
         previous.children = ()
     else:
+        # `_STYLE` hides these installation instructions unless the page fails to render the Board.
         text = escape(translate("extensions.needed", view.controller.lang))
         text += f'<pre style="user-select:all;white-space:pre-wrap">{INSTALL_COMMAND}</pre>'
         note = widgets.HTML(f'{_STYLE}<div role="alert" style="{ALERT_STYLE}">{text}</div>')

@@ -93,6 +93,8 @@ async def prepare_cell(source: str) -> None:
     if _schedule_download not in shell.events.callbacks["post_run_cell"]:
         shell.events.register("post_run_cell", _schedule_download)
         shell.set_custom_exc((ModuleNotFoundError,), _show_import_error)
+
+    # Plots need an extra font if the cell has lang="ja" or Japanese text.
     names_japanese = re.search(r"""["']ja["']""", source)
     has_wide_characters = measure_width(source) > len(source)
     if language() == "ja" or names_japanese or has_wide_characters:

@@ -58,7 +58,7 @@ def update_lesson(path: str, saved: Notebook) -> None:
         return
     update = merge.notebook | {"backup": back_up_sources(folder, Path(file_name), merge)}
     if update["cells"] == saved["cells"]:
-        update["cells"] = None
+        update["cells"] = None  # This tells the page that its cells are up to date.
     send_to_page(REPLY_TARGET, update)
 
 
@@ -103,6 +103,7 @@ def _walk(widget: widgets.DOMWidget) -> Iterator[widgets.Widget]:
 def report_state(path: str, sources: list[str]) -> None:
     """Reply with what the page needs in order to start or resume a notebook that has these code cells."""
     installed = list_installed_cells(path)
+    # Any importable file, such as "x.py", or any symlink could make a trusted cell run other code.
     suffixes = tuple(all_suffixes())
     files = Path.cwd().rglob("*")
     report: KernelReport = {

@@ -37,6 +37,7 @@ async def preload_modules(names: Sequence[str]) -> None:
             if time.monotonic() - start < SLICE_SECONDS:
                 continue
             await asyncio.sleep(PAUSE_SECONDS)
+            # A new header means that the page has sent a message during the pause. More may follow.
             if get_parent_message().get("header") != header:
                 await asyncio.sleep(MESSAGE_PAUSE_SECONDS)
             header = get_parent_message().get("header")
@@ -65,6 +66,8 @@ def _compile_in_steps(name: str, specs: dict[str, ModuleSpec | None]) -> Iterato
     if name in sys.modules:
         specs[name] = getattr(sys.modules[name], "__spec__", None)
         return
+
+    # Unlike `importlib.util.find_spec`, PathFinder does not import the parent package.
     folders = getattr(specs[parent], "submodule_search_locations", None) if parent else sys.path
     specs[name] = None
     with suppress(KeyError):  # A namespace package cannot be found before its parent is imported.

@@ -43,8 +43,10 @@ class RecordKeeper:
             saved = NotebookRecord.from_json(json.loads(saved_json))
         except ValueError:
             saved = NotebookRecord()
+        # Set the saved sessions aside until their Boards ask for them, except those that this kernel already has.
         self._saved_sessions = {key: text for key, text in saved.sessions.items() if key not in self._record.sessions}
         saved.sessions = {}
+        # The notebook's answers and attempts take precedence, because the first one counts.
         saved.add_missing(self._record)
         self._record = saved
         self._is_connected = True
@@ -102,7 +104,10 @@ class RecordKeeper:
                 write_text(str(path), json.dumps(stored.to_json(), ensure_ascii=False), sources=[get_notebook_path()])
 
     def _load(self, key: str) -> NotebookRecord:
-        """Adopt the entries for a key that other kernels have stored, even under the notebook's former name."""
+        """Adopt the entries for a key that other kernels have stored, even under the notebook's former name.
+
+        Return everything that the record files contain, including the entries for other keys.
+        """
         stored = NotebookRecord()
         known = self._record.select(key)
         if path := _get_record_path():

@@ -49,6 +49,7 @@ class AcceptancePlayer:
             return
         self._show_case(self.index + 1)
         data = self._view.cluster_widget.view_data
+        # The animation ends when its last frame appears. Durations are in milliseconds.
         frames = data["frames"][:-1] if data else []
         animation_seconds = sum(frame["duration"] for frame in frames) / 1000
         self._schedule(animation_seconds, self._reveal)
@@ -79,11 +80,13 @@ class AcceptancePlayer:
         self._on_change()
 
     def _show_case(self, index: int) -> None:
+        """Animate the fault of a case on the Board."""
         controller = self._view.controller
         case = self._cases[index]
         self.index = index
         self.is_revealed = False
         controller.trial_note = translate("acceptance.note", controller.lang, number=index + 1, fault=case.trial.name)
+        # Jump to the state before the fault, so that only the change from there is animated.
         self._view.animator.forget()
         controller.restore(case.before)
         controller.restore(case.after)

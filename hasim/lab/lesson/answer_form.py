@@ -30,7 +30,10 @@ class AnswerForm:
         card.on_msg(lambda _, message, __: self.submit(message.get("fields", ())))
 
     def build(self, task: Task, since: int = 0, *, needs_check: bool = False) -> CardForm | None:
-        """Return the form of a task that began after `since` inputs, or None if the task has no question."""
+        """Return the form of a task that began after `since` inputs, or None if the task has no question.
+
+        `needs_check` says that the learner still has to click Check for the answer to be graded.
+        """
         session, lang = self._view.controller.session, self._lang
         if task is not self._task:
             self._kinds = self._list_kinds(task, since)
@@ -47,6 +50,7 @@ class AnswerForm:
             for index, kind in enumerate(self._kinds)
         ]
         note = ""
+        # The first field is always the time of the event.
         if given and find_time_of_day(given[0]) is None:
             note = translate("answer_form.no_time", lang)
         elif given and needs_check:
@@ -59,6 +63,7 @@ class AnswerForm:
             with suppress(ExerciseError):  # Checking the goal reports the error.
                 task_session = hide_history(self._view.controller.session, since)
                 answer = find_answer(task_session.replay.initial_world, **arguments)
+                # An answer consists of a time followed by names, such as those of nodes.
                 return ["time", *map(answer.get_kind, answer.words[1:])]
         return []
 
@@ -69,6 +74,7 @@ class AnswerForm:
         if not any(fields) or not is_form_shown:
             return
         controller = self._view.controller
+        # The answer is stored as an `echo` command, so that it is saved and undone like any input.
         node = choose_running_node(controller.session)
         action = UserAction({"at": node, "run": format_command(fields)}, format_answer(fields, self._lang))
         DOCK.activate(self._view)

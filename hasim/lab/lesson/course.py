@@ -78,13 +78,14 @@ def start_lesson(lesson: int | str, *, lang: str | None = None, tools: str | Non
 
 def open_lesson(lesson: Lesson, edition: Edition, checkpoints: Path | None = None) -> Board:
     """Make a lesson the kernel's current one, and return the Board of its initial cluster."""
+    # Only an instructor's own lesson has a folder.
     OPEN_NOTEBOOK.edition = edition if lesson.folder else None
     session = lesson.setups[edition.tools].create_session(edition.lang)
     session.replay.tools = edition.tools
     cells = _read_checkpoints(checkpoints, session) if checkpoints else []
     kernel.CURRENT.lesson = follower = LessonFollower(lesson, cells, session.lang, edition.tools)
     register_cell_hook()
-    board = follower.open_board(session, "session")
+    board = follower.open_board(session, title="session")
     if "scores" in lesson.topics:
         follow_constraints(board.controller)
     return board

@@ -157,7 +157,7 @@ def _create_chooser(board: Board) -> widgets.HBox:
     )
 
     def present() -> None:
-        start, script = _load_demo(choice.value, None, lang)
+        start, script = _load_demo(choice.value, session=None, lang=lang)
         board.hidden = False
         board.open(start, note=choice.label)
         board.controller.lecture.load(script)
@@ -174,7 +174,10 @@ def _create_chooser(board: Board) -> widgets.HBox:
 def _load_demo(
     source: str | PathLike[str] | ScriptRows, session: Session | None, lang: str
 ) -> tuple[Session, ScriptRows]:
-    """Return the cluster before the first scene, and the rest of the script."""
+    """Return the cluster before the first scene, and the rest of the script.
+
+    `source` is a list of steps, a lesson name such as "07-quorum", or the path of a session file.
+    """
     if not isinstance(source, str | PathLike):
         start = session.fork() if session is not None else Session("tutorial", lang=lang)
         script = _add_settle_steps(_validate_steps(source), start)
@@ -185,9 +188,10 @@ def _load_demo(
         start, script = build_demo(_find_lesson(name, lang).demos[name], lang, detect_command_language())
     else:
         header, rows = parse_session_file(read_text(os.fspath(source)))
+        # A session file with only its header gives the initial cluster.
         start = Session.loads(json.dumps({**header, "lang": lang}) + "\n")
         script = [row for _, row in rows]
-        parse_scenes(script, start.nodes)
+        parse_scenes(script, start.nodes)  # Raises for an invalid step.
     if any("note" in row for row in script):
         while "note" not in script[0]:  # The inputs before the first note set the cluster up.
             start.apply(script.pop(0))

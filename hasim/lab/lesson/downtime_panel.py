@@ -111,6 +111,7 @@ class DowntimePanel:
 
     def _apply_controls(self) -> None:
         """Pass the values of the controls to the model, and have the page request a new plot."""
+        # The model expects None for a slider that is set to `NEVER` (0).
         rates = {name: slider.value or None for name, slider in self.sliders.items()}
         has_partitions = rates["partition_mttf"] is not None
         self.sliders["partition_mttr"].disabled = not has_partitions
@@ -124,10 +125,11 @@ class DowntimePanel:
         self.plot.version += 1
 
     def refresh(self) -> None:
-        """Follow the Board, and remove a result that is about another configuration."""
+        """Update the panel after a change on the Board, and remove a result that is about another configuration."""
         if self.model.follow_session():
             self._request_plot()
             self._clear_result()
+        # The user has left the example, so stop highlighting its cause.
         if self._opened_key and not self.model.is_example_shown:
             self._opened_key = ""
             if result := self.model.result:
@@ -138,6 +140,7 @@ class DowntimePanel:
         """Work for one time slice, and return the image if it is due, or the reason why there is none."""
         model = self.model
         reply = ComparisonReply(request=request, svg="", text="")
+        # An empty reply makes the page ask again.
         if CELL.is_running or request["version"] != self.plot.version:
             return reply
         if status := get_plot_status(self._lang):

@@ -66,6 +66,7 @@ def exercise(
     if isinstance(activity, Question):
         activity = find_answered_revision(activity)
     feedback = FeedbackLevel.ALL if hints else FeedbackLevel.GOALS
+    # A given Board is used only if one of its branches was created for this task.
     sessions = board.controller.branches.sessions.values() if board else ()
     is_board_for_task = any(session.replay.header.get("exercise") == name for session in sessions)
     if not is_board_for_task:

@@ -61,11 +61,12 @@ def identify_attempt(exercise: Activity) -> str:
 
 
 def _list_revisions(activity: ActivityT) -> list[ActivityT]:
-    """Build the activity's variant in each of its revisions, oldest first."""
+    """Build an activity from each version of its definition, oldest first, with the same seed."""
     tools = detect_command_language()
     revisions: list[ActivityT] = []
     for table in find_revisions(activity.name).values():
         revision = activity if table is activity.table else build_activity(activity.name, table, activity.seed, tools)
+        # Skip a version in which a task was a quiz, or the reverse.
         if isinstance(revision, type(activity)):
             revisions.append(revision)
     return revisions or [activity]
@@ -141,20 +142,22 @@ class ExercisePanel:
         self.feedback = feedback
         self.is_graded = is_graded
         self._progress = CardProgress()
+        # A given Board is the lesson's, as in the final project.
         self._has_own_board = board is None
         self.board = board or self._create_board()
         self.board.controller.investigating = investigating or self._is_incident
         self.board.controller.graded = True
         resumed = self._has_own_board and self._resume()
         self._choices = self._list_choices()
-        self._is_live = bool(exercise.table.get("live")) and is_graded and self._has_full_feedback
+        self._is_auto_checked = bool(exercise.table.get("live")) and is_graded and self._has_full_feedback
         """Whether the goals are checked after every change, without a Check button."""
+        # A failed test or the solution plays on the trial branch. The learner's work stays on the home branch.
         self._trial_branch = translate(self._TRIAL_BRANCH_KEY, lang)
         self._home_branch = ""
         self._trial_html = render_note(translate("exercise.watching", lang))
         if resumed or not self._has_own_board:
             self.leave_trial()
-        self._checked = self.session.fork()
+        self._checked_session = self.session.fork()
         """The session as it was at the last check."""
         self._shows_hint = False
         result, self._observations = self._read_saved_result()
@@ -163,7 +166,7 @@ class ExercisePanel:
             self._progress.mark_done()
         self.card = TaskCard("exercise", self.board.view, lang)
         self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
-        if self._needs_live_check and self.session.history:
+        if self._needs_auto_check and self.session.history:
             self._update_result()
         remark = ""
         if resumed:
@@ -209,7 +212,8 @@ class ExercisePanel:
         """Restore the autosaved session and return whether it contains earlier work."""
         autosave = self.board.controller.autosave
         if autosave is not None and autosave.resumable is not None and self._find_variant(autosave.resumable.header):
-            autosave.resume(lambda done, of: None)
+            autosave.resume(progress=lambda done, total: None)
+        # The restored session may belong to another revision or variant of the exercise.
         self.exercise = self._find_variant(self.session.replay.header) or self.exercise
         if autosave is not None and autosave.message:  # The replay was incomplete, so the saved result is stale.
             self.session.replay.set_metadata(RESULT_KEY, None)
@@ -223,6 +227,7 @@ class ExercisePanel:
         result = parse_result(saved)
         if result is None or result.done or isinstance(self.exercise, Question):
             return result, []
+        # A failed task is saved with observations (one text per goal) and a hash of its inputs.
         observations = saved.get("observations")
         if saved.get("inputs") != hash_attempts(self.session) or not isinstance(observations, list):
             return None, []
@@ -252,23 +257,23 @@ class ExercisePanel:
             self._show(self.board.controller.handle_error(error))
 
     @property
-    def _is_watching(self) -> bool:
+    def _is_showing_trial(self) -> bool:
         """Whether the Board shows a test or the solution instead of the learner's cluster."""
         return self.board.controller.branches.name == self._trial_branch or "exercise" not in self.session.replay.header
 
     @property
-    def _needs_live_check(self) -> bool:
-        return self._is_live and not self.result and not self._is_watching
+    def _needs_auto_check(self) -> bool:
+        return self._is_auto_checked and not self.result and not self._is_showing_trial
 
     @property
     def _is_outdated(self) -> bool:
         """Whether the learner has done more than wait since the last check."""
         now = [id(step) for step in list_attempts(self.session.history)]
-        checked = [id(step) for step in list_attempts(self._checked.history)]
+        checked = [id(step) for step in list_attempts(self._checked_session.history)]
         return now != checked
 
     def _follow_cluster(self) -> None:
-        if self._needs_live_check and self.session.world is not self._checked.world:
+        if self._needs_auto_check and self.session.world is not self._checked_session.world:
             self._update_result()
         self._render()
 
@@ -307,10 +312,11 @@ class ExercisePanel:
     def _update_result(self) -> ExerciseResult:
         """Evaluate the attempt. Only a success is recorded, because unfinished work is not a mistake."""
         result = self._evaluate()
+        # A hint stays visible while it applies. The learner must ask for a different one.
         has_same_hint = self.result is not None and self.result.hint == result.hint
         self._shows_hint = self._shows_hint and has_same_hint
         self._set_result(result)
-        self._checked = self.session.fork()
+        self._checked_session = self.session.fork()
         self._observations = self._list_observations(result) if self._has_full_feedback else []
         if result:
             self._record_result(result)
@@ -318,12 +324,14 @@ class ExercisePanel:
 
     def _record_result(self, result: ExerciseResult) -> None:
         """Save a result in the session header, the notebook's record, the lesson's progress, and the practice log."""
-        if not self._has_own_board:  # The lesson has created the session.
+        if not self._has_own_board:  # The lesson's session lacks the exercise's revision.
             for key, value in self.exercise.setup.stamp.items():
                 self.session.replay.set_metadata(key, value)
         saved = serialize_result(result)
         if not result and isinstance(self.exercise, Task):
+            # The hash later shows whether this failure still describes the cluster.
             saved |= {"inputs": hash_attempts(self.session), "observations": self._observations}
+        # `done` is None for a quiz without an answer.
         self.session.replay.set_metadata(RESULT_KEY, saved if result.done is not None else None)
         self._freeze_attempt(result)
         if result:
@@ -376,6 +384,7 @@ class ExercisePanel:
     def _evaluate(self) -> ExerciseResult:
         """Grade the cluster or the selected answer, and add hints if they are offered."""
         result = self.exercise.evaluate(self.session, self.answer, self.lang)
+        # The last goal of an incident is the failover test.
         if self._is_incident and not all(met for _, met in result.goals[:-1]):
             return replace(result, trial=())  # Watching the failover test would reveal a cause that is still present.
         if isinstance(self.exercise, Task) and self._has_full_feedback:
@@ -395,7 +404,7 @@ class ExercisePanel:
     def watch_trial(self) -> None:
         """Play the test that failed in the last check on a temporary branch."""
         if self.result is not None and self.result.trial:
-            start = self._checked.fork()
+            start = self._checked_session.fork()
             # The autosave keeps only the header of the displayed branch.
             start.replay.header.update(self.session.replay.header)
             self._open_trial(start, self.result.trial, translate("exercise.watching", self.lang))
@@ -419,7 +428,7 @@ class ExercisePanel:
             others = [name for name in branches.names if name != self._trial_branch] or branches.names
             home = self._home_branch if self._home_branch in others else others[0]
             self.board.controller.discard_branch(self._trial_branch, home)
-        if "exercise" not in self.session.replay.header:  # The learner has forked a copy.
+        if "exercise" not in self.session.replay.header:  # This is a fork of the solution's ungraded copy.
             self.board.controller.switch_branch(branches.names[0])
 
     def _freeze_attempt(self, result: ExerciseResult) -> None:
@@ -485,7 +494,7 @@ class ExercisePanel:
 
     def _render(self, remark: str = "") -> None:
         """Update the card. `remark` is a note to show below the feedback."""
-        if self._is_watching:
+        if self._is_showing_trial:
             self.card.show(
                 "done" if self.result else "open",
                 render_instruction(self.exercise.title.render(self.lang)),
@@ -506,9 +515,9 @@ class ExercisePanel:
         progress = self._progress.render(self.lang)
         verdict = self._render_verdict()
         actions = self._list_actions()
-        if self.result:
+        if self.result:  # A result is true only if the task is solved.
             instruction = render_instruction(title, "", progress)
-            transcript = self.card.render_transcript(self._checked.history)
+            transcript = self.card.render_transcript(self._checked_session.history)
             self.card.show("done", instruction, feedback=notes, details=transcript, verdict=verdict, actions=actions)
             return
         self.card.show(
@@ -538,9 +547,10 @@ class ExercisePanel:
         """Render the checklist of goals, with the marks of the last check if they still apply."""
         # In an incident, an old mark would seem to judge a new answer.
         keeps_marks = self._has_full_feedback and not self._is_incident
-        if self.result is not None and self.feedback and (keeps_marks or not self._is_outdated):
+        shows_goals = self.feedback != FeedbackLevel.NONE
+        if self.result is not None and shows_goals and (keeps_marks or not self._is_outdated):
             # Without a Check button, the learner has not claimed to be done, so an unmet goal is neutral.
-            goals = mark_goals(self.result, has_failed=not self._is_live)
+            goals = mark_goals(self.result, has_failed=not self._is_auto_checked)
             checklist = render_checklist(goals, self._observations, self.lang)
             return checklist + render_warnings(self.result.warnings, self.lang)
         if self._has_full_feedback and isinstance(self.exercise, Task):
@@ -553,7 +563,7 @@ class ExercisePanel:
         result = self.result
         if result is None or not self._has_full_feedback or result.hint in ("", *self._observations):
             return ""
-        is_only_feedback = not (self._is_live or any(self._observations))
+        is_only_feedback = not (self._is_auto_checked or any(self._observations))
         return render_hint(result.hint, self.lang) if self._shows_hint or is_only_feedback else ""
 
     def _render_verdict(self) -> str:
@@ -565,30 +575,32 @@ class ExercisePanel:
             return render_note(translate("exercise.outdated", self.lang, met=result.goals_met, total=len(result.goals)))
         key = "exercise.done" if result else "exercise.incomplete"
         text = translate(key, self.lang, met=result.goals_met, count=len(result.goals))
-        if self._is_live and not result:
+        # The learner has not asked for this check, so unfinished work is not shown as a failure.
+        if self._is_auto_checked and not result:
             return render_note(text)
-        return render_verdict(text, bool(result))
+        return render_verdict(text, is_success=bool(result))
 
     def _list_actions(self) -> list[CardAction]:
         """Return the buttons of a task's card."""
-        result = self.result
+        result = self.result  # None before the first check, and true only if the task is solved.
         actions: list[CardAction] = []
+        # On the lesson's Board, work can continue after a pass, so Check remains.
         is_finished = result and self._has_own_board
-        if not self._is_live and not is_finished:
+        if not self._is_auto_checked and not is_finished:
             actions.append(self._create_action("check", self.check))
         if self._has_full_feedback and not result:
             actions.append(self._create_hint_action())
             if self._has_own_board and self._list_solution():
                 tip = translate("exercise.show.tip", self.lang) if self.is_graded else ""
                 actions.append(self._create_action("show", self.show_solution)._replace(tip=tip))
-            if result is not None and result.trial:
+            if result is not None and result.trial:  # A failed test can be replayed.
                 actions.append(self._create_action("watch", self.watch_trial))
         if self._has_own_board:
             actions.append(self._create_action("restart", self.restart))
         return actions
 
     def _create_hint_action(self) -> CardAction:
-        result = self.result if self.session.world is self._checked.world else None
+        result = self.result if self.session.world is self._checked_session.world else None
         is_shown = result is not None and (self._render_hints() or result.hint in self._observations)
         return self._create_action("next_hint", self.show_hint, enabled=not is_shown)
 
@@ -607,7 +619,8 @@ class ExercisePanel:
             verdict = render_verdict(translate(key, lang), result.done)
             if result and self._has_full_feedback:
                 feedback = render_note(quiz.explanation.render(lang))
-            feedback += "".join(render_note(text) for text, _ in result.goals if text != chosen)  # A tie is explained.
+            # The goal of a quiz repeats the answer, so show it only if it says more, as for a tie.
+            feedback += "".join(render_note(text) for text, _ in result.goals if text != chosen)
         if self.is_graded:
             feedback += render_note(_describe_first_answer(quiz, lang))
         actions = [self._create_choice_action(quiz, choice) for choice in self._choices]

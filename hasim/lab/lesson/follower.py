@@ -95,6 +95,7 @@ class LessonFollower:
         self.lesson = lesson
         self._lang = lang
         self._tools = tools
+        # The set-up cell, `cells[0]`, is running now. Its source is the last entry of IPython's history.
         self._uses_ids = bool(cells) and get_cell_id() == cells[0].id
         history_manager = getattr(get_ipython(), "history_manager", None)
         inputs = getattr(history_manager, "input_hist_raw", [""])
@@ -106,7 +107,7 @@ class LessonFollower:
         """The Board of each cluster, by the index of the cell that opens it."""
         self._progress: dict[int, ClusterProgress] = {}
         """The progress on each cluster, by the same index."""
-        self._owners: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
+        self._views_by_added_cell: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         """The Board on which each added cell first ran, by cell id."""
         self.last_index = 0
         """The index of the lesson's cell that ran last."""
@@ -123,14 +124,16 @@ class LessonFollower:
     def open_board(self, session: Session, title: str) -> Board:
         """Create the Board of a cluster that the running cell starts."""
         index = self._running_index
+        # A cluster has checkpoints only if an unedited cell opens it. Such a cell has a recorded session header.
         if index is None or not self._cells[index].header:
             return self._create_board(session, title)
         board = self._boards[index] = self._create_board(session, title)
         progress = self._get_progress(index)
-        if index and not DOCK.resuming:  # The lesson text assumes a new cluster, so reset the autosaved state.
+        # After the set-up cell, the lesson text assumes a new cluster, so reset an autosaved state that does not fit.
+        if index > 0 and not DOCK.resuming:
             is_usable = progress.is_own(board.session) and progress.can_continue(index, board.session)
             if not is_usable:
-                self._reset(index, index, Reset(progress.get_checkpoint(index + 1)))
+                self._reset(opening=index, index=index, reset=Reset(progress.get_checkpoint(index + 1)))
         progress.mark_reached(board.session)
         self.schedule_checkpoints()
         return board
@@ -160,12 +163,13 @@ class LessonFollower:
             # A cell that the learner has added stays with the Board on which it first ran.
             is_cell_magic = source.lstrip().startswith("%%")
             if self._uses_ids and cell_id and is_cell_magic and kernel.CURRENT.view:
-                view = self._owners.setdefault(cell_id, kernel.CURRENT.view)
+                view = self._views_by_added_cell.setdefault(cell_id, kernel.CURRENT.view)
                 DOCK.activate(view)
-        elif self._cells[index].source.strip() != source.strip():
+        elif self._cells[index].source.strip() != source.strip():  # The learner has edited the cell.
             self._move_to_cell(index)
         else:
             self._running_index = index
+            # A cell with a session header opens a new cluster, which closes all open steps.
             replaces_board = self._cells[index].header
             self.leave_steps(len(self._cells) if replaces_board else index)
             self._move_to_cell(index)
@@ -188,15 +192,18 @@ class LessonFollower:
             if isinstance(entry, Reset) and entry.is_in_use and is_unrequested():
                 return False
             self._apply_entry(index, entry)
-            self.entry = None if isinstance(entry, Reset) else entry
+            self.entry = None if isinstance(entry, Reset) else entry  # The reset is no longer pending.
+            # A card waits for the learner, and a credited cell is one whose work the learner has already done.
             self._is_applying = self._cells[index].kind not in CARD_KINDS and not isinstance(entry, Credit)
+
+        # Unless this cell resumes an unfinished step, forget where other steps began. A project keeps that.
         session = kernel.CURRENT.session
         if index and session and self._find_mark(session, index) is None:
-            self._mark_step(index, session, None)  # Outside a project, this clears the marks of other steps.
+            self._mark_step(index, session, mark=None)
         return True
 
     def leave_cell(self) -> None:
-        """Note what the cell has done, and continue the step that it has paused, if possible."""
+        """Count the finished cell's inputs as the lesson's own, and resume the first paused step if possible."""
         if self._running_index and self._is_applying:
             self._mark_cell_reached(self._running_index)
         self.entry = None
@@ -212,7 +219,10 @@ class LessonFollower:
         return partial(self._mark_step, self._running_index)
 
     def _mark_step(self, index: int | None, session: Session, mark: list[int] | None) -> None:
-        """Save the mark of a cell's step in the session header, or remove it if `mark` is None; see `bind_mark`."""
+        """Save the progress of a cell's unfinished step in the session header, or remove it if `mark` is None.
+
+        The mark ``[12, 1]`` means that the step began after 12 inputs and shows one hint.
+        """
         saved = _read_marks(session)
         marks = dict(saved) if self.is_project else {}  # An earlier cell of a project leaves the later steps open.
         if index is not None:
@@ -223,9 +233,9 @@ class LessonFollower:
             session.replay.set_metadata(OPEN_STEP_KEY, marks or None)
 
     def _find_mark(self, session: Session, index: int | None) -> _StepMark | None:
-        """Return the saved mark of a cell (by default, the running one), or None if it has no valid mark."""
+        """Return the saved start and hint count of a cell's step, or None. The default is the running cell."""
         index = index or self._running_index
-        if not index:
+        if not index:  # Cell 0 is the set-up cell, which has no step.
             return None
         match _read_marks(session).get(self._cells[index].id):
             case [int(start), int(hint_count)] if 0 <= start <= len(session.history):
@@ -279,7 +289,7 @@ class LessonFollower:
         index = self._running_index
         if index is None or not self._cells[index].uses_lesson_cluster:
             return lambda _: None, lambda: None
-        opening = self._find_opening(index)
+        opening = self._find_opening_cell(index)
         return partial(self._accept, opening, index), lambda: self._get_progress(opening).get_checkpoint(index)
 
     def _accept(self, opening: int, index: int, result: Session) -> None:
@@ -288,10 +298,10 @@ class LessonFollower:
         progress.mark_reached(result)
 
     def _mark_cell_reached(self, index: int) -> None:
-        opening = self._find_opening(index)
+        opening = self._find_opening_cell(index)
         self._get_progress(opening).mark_reached(self._boards[opening].session)
 
-    def _find_opening(self, index: int) -> int:
+    def _find_opening_cell(self, index: int) -> int:
         """Return the index of the cell that opens the cluster of the cell at `index`."""
         return max(other for other in range(index) if self._cells[other].header)
 
@@ -302,6 +312,7 @@ class LessonFollower:
 
     def show_deferral(self) -> bool:
         """Return whether the running card must wait for the learner to allow a reset. If so, display a notice."""
+        # `entry` is a Reset only while that reset is waiting for consent.
         if not isinstance(self.entry, Reset):
             return False
         reason = self._explain_reset(self.last_index, self.entry, kernel.get_session())
@@ -312,14 +323,14 @@ class LessonFollower:
         return True
 
     def bind_question(self) -> kernel.QuestionHooks:
-        """Return the functions with which the running question follows the lesson after its cell has ended."""
+        """Return the callbacks for the running question, bound to its cell because the answer comes later."""
         index = self._running_index
         if index is None or not self._cells[index].uses_lesson_cluster:
-            return kernel.QuestionHooks(partial(_activate, kernel.CURRENT.view))
+            return kernel.QuestionHooks(prepare=partial(_activate, kernel.CURRENT.view))
         return kernel.QuestionHooks(
-            partial(self._prepare_answer, index),
-            partial(self._claim_credit, index),
-            partial(self._mark_cell_reached, index),
+            prepare=partial(self._prepare_answer, index),
+            claim_credit=partial(self._claim_credit, index),
+            finish=partial(self._mark_cell_reached, index),
         )
 
     def _prepare_answer(self, index: int, answer: str) -> bool:
@@ -327,9 +338,9 @@ class LessonFollower:
         self.leave_steps(index)
         self._select_cluster(index)
         was_reset = self._apply_entry(index, self._decide_entry(index, may_wait=False))
-        if not was_reset or not answer:
+        if not was_reset or not answer:  # An empty answer skips the question.
             return True
-        progress = self._get_progress(self._find_opening(index))
+        progress = self._get_progress(self._find_opening_cell(index))
         return answer in progress.list_answers(index)
 
     def _claim_credit(self, index: int) -> Credit | None:
@@ -355,9 +366,10 @@ class LessonFollower:
         """Make the Board of a cell the active one, and create it if the cell that opens it was skipped."""
         if not self._cells[index].uses_lesson_cluster:
             return
-        opening = self._find_opening(index)
+        opening = self._find_opening_cell(index)
         if opening not in self._boards:
             cell = self._cells[opening]
+            # The Board must use the autosave file of the skipped cell.
             with impersonate_cell(cell.id if self._uses_ids else ""):
                 self._boards[opening] = self._create_board(self._create_session(opening), cell.title)
             self._get_progress(opening).mark_reached(self._boards[opening].session)
@@ -376,6 +388,7 @@ class LessonFollower:
         """Return the progress on the cluster that the cell at `opening` opens, creating it on first use."""
         if opening not in self._progress:
             board = self._boards.get(opening)
+            # The learner may have opened an unrelated session file on the Board.
             is_usable = board is not None and has_same_start(board.session.replay.header, self._cells[opening].header)
             session = board.session if board and is_usable else self._create_session(opening)
             self._progress[opening] = ClusterProgress(self._cells, opening, session)
@@ -383,7 +396,7 @@ class LessonFollower:
 
     def _decide_entry(self, index: int, *, may_wait: bool = True) -> Entry:
         """Decide whether a cell keeps the learner's cluster, counts as already done, or resets the cluster."""
-        opening = self._find_opening(index)
+        opening = self._find_opening_cell(index)
         session = self._boards[opening].session
         if self.find_step_start(session, index) is not None:  # The step resumes where the learner left it.
             return Keep(session.fork())
@@ -392,7 +405,7 @@ class LessonFollower:
 
     def _apply_entry(self, index: int, entry: Entry) -> bool:
         """Carry out the result of `_decide_entry`, and return whether the learner was notified of a reset."""
-        opening = self._find_opening(index)
+        opening = self._find_opening_cell(index)
         was_told = isinstance(entry, Reset) and self._reset(opening, index, entry)
         board = self._boards[opening]
         self._get_progress(opening).enter(index, board.session, entry)
@@ -403,18 +416,23 @@ class LessonFollower:
         """Return why the learner's correct solution must be reset, or "" if the reset does not follow a solution."""
         if not reset.follows_solution:
             return ""
-        return self._get_progress(self._find_opening(index)).describe_difference(index, session)
+        return self._get_progress(self._find_opening_cell(index)).describe_difference(index, session)
 
     def _reset(self, opening: int, index: int, reset: Reset) -> bool:
-        """Restore a cell's checkpoint, keep the learner's work as a branch, and return whether there is a notice."""
+        """Restore a cell's checkpoint, keep the learner's work as a branch, and return whether there is a notice.
+
+        `index` is the cell that is about to run, and `opening` is the cell that opened its cluster.
+        """
         board = self._boards[opening]
         progress = self._get_progress(opening)
         controller = board.controller
         reason = self._explain_reset(index, reset, board.session)
-        if not progress.is_own(board.session):
+        if not progress.is_own(board.session):  # The learner has opened a file.
             board.open(reset.checkpoint)
-            self._show_notice(board, "")
+            self._show_notice(board, experiment="")
             return True
+
+        # The lesson continues on the main branch. `experiment` names the branch with the learner's work, if any.
         main = translate("panel.history.main_branch", self._lang)
         experiment = ""
         if controller.branches.name != main and main in controller.branches.names:
@@ -435,7 +453,10 @@ class LessonFollower:
         return True
 
     def _show_notice(self, board: Board, experiment: str, reason: str = "") -> None:
-        """Report a reset. `reason` says why the lesson cannot continue on a correct answer."""
+        """Report a reset, with a button that reopens the branch `experiment` unless that is "".
+
+        `reason` says why the lesson cannot continue on the learner's correct answer, if there was one.
+        """
 
         def reopen() -> None:
             DOCK.activate(board.view)
@@ -472,7 +493,7 @@ class LessonFollower:
                 continue
             provided, _ = _list_names(cell.source)
             if missing & provided:
-                self.define_names(earlier)
+                self.define_names(earlier)  # That cell may depend on skipped cells too.
                 _run_quietly(cell)
 
     def schedule_checkpoints(self, delay_seconds: float = IDLE_DELAY_SECONDS) -> None:
@@ -529,10 +550,11 @@ def _on_cell_start(info: Any) -> None:
         return
     if DOCK.resuming and classify_cell(info.raw_cell) == "setup":
         kernel.CURRENT.lesson = None  # The page will reopen the open step, so it must not count as skipped.
+    # No prediction can be open unless the module has been imported.
     if predict := sys.modules.get("hasim.lab.magics.predict"):
         predict.run_pending_cell(info)  # An unanswered prediction comes before this cell.
     with RENDER_LOCK:
-        if kernel.CURRENT.session is None:
+        if kernel.CURRENT.session is None:  # The set-up cell has not run in this kernel.
             _resume_lesson(info.raw_cell)
         if isinstance(kernel.CURRENT.lesson, LessonFollower):
             kernel.CURRENT.lesson.enter_cell(info.raw_cell)
@@ -551,6 +573,8 @@ def _resume_lesson(source: str) -> None:
     key = cell_id, source.strip()
     builtin_cells = _index_builtin_cells(detect_command_language())
     setup_cells = builtin_cells.get(key, {}) | dict(_find_own_setup_cells(key))
+
+    # Several lessons can contain the same cell, in which case the notebook's file name decides.
     notebook = Path(os.environ.get("JPY_SESSION_NAME", "")).stem
     if notebook in setup_cells:
         _run_quietly(setup_cells[notebook])

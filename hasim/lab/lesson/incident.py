@@ -133,7 +133,7 @@ class IncidentPanel(ExercisePanel):
         return False
 
     def _find_variant(self, header: Mapping[str, Any]) -> Task | None:
-        """Return the variant of a saved session, unless the cell has changed since."""
+        """Rebuild the incident of a saved session, or return None if the cell asks for another incident or seed."""
         name = str(header.get("exercise"))
         seed = header.get("seed")
         names = list_ids("incident") if self._resumes_any else [self.exercise.name]
@@ -175,6 +175,7 @@ class IncidentPanel(ExercisePanel):
             was_helped = self.was_helped
             self.hint_count += 1
             self._record_help("hints", self.hint_count)
+            # The stages are "look", "notice", "cause", and "fix". The last two count as help.
             if self._incident.hint_stages[self.hint_count - 1] == "fix":
                 self._record_help(SOLUTION_KEY, True)
             if self.was_helped and not was_helped:
@@ -195,10 +196,13 @@ class IncidentPanel(ExercisePanel):
         """Apply the next command or fault of the incident's history, and the waits around it."""
         start = self._find_replay_position()
         inputs = [step.input.to_json() for step in self._incident.start.replay.setup_steps]
+        # The setup inputs plant the cause from `history_index` on, and expose it from `trigger_index` on.
         replayed_count = start - self._incident.history_index
         if len(self.session.history) > replayed_count:
             # Discard the commands that the learner has typed since the last step.
             self.board.controller.seek(replayed_count, is_logged=False)
+
+        # Replay up to, but not including, the action after the next one.
         action_indexes = (index for index in range(start, len(inputs)) if not inputs[index].keys() & {"wait", "settle"})
         action_index = next(action_indexes, len(inputs))
         end = next(action_indexes, len(inputs))
@@ -213,6 +217,7 @@ class IncidentPanel(ExercisePanel):
 
     def _find_replay_position(self) -> int:
         """Return the index of the first setup input that has not been replayed."""
+        # The replay starts from the healthy cluster, which the inputs before this index build.
         position = self._incident.history_index
         originals = self._incident.start.replay.setup_steps[position:]
         for step, original in zip(self.session.history, originals, strict=False):
@@ -222,7 +227,7 @@ class IncidentPanel(ExercisePanel):
         return position
 
     def _render(self, remark: str = "") -> None:
-        is_revealed = self._has_hints and (self.result or self.was_helped or self._is_watching)
+        is_revealed = self._has_hints and (self.result or self.was_helped or self._is_showing_trial)
         self.board.controller.investigating = not is_revealed
         super()._render(remark)
 
@@ -231,6 +236,7 @@ class IncidentPanel(ExercisePanel):
         return "".join(f'<div class="hasim-card-hint">{hint}</div>' for hint in hints) if self._has_hints else ""
 
     def _create_hint_action(self) -> CardAction:
+        """Return the Hint button. After the first hint, its label says what the next one reveals."""
         stages = self._incident.hint_stages[self.hint_count :]
         action = self._create_action("next_hint", self.show_hint, enabled=stages)
         if not (stages and self.hint_count):
@@ -281,7 +287,7 @@ class IncidentPanel(ExercisePanel):
             parts.append(translate("incident.debrief.evidence", lang, evidence=evidence))
         if "fix" in self._incident.hint_stages:
             parts.append(self._format_hint("fix"))
-        seconds = format_seconds(self._incident.measure_added_downtime(self._checked))
+        seconds = format_seconds(self._incident.measure_added_downtime(self._checked_session))
         parts.append(translate("incident.debrief.downtime", lang, seconds=seconds))
         # A link would break in an instructor's folder, which does not have the built-in notebooks.
         if self.exercise.name in select_incidents():

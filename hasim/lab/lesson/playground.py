@@ -83,8 +83,11 @@ class ServerForm:
         self._board = board
         self._before_edit = before_edit
         self._lang = lang = board.lang
-        self._shown: dict[str, Any] | None = None
-        self._others = {name: value for name, value in environment.items() if name not in ("os", *PLACEHOLDERS)}
+        self._shown_environment: dict[str, Any] | None = None
+        # Arguments such as `dialect` have no field, and are passed on unchanged.
+        self._extra_arguments = {
+            name: value for name, value in environment.items() if name not in ("os", *PLACEHOLDERS)
+        }
         style: dict[str, Any] = {
             "style": {"description_width": "17.5em"},
             "layout": {"width": "98%", "max_width": "40em"},
@@ -107,12 +110,12 @@ class ServerForm:
     def create_servers(self) -> None:
         """Recreate the Board's servers from the form. Invalid values are reported and change nothing."""
         try:
-            session = Session("bare", lang=self._lang, **self._read_fields(), **self._others)
+            session = Session("bare", lang=self._lang, **self._read_fields(), **self._extra_arguments)
         except ValueError as error:
             self.message.value = f'<div role="alert" style="{ALERT_STYLE}">{escape(str(error))}</div>'
         else:
             self._before_edit()
-            self._shown = None
+            self._shown_environment = None  # Make the next refresh refill the form.
             _start_over(self._board, session)
 
     def _read_fields(self) -> dict[str, Any]:
@@ -128,10 +131,10 @@ class ServerForm:
     def refresh(self) -> None:
         """Fill the form from the Board's session, which may have been resumed or opened from a file."""
         header = self._board.session.replay.header
-        environment = {name: header[name] for name in (*self.fields, *self._others) if header.get(name)}
-        if environment == self._shown:  # Keep what the user is typing.
+        environment = {name: header[name] for name in (*self.fields, *self._extra_arguments) if header.get(name)}
+        if environment == self._shown_environment:  # Keep what the user is typing.
             return
-        self._shown = environment
+        self._shown_environment = environment
         for name, field in self.fields.items():
             value = environment.get(name, DEFAULT_OS if name == "os" else "")
             field.value = value if isinstance(value, str) else " ".join(map(str, value))
@@ -235,7 +238,7 @@ class Playground:
         controller, count = self.board.controller, self.node_count.value
         self._close_example()
         before = controller.session.nodes
-        if count == len(before):  # Only the example had another number of nodes.
+        if count == len(before):  # Closing the outage example has already restored this number.
             return
         try:
             comparison = controller.session.what_if(node_count=count)
@@ -283,7 +286,7 @@ def _open_shared(source: str, lang: str) -> Playground:
     except (OSError, ValueError, CibError) as error:
         # IPython shows this error without a traceback.
         raise UsageError(translate("playground.unreadable", lang, error=error)) from error
-    playground = Playground("web", {}, lang, session)
+    playground = Playground("web", environment={}, lang=lang, shared=session)
     if problems:
         message = escape(" ".join(problems))
         playground.builder.message.value = f'<div role="alert" style="{ALERT_STYLE}">{message}</div>'

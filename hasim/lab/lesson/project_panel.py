@@ -39,21 +39,22 @@ class ProjectPanel(ExercisePanel):
             self._report_errors(self._restore_results)
 
     def _restore_results(self) -> None:
-        """Repeat the trials after a restart. If the cluster has changed since it passed, use the frozen attempt."""
+        """Recompute the results of a passed test after a kernel restart."""
         if self.session.replay.header[RESULT_KEY].get("inputs") != hash_attempts(self.session):
+            # The cluster has changed since it passed, so test the copy that was saved for grading.
             attempt = RECORD.get_attempt(identify_attempt(self._task))
             if not attempt:
                 return
-            self._checked = Session.loads(attempt)
+            self._checked_session = Session.loads(attempt)
         self._update_cases(is_passed=True)
         self._render()
 
     def _update_cases(self, *, is_passed: bool) -> None:
-        self._cases = list_cases(self._task, self._checked, self.lang)
+        self._cases = list_cases(self._task, self._checked_session, self.lang)
         self._report_link = ""
         if is_passed and self._cases:
             self._conclusion_html = render_conclusion(self._cases, self.lang)
-            self.board.view.animator.announce(self._checked.world, summarize_results(self._cases, self.lang))
+            self.board.view.animator.announce(self._checked_session.world, summarize_results(self._cases, self.lang))
 
     def _record_result(self, result: ExerciseResult) -> None:
         super()._record_result(result)
@@ -66,8 +67,9 @@ class ProjectPanel(ExercisePanel):
         self.leave_trial()
         self._show_busy("open", "acceptance.preparing")
         result = self._update_result()
-        if not result:
+        if not result:  # `_update_result` records only a pass.
             self._record_result(result)
+        # If the last fault was survived but the check failed, the playback would not show why.
         trials_explain_result = self._cases and self._cases[-1].trial.is_survived == bool(result)
         if trials_explain_result:
             self.replay_test()
@@ -78,7 +80,7 @@ class ProjectPanel(ExercisePanel):
         """Play the trials of the last check."""
         self.leave_trial()
         self.board.controller.panel = ""
-        self._open_trial(self._cases[0].origin.fork(), (), "")
+        self._open_trial(self._cases[0].origin.fork(), inputs=(), note="")
         self._player = AcceptancePlayer(self.board.view, self._cases, self._follow_player)
         self._player.advance()
 
@@ -104,7 +106,7 @@ class ProjectPanel(ExercisePanel):
 
         self._show_busy("done", "acceptance.reporting", self._render_results())
         goals = render_checklist([(goal.text.render(self.lang), True) for goal in self._task.goals], (), self.lang)
-        page = render_report(self._checked, self.lang, acceptance_html=self._render_results() + goals)
+        page = render_report(self._checked_session, self.lang, acceptance_html=self._render_results() + goals)
         label = translate("save.report.download", self.lang)
         self._report_link = render_download_link(page, "acceptance-test.html", "text/html", label, "save-report-file")
         self._render()
@@ -122,6 +124,7 @@ class ProjectPanel(ExercisePanel):
         return f"<p>{verdict}</p>{self._conclusion_html}{warnings}{render_results(self._cases, self.lang)}"
 
     def _list_actions(self) -> list[CardAction]:
+        """Return the usual buttons, where Check runs the test. After a pass, offer a retest, replay, and report."""
         if not self.result:
             check = self._create_action("check", self.run_test)
             return [check if action.key == "check" else action for action in super()._list_actions()]
@@ -133,9 +136,10 @@ class ProjectPanel(ExercisePanel):
         return actions
 
     def _render(self, remark: str = "") -> None:
+        """Show the playback of the test, the results of a passed test, or else the ordinary task card."""
         if self._player and self.board.controller.branches.name == self._trial_branch:
             self._render_playback(self._player, remark)
-        elif self.result and not self._is_watching:
+        elif self.result and not self._is_showing_trial:
             feedback = self._render_results() + render_note(remark or translate("acceptance.saved", self.lang))
             actions = self._list_actions()
             self.card.show("done", self._render_title(), feedback=feedback, actions=actions, unsaved=self._report_link)
@@ -146,6 +150,7 @@ class ProjectPanel(ExercisePanel):
         """Show the results of the faults that have been played, and the player's buttons."""
         table = render_results(self._cases[: player.index + 1], self.lang, is_last_running=not player.is_revealed)
         if player.is_finished:
+            # By default, show the first observation about a goal.
             remark = remark or next(filter(None, self._observations), "")
             actions = [*self._list_trial_actions(), self._create_action("replay_test", self.replay_test)]
         else:

@@ -74,6 +74,7 @@ def record_cells(
         session, view = board.session, board.view
         shell.push({"session": session, "board": board})
         setup_id, setup_source = cells[0]
+        # For example: from hasim.lab import start_lesson; session, board = start_lesson(1)
         imports, _, _ = setup_source.partition(";")
         _run_cell(shell, imports, session)
         yield _record_opening(setup_id, setup_source, session, view.title), session
@@ -83,6 +84,7 @@ def record_cells(
             _run_cell(shell, source, session)
             active = kernel.CURRENT.view or view
             if shell.user_ns.get("session") is not session:
+                # The cell has changed clusters. `switch_cluster` also activates the Board of the new session.
                 session, view = active.controller.session, active
                 if shell.user_ns.get("session") is not session:
                     raise RecordingError("this cell assigns `session`; use switch_cluster() to change clusters")
@@ -101,7 +103,7 @@ def _record_opening(cell_id: str, source: str, session: Session, title: str) -> 
 
 def _run_cell(shell: Any, source: str, session: Session) -> None:
     """Run a cell without showing its output. Raises TableError with a message for the author if it fails."""
-    # The magic would only print the errors of the code below it.
+    # Validate and remove a first line such as "%%predict where httpd", because the magic would swallow errors.
     if question := re.match(r"\s*%%predict(.*)\n", source):
         source = source[question.end() :]
         try:

@@ -60,6 +60,7 @@ class SettingsForm:
         lang = self._lang
         values = {format_value(name, value, lang): value for value in list_possible_values(session, name)}
         self._values_by_label[name] = values
+        # A per-resource setting has one value for each resource, so there can be none or several.
         in_force = {format_value(name, value, lang) for value in read_setting(session.world, name).values()}
         obstacle = ""
         if not in_force:

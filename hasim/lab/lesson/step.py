@@ -102,11 +102,12 @@ def _run_solution(step: Task, controller: BoardController, lesson: LessonFollowe
     lang = controller.lang
     text = step.text.render(lang)
     display_markdown(translate("step.heading", lang, text=text))
-    if lesson.is_project:  # Without a learner, there is no work to keep.
+    if lesson.is_project:  # Return to the checkpoint, because there is no learner's work to keep.
         lesson.bind_question().prepare("")
     since = len(controller.session.history)
     for data in step.list_inputs(controller.session, controller.tools):
         if data.keys() == {"at", "run"}:
+            # Run a plain command as a `%%on` cell would.
             on(data["at"], data["run"])
         else:
             print(_apply_input(data, controller))
@@ -116,11 +117,14 @@ def _run_solution(step: Task, controller: BoardController, lesson: LessonFollowe
 
 
 def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
-    """Apply an input of a solution as if the learner had, and return its transcript."""
+    """Apply an input of a solution as if the learner had, and return its transcript.
+
+    `data` is a command such as ``{"at": "node1", "run": "crm_mon -1"}``, a file to write, a fault, or a wait.
+    """
     lang = controller.lang
     data = resolve_input(data, controller.session.world)
     if "run" in data:
-        action = UserAction(data | {ECHO_KEY: True})
+        action = UserAction(data | {ECHO_KEY: True})  # The node's terminal shows the command.
     elif "write" in data:
         action = create_write_action(data["at"], data["write"], data["text"], lang)
     elif "fault" in data:
@@ -177,10 +181,10 @@ class StepPanel:
         self._view = view
         self._controller = view.controller
         self._lesson = lesson
-        self._accept, self._get_checkpoint = lesson.bind_step()
+        self._accept_solution, self._get_checkpoint = lesson.bind_step()
         self._index = lesson.last_index
-        self._mark = lesson.bind_mark()
-        self._paused_at: Session | None = None
+        self._set_resume_mark = lesson.bind_mark()
+        self._paused_attempt: Session | None = None
         """The learner's attempt, while an earlier cell uses the cluster."""
         self._new_start: Session | None = None
         """The cluster that an earlier cell has returned to the start of the paused step."""
@@ -188,13 +192,16 @@ class StepPanel:
         self._last_trial: tuple[Step, str] | None = None
         """The attempt after which the solution was last tried, and the change that has blocked it, if any."""
         self._is_watching = False
+
+        # The step starts in the past if the learner has begun (Keep) or finished (Credit) it early.
         entry = lesson.entry
         start = entry.before if isinstance(entry, Keep | Credit) else view.controller.session
         self._start = start.fork()
         self._solved_earlier = entry.after if isinstance(entry, Credit) else None
         """The state in which the learner met the goals, if that was before the step opened."""
         self._progress = CardProgress()
-        self._was_shown = False
+        self._was_solution_shown = False
+        # An unfinished step from an earlier run of the cell keeps its start.
         position = lesson.find_step_start(view.controller.session)
         if position is not None:
             self._start = rewind(self._start, position)
@@ -230,7 +237,10 @@ class StepPanel:
         RECORD.attach(*self._progress.keys)
 
     def _describe_obstacle(self, session: Session) -> str:
-        """If the solution does not work on a cluster, say so and repeat the earlier warnings that are the cause."""
+        """Return a warning if the sample solution fails on a session, or "".
+
+        It repeats the warnings of earlier steps that explain the failure, and offers the checkpoint if there is one.
+        """
         if self._can_solve(session):
             return ""
         lang = self._controller.lang
@@ -248,16 +258,16 @@ class StepPanel:
         self._lesson.add_step(self._index, self)
         self._save_mark()
         self.status = "open"
-        self._paused_at = None
+        self._paused_attempt = None
         self._warnings = ()
         self._replacement_note = ""
-        self._watch(True)
+        self._set_watching(True)
         self._check()
 
     def _save_mark(self) -> None:
-        self._mark(self._controller.session, [len(self._start.history), self._hint_count])
+        self._set_resume_mark(self._controller.session, [len(self._start.history), self._hint_count])
 
-    def _watch(self, is_on: bool) -> None:
+    def _set_watching(self, is_on: bool) -> None:
         """Start or stop checking the goals after each change of the cluster."""
         self._new_start = None
         self._cancel_trial()
@@ -270,9 +280,9 @@ class StepPanel:
     def pause(self) -> None:
         """Stop watching the cluster, which an earlier cell is about to use."""
         if self._is_watching:
-            self._watch(False)
-            if self._paused_at is None and self.status == "open":
-                self._paused_at = self._controller.session.fork()
+            self._set_watching(False)
+            if self._paused_attempt is None and self.status == "open":
+                self._paused_attempt = self._controller.session.fork()
             self._render()
 
     def resume_if_unchanged(self) -> None:
@@ -280,16 +290,17 @@ class StepPanel:
 
         An earlier attempt stays available until the learner begins a new one.
         """
-        if self._paused_at is None:
+        if self._paused_attempt is None:
             return
         session = self._controller.session
         if not self._lesson.is_project:
             start = summarize_state(self._start.world)
             if summarize_state(session.world) != start:
                 return
-            has_earlier_attempt = summarize_state(self._paused_at.world) != start
+            has_earlier_attempt = summarize_state(self._paused_attempt.world) != start
             if has_earlier_attempt:
-                self._watch(True)
+                # Stay paused. `_on_refresh` reopens the step when the learner changes the cluster.
+                self._set_watching(True)
                 self._new_start = session.fork()
                 return
             self._start = session.fork()
@@ -298,13 +309,13 @@ class StepPanel:
     def _resume(self) -> None:
         """Return to the learner's attempt or, if the step was skipped, to its start."""
         self._lesson.add_step(self._index, self)
-        self._watch(False)
-        start = self._start
-        self._was_shown = False
-        if self._paused_at is None:
+        self._set_watching(False)
+        start = self._start  # `_return_to` overwrites it.
+        self._was_solution_shown = False
+        if self._paused_attempt is None:
             self.restart()
         elif not self._lesson.is_project:
-            self._return_to(self._paused_at)
+            self._return_to(self._paused_attempt)
         self._start = start
         self._open()
 
@@ -313,7 +324,7 @@ class StepPanel:
         if self.status == "done":
             return
         self._lesson.add_step(self._index, self)
-        self._watch(False)
+        self._set_watching(False)
         self.show_solution()
         self.status = "skipped"
         self._verdict = render_note(translate("step.skipped.solved", self._controller.lang))
@@ -332,7 +343,7 @@ class StepPanel:
     def _use_checkpoint(self) -> None:
         """Start the step from the lesson's own cluster, and keep the learner's as a branch."""
         self._obstacle = ""
-        self._watch(False)
+        self._set_watching(False)
         DOCK.activate(self._view)
         keep_experiment(self._controller)
         self._start = self._get_checkpoint() or self._start
@@ -351,7 +362,7 @@ class StepPanel:
         elif controller.session.world is not start.world:
             if list_attempts(controller.session.history[self._count_earlier_inputs() :]):
                 branch = keep_experiment(controller)
-            self._view.animator.forget()
+            self._view.animator.forget()  # Do not animate the jump.
             controller.restore(start)
         return branch
 
@@ -363,8 +374,11 @@ class StepPanel:
     def _choose_solution_start(self) -> tuple[Session, list[str]]:
         """Return the state from which to run the solution and, if that replaces any work, sentences that say why."""
         session, lang = self._controller.session, self._controller.lang
+        # A project keeps the learner's work if the solution succeeds on top of it.
         if self._lesson.is_project and session.world is not self._start.world and self._try_solution(session):
             return session.fork(), []
+
+        # If earlier changes make the solution fail from the start of the step, use the lesson's checkpoint.
         result = self._try_solution(self._start)
         if not result and (checkpoint := self._get_checkpoint()):
             reason = [translate("step.replaced.checkpoint", lang)]
@@ -372,8 +386,8 @@ class StepPanel:
             if unmet:
                 reason.append(translate("step.replaced.goal", lang, goal=unmet[0].rstrip(".。")))
             return checkpoint, reason
-        has_left_start = self._count_earlier_inputs() < len(self._start.history)
-        if has_left_start or _has_changed_since(session, self._start):
+        has_undone_past_start = self._count_earlier_inputs() < len(self._start.history)
+        if has_undone_past_start or _has_changed_since(session, self._start):
             return self._start, [translate("step.replaced.start", lang)]
         return self._start, []
 
@@ -396,9 +410,10 @@ class StepPanel:
                 _apply_input(data | metadata, self._controller)
         finally:
             self._is_solving = False
-        self._was_shown = not self._lesson.is_project  # The gradebook reports a shown solution of a project.
-        self._on_refresh(None)
-        self._was_shown = self._was_shown and self.status == "done"
+        # A shown solution does not count as progress, except in a project, where the gradebook reports it instead.
+        self._was_solution_shown = not self._lesson.is_project
+        self._on_refresh(None)  # This checks the goals and updates `status`.
+        self._was_solution_shown = self._was_solution_shown and self.status == "done"
 
     def _on_refresh(self, _: object) -> None:
         """Check the goals or, if the learner has begun a new attempt at a paused step, reopen it."""
@@ -424,7 +439,7 @@ class StepPanel:
         lang = self._controller.lang
         since = self._count_earlier_inputs()
         result = self._evaluate(since)
-        if self.status == "done" and not result.done:  # Work on a warning does not take the pass away.
+        if self.status == "done" and not result.done:  # A pass stands while the learner resolves its warning.
             return
         attempts = list_attempts(session.history[since:])
         result = self._step.add_hints(result, hide_history(session, since), lang)
@@ -444,6 +459,7 @@ class StepPanel:
         elif attempts and (is_answer(attempts[-1]) or not self._has_only_inspected(attempts[-1], since)):
             self._review_attempt(result, attempts, since)
         else:
+            # The learner has at most inspected the cluster, so no goal is marked as failed.
             self._feedback = render_checklist(mark_goals(result, has_failed=False), (), lang)
             self._verdict = render_note(_describe_failure(attempts, lang))
         self._render()
@@ -455,18 +471,18 @@ class StepPanel:
         return self._step.evaluate_since(self._solved_earlier or self._controller.session, since, self._checkpoint)
 
     def _complete(self, result: ExerciseResult, since: int) -> None:
-        """Mark the step as done, and report that to the lesson."""
+        """Mark the step, which began after `since` inputs, as done, and report that to the lesson."""
         session, lang = self._controller.session, self._controller.lang
         self.status = "done"
-        if self._was_shown:
+        if self._was_solution_shown:
             self._verdict = render_note(translate("step.shown", lang))
         else:
-            self._verdict = render_verdict(translate("step.done", lang), True)
+            self._verdict = render_verdict(translate("step.done", lang), is_success=True)
             if self._is_watching:  # Otherwise, it is being skipped.
                 self._progress.mark_done()
         solved = self._solved_earlier or session
-        self._accept(solved)
-        self._mark(session, None)
+        self._accept_solution(solved)
+        self._set_resume_mark(session, None)  # There is nothing left to resume.
         self._warnings = result.warnings
         if result.warnings:  # Keep watching, so that a warning disappears with its cause.
             record_warning(session, self._step, since, len(solved.history))
@@ -481,8 +497,10 @@ class StepPanel:
         observations = list_observations(self._step, hide_history(session, since), result, lang)
         if result.is_diagnosed:
             self._diagnosis = result.hint
-        else:  # The first unmet goal also gets its advice.
+        else:  # The hint is the first unmet goal's observation plus advice, so it replaces that observation.
             observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
+
+        # After a delay, `_run_trial` tries the solution on a copy. `blocker` is the input that made it fail.
         tried_attempt, blocker = self._last_trial or (None, "")
         if tried_attempt is last and blocker:
             has_failed = True
@@ -499,10 +517,14 @@ class StepPanel:
     def _has_adopted_cluster(self, since: int) -> bool:
         """Return whether the learner has continued with other settings than the step assumes."""
         session = self._controller.session
+        # Only What if applies instant inputs.
         return session.nodes != self._start.nodes or any(step.input.is_instant for step in session.history[since:])
 
     def _has_undone_setup(self, since: int) -> bool:
-        """Return whether a change that led to the step has been undone and not repeated."""
+        """Return whether a change that led to the step has been undone and not repeated.
+
+        `since` is the number of inputs from before the step that are still in the history.
+        """
         session, lang = self._controller.session, self._controller.lang
         if self._lesson.is_project:  # The earlier changes are the learner's own work.
             return False
@@ -510,6 +532,7 @@ class StepPanel:
             return False
         undone = Counter(_format_step(step, lang) for step in list_attempts(self._start.history[since:]))
         undone -= Counter(_format_step(step, lang) for step in session.history[since:])
+        # Undoing read-only commands does no harm.
         return bool(undone) and _has_changed_since(self._start, rewind(self._start, since))
 
     def _has_only_inspected(self, last: Step, since: int) -> bool:
@@ -532,6 +555,7 @@ class StepPanel:
         """Suggest Start over if the solution works from the start of the step, but not after the learner's changes."""
         with RENDER_LOCK, suppress(ExerciseError, Unsupported):
             session = self._controller.session
+            # Without a timer, the trial has been canceled.
             if self._timer is None or CELL.is_running or not _has_changed_since(session, self._start):
                 return
             is_stuck = not self._can_solve(session) and self._can_solve_from_start
@@ -541,12 +565,15 @@ class StepPanel:
                 self._on_refresh(None)
 
     def _find_blocker(self, session: Session) -> str:
-        """Return the first line of the last input before which the solution still worked, or ""."""
+        """Return the first line of the input that made the sample solution fail, or "".
+
+        The search goes backward until it reaches a state in which the solution works.
+        """
         tried_attempt, known_blocker = self._last_trial or (None, "")
         for position in reversed(range(len(self._start.history), len(session.history))):
             step = session.history[position]
             before = rewind(session, position)
-            if step is tried_attempt and known_blocker:
+            if step is tried_attempt and known_blocker:  # The previous search covered the rest.
                 return known_blocker
             if list_attempts([step]) and self._can_solve(before):
                 return _format_step(step, self._controller.lang).partition("\n")[0]
@@ -561,22 +588,23 @@ class StepPanel:
 
     def close(self) -> None:
         """Stop watching the cluster, and mark the step as skipped unless it is done."""
-        self._watch(False)
-        self._paused_at = None
+        self._set_watching(False)
+        self._paused_attempt = None
         if self.status == "open":
             self.status = "skipped"
             self._verdict = render_note(translate("step.skipped", self._controller.lang))
             self._render()
-        elif self._warnings:
+        elif self._warnings:  # Remove the terminal that was kept for resolving them.
             self._render()
 
     def _render(self) -> None:
+        """Update the card of a closed, paused, or open step."""
         lang = self._controller.lang
         progress = self._progress.render(lang)
         instruction = render_instruction(translate("step.title", lang), self._step.text.render(lang), progress)
         if self.status != "open":
             self._render_closed(instruction)
-        elif self._paused_at is not None:
+        elif self._paused_attempt is not None:
             actions = [CardAction("resume", translate("step.resume", lang), self._resume)]
             self.card.show("open", instruction, verdict=render_note(translate("step.paused", lang)), actions=actions)
         else:
@@ -618,7 +646,7 @@ class StepPanel:
         actions: list[CardAction] = []
         if self._warnings:
             actions.append(CardAction("restart", translate("exercise.restart", lang), self._resume))
-        elif self.status == "skipped" or self._was_shown:
+        elif self.status == "skipped" or self._was_solution_shown:
             actions.append(CardAction("restart", translate("step.reopen", lang), self._resume))
         has_terminal = bool(self._warnings) and self._is_watching
         self.card.show(

@@ -40,6 +40,7 @@ class TaskCard(TerminalPane, Card):
                 terminal.interrupt()
         if node and not controller.session.world.machines[node].on:  # It would have no prompt.
             node = ""
+        # The page can move the terminal to the Board of this name, where it replaces the plots.
         board = board_view.name
         if controller.is_project and not board_view.has_nothing_to_plot:
             board = ""  # The terminal stays in the card, because the tests of the service need the plots.
@@ -59,6 +60,8 @@ class TaskCard(TerminalPane, Card):
             if self._node not in self.nodes:
                 self._node = choose_running_node(session)
             super().refresh()
+
+            # Cards share a terminal. Count the lines that precede this card, which stay in the scrollback.
             lines = self.terminal.text.split("\n")[:-1]
             self.earlier_lines = _count_common_lines(self._earlier_texts.get(self._node, lines), lines)
             self._earlier_texts[self._node] = lines[: self.earlier_lines]
@@ -101,16 +104,18 @@ class TaskCard(TerminalPane, Card):
         """Render commands and faults with their output, which is folded except for the last command."""
         attempts = list_attempts(steps)
         rows = []
+        # The output of a program that is still running, such as crm_mon.
         live = self._terminals[self._node].live_output if self._node in self._terminals else ""
         for step in attempts:
             data = step.input.to_json() | {"typed": None}  # The output shows each reply after its prompt.
+            # Further lines, such as the content of a written file, are folded with the output.
             command, _, rest = format_inputs([data], self._lang).partition("\n")
             output = translate_notices(step.result.stdout + step.result.stderr, self._lang)
             is_last = step is attempts[-1]
             if is_last and not output:
                 output = live
             output = to_plain_text(f"{rest}\n{output}"[-MAX_OUTPUT_LENGTH:]).strip("\n")
-            if is_answer(step):
+            if is_answer(step):  # It is stored as an `echo` command, whose output would repeat it.
                 output = ""
             if output:
                 start_tag = "<details open>" if is_last else "<details>"
@@ -142,13 +147,17 @@ def mark_goals(result: ExerciseResult, *, has_failed: bool) -> list[tuple[str, b
 
 
 def format_inputs(inputs: Iterable[Mapping[str, Any]], lang: str) -> str:
-    """Return a transcript of the commands, written files and faults among session inputs."""
+    """Return a transcript of the commands, written files and faults among session inputs.
+
+    For example, ``{"at": "node1", "run": "crm_mon -1"}`` becomes "node1# crm_mon -1".
+    """
     lines = []
     for data in inputs:
         match data:
-            case {"run": str(line)} if fields := parse_command(line):
+            case {"run": str(line)} if fields := parse_command(line):  # A submitted answer form
                 lines.append(format_answer(fields, lang))
             case {"at": node, "run": line}:
+                # "typed" holds the replies to the command's prompts.
                 replies = [reply for reply in data.get("typed") or () if isinstance(reply, str) and reply.isprintable()]
                 lines += [f"{node}# {line}", *(f"> {reply}" for reply in replies)]
             case {"at": node, "write": path, "text": text}:

@@ -37,6 +37,7 @@ _mirror_ids: list[str] = []
 
 def display_results(source: str) -> None:
     """Display the result for each session that the last cell changed, then preload a module for the next steps."""
+    # Do not repeat a plot that the cell has displayed itself.
     displayed = _pop_displayed_state()
     has_changed = False
     for session, animator in _iter_sessions():
@@ -77,19 +78,21 @@ def _iter_sessions() -> Iterator[tuple[Session, ClusterAnimator]]:
         if view.controller.is_stale:
             view.controller.refresh()
         if view.controller.hidden or view.controller.investigating:
-            view.animator.finish()
+            view.animator.finish()  # Discard the result, which must stay concealed.
         else:
             yield view.controller.session, view.animator
+
+    # A session selected with `use` has no Board, and so no animator of its own.
     session = kernel.CURRENT.session
     if session is not None and kernel.CURRENT.view is None:
         animator = _boardless_animators.setdefault(session.lang, ClusterAnimator(None, session.lang))
-        animator.show(session, "")
+        animator.show(session, name="")
         yield session, animator
 
 
 def _pop_displayed_state() -> object:
     """Return the state that the cell itself displayed with ``session.plot()``, if any."""
-    if "hasim.plotting._axes" not in sys.modules:
+    if "hasim.plotting._axes" not in sys.modules:  # Nothing has been plotted, so avoid the slow import.
         return None
     from hasim.plotting._axes import DescribedFigure
 
@@ -108,7 +111,7 @@ def _is_visible_change(change: ShownAnimation, session: Session) -> bool:
 def _display_result(change: ShownAnimation, session: Session, lang: str, *, with_plot: bool) -> None:
     """Display the caption and the figure of a change. If matplotlib is still loading, add the figure later."""
     display_id = uuid4().hex
-    mirrors = tuple(_mirror_ids)
+    mirrors = tuple(_mirror_ids)  # Other outputs that get a copy; see `mirror_results`.
     view = kernel.CURRENT.views_by_session.get(id(session))
     is_on_board = view is not None
 
@@ -119,8 +122,8 @@ def _display_result(change: ShownAnimation, session: Session, lang: str, *, with
             display_output(data, metadata=metadata, display_id=mirror, update=True)
 
     publish(session, update=False)
-    if get_plot_status(lang):
-        snapshot = session.fork("")
+    if get_plot_status(lang):  # Plots are unavailable.
+        snapshot = session.fork()
         call_when_loaded(lambda: publish(snapshot, update=True))
 
 
@@ -132,9 +135,9 @@ def _render_small(text: str) -> str:
 def _build_bundle(
     change: ShownAnimation, session: Session, lang: str, *, with_plot: bool, is_on_board: bool
 ) -> tuple[dict[str, str], dict[str, Any]]:
-    """Return the MIME bundle and its metadata."""
+    """Return the MIME bundle with the caption and the plot of a change, and its metadata."""
     sentence = change.animation.summary
-    status = get_plot_status(lang)
+    status = get_plot_status(lang)  # The reason why plots are unavailable, or "".
     data = {"text/plain": sentence}
     metadata: dict[str, Any] = {}
     body = _render_small(status) if status else ""

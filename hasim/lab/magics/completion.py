@@ -30,7 +30,7 @@ def locate_cursor(text: str, cursor: int) -> tuple[list[str], str, int] | None:
     return nodes, line, cursor - line_start
 
 
-def _create_context(session: Session, nodes: list[str]) -> NodeCompletionSource | None:
+def _create_source(session: Session, nodes: list[str]) -> NodeCompletionSource | None:
     """Return the source of completions for the first known node of an ``%%on`` line, or None."""
     from hasim.simulator.tools.completion import NodeCompletionSource
 
@@ -50,15 +50,16 @@ def match_completions(context: completer.CompletionContext) -> Any:
     if session is None or not text.startswith(MAGIC):
         return {"completions": []}
     location = locate_cursor(text, cursor)
-    if location is None:
+    if location is None:  # The cursor is on the `%%on` line.
         word = text[:cursor].rpartition(" ")[2]
         names = [name for name in session.world.machines if name.startswith(word)]
         nodes = [completer.SimpleCompletion(name, type="instance") for name in names]
+        # "suppress" hides IPython's own completions.
         return {"completions": nodes, "matched_fragment": word, "suppress": True}
     from hasim.simulator.tools.completion import complete
 
     names, line, column = location
-    source = _create_context(session, names)
+    source = _create_source(session, names)
     start, candidates = complete(line, column, source) if source is not None else (column, [])
     completions = [
         completer.SimpleCompletion(candidate.text, type=_COMPLETION_TYPES.get(candidate.kind, candidate.kind))
@@ -80,7 +81,7 @@ def get_help(code: str, cursor: int) -> str:
     if location is None or session is None:
         return ""
     nodes, line, column = location
-    source = _create_context(session, nodes)
+    source = _create_source(session, nodes)
     return get_help_at(line, column, source) if source is not None else ""
 
 

@@ -130,7 +130,10 @@ _pending: list[PredictionPrompt] = []
 
 
 def run_pending_cell(next_cell: object = None) -> None:
-    """Run the cell of an unanswered prompt before another cell starts, unless it is the same cell."""
+    """Run the cell of an unanswered prompt before another cell starts, unless it is the same cell.
+
+    IPython passes `next_cell` before each cell. Without it, the cells of all unanswered prompts are due.
+    """
     lesson = kernel.CURRENT.lesson
     due = list(_pending)
     if next_cell and lesson:
@@ -141,7 +144,7 @@ def run_pending_cell(next_cell: object = None) -> None:
         return
     for prompt in reversed(due):
         if not prompt.cell_id or prompt.cell_id != get_cell_id():
-            prompt.submit("")
+            prompt.submit(answer="")
 
 
 def restore_outputs() -> None:
@@ -182,17 +185,19 @@ def check_names(question: ClusterQuestion, session: Session, cell: str) -> None:
     """Raise UsageError for an unknown node or resource, unless the cell mentions it and so may create it."""
     resource = question.resource
     # The cell cannot create a node or resource with a name that is already in use.
-    words = set(re.findall(r"[\w.-]+", cell)) - {*session.nodes, *session.running()}
+    new_names = set(re.findall(r"[\w.-]+", cell)) - {*session.nodes, *session.running()}
     try:
-        if question.node and question.node not in words:
+        if question.node and question.node not in new_names:
             check_name("node", question.node, session.world.machines, session.lang)
         if not resource or resource in session.running():
             return
         timeline = session.replay.timeline()
-        if resource not in timeline.resources and resource not in words:
+        if resource not in timeline.resources and resource not in new_names:
             check_name("resource", resource, timeline.resources, session.lang)
     except UnknownNameError as error:
         raise UsageError(str(error)) from None
+
+    # Only a downtime question can be about a group or a clone.
     if resource in timeline.resources and resource not in timeline.primitives and question.kind != "downtime":
         names = ", ".join(timeline.primitives)
         raise UsageError(translate("predict.not_primitive", session.lang, resource=resource, names=names))
@@ -217,11 +222,13 @@ class PredictionPrompt:
         self._progress = CardProgress()
         self._note = render_note(translate("predict.about_cell", self._lang))
         self._is_observation = False
+        # None while the question is open, and "" if it was closed without an answer.
         self._answer: str | None = None
         self.cell_id = get_cell_id()
         """The ID of the notebook cell that contains the prompt, or "" if it is unknown."""
         self._key = f"{PREDICTION_PREFIX}{self.cell_id}:{hash_text(f'{question}{cell}')}"
         self._first_answer = RECORD.get_answer(self._key)
+        # A learner who skipped the question earlier has seen the result.
         self._is_practice = self._first_answer == SKIPPED
         self.card = Card("predict", self._lang)
         self._out = widgets.Output()
@@ -230,7 +237,7 @@ class PredictionPrompt:
 
     def display(self) -> None:
         """Display the prompt, its static copy, and an output for the figure that the cell will produce."""
-        if credit := kernel.get_credit():
+        if credit := kernel.get_credit():  # The learner has already done what the cell does.
             self._show_observation(credit)
         else:
             _pending.append(self)
@@ -239,7 +246,8 @@ class PredictionPrompt:
         self.card.display(widgets.VBox([self.card, self._out]).add_class("hasim-prediction"))
         display_output({"text/plain": ""}, display_id=self._result_id)
         RECORD.attach(self._key, *self._progress.keys)
-        answer = str(get_request_metadata().get("hasim_answer"))  # A reload has interrupted this answer.
+        # If a page reload has interrupted an answer, the page sends it again with the cell.
+        answer = str(get_request_metadata().get("hasim_answer"))
         if self in _pending and answer in self._choices:
             self.submit(answer)
 
@@ -274,10 +282,10 @@ class PredictionPrompt:
         html = render_credit(credit.steps, lang) + escape(translate("predict.observed", lang, fact=fact))
         self._answer = ""
         self._is_observation = True
-        self._verdict = self._hold_back(html) + SHOW_EXPLANATION
+        self._verdict = self._hide_until_animated(html) + SHOW_EXPLANATION
         self._render()
 
-    def _hold_back(self, html: str, style: str = "") -> str:
+    def _hide_until_animated(self, html: str, style: str = "") -> str:
         """Wrap a result, which the page then hides until the diagram has shown it."""
         shown = self._view.cluster_widget.view_data
         animation = shown["animation_id"] if shown else ""
@@ -333,7 +341,7 @@ class PredictionPrompt:
         self._render()
         controller = self._controller
         controller.clock_running = False  # The verdict needs the cluster to settle.
-        is_valid = True
+        is_valid = True  # The Output widget can swallow an exception before the assignment below.
         with self._out:
             is_valid = self._lesson.prepare(answer)
         if not is_valid:  # The answer is about a cluster that is no longer there.
@@ -342,7 +350,7 @@ class PredictionPrompt:
             self._render()
             return
         self.stop_watching()
-        prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork(""))
+        prediction = Prediction(self._question, answer, controller.session.time, controller.session.fork())
         with self._out, mirror_results(self._result_id), _copy_streams() as printed:
             _run(self._cell)
         self._printed = printed.getvalue()
@@ -357,7 +365,7 @@ class PredictionPrompt:
         elif not is_batch_run():
             RECORD.keep_answer(self._key, SKIPPED)
         style = f'style="border-left:3px solid {color};padding-left:8px"'
-        self._verdict = self._hold_back(html + self._render_first_answer(), style) + SHOW_EXPLANATION
+        self._verdict = self._hide_until_animated(html + self._render_first_answer(), style) + SHOW_EXPLANATION
         self._render()
 
     def _record_answer(self, result: GradedPrediction, *, is_correct: bool) -> None:
@@ -378,7 +386,7 @@ class PredictionPrompt:
     def _render_verdict(self, result: GradedPrediction) -> tuple[str, str]:
         """Return the HTML of the verdict and its color. Only the start of a long reason is shown at first."""
         answer = result.prediction.answer
-        if not result.truth:
+        if not result.truth:  # Without a cluster, there is no correct answer.
             key, color = "check.no_cluster", OPEN
         elif not answer:
             key, color = "predict.skipped", OPEN

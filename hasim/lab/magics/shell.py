@@ -132,11 +132,11 @@ def on(line: str, cell: str) -> None:
         display_output({"text/plain": translate("lesson.credited", session.lang), "text/html": html})
         return
     with session.replay.undo_group():
-        _pause()
+        _wait_before_input()
         for node in nodes:
             for command in split_commands(cell):
                 _run_and_print(session, node, command)
-        _finish()
+        _settle_and_refresh()
 
 
 def _run_and_print(session: Session, node: str, command: str) -> None:
@@ -186,12 +186,12 @@ def write(line: str, cell: str) -> None:
     if not path.startswith("/"):
         raise UsageError(translate("magic.usage", session.lang, usage=WRITE_USAGE))
     with session.replay.undo_group():
-        _pause()
+        _wait_before_input()
         for node in nodes:
             result = session.write(node, path, cell)
             saved = translate("magic.saved", session.lang, node=node, path=path, count=len(cell.splitlines()))
             print((result.stderr or saved).rstrip("\n"))
-        _finish()
+        _settle_and_refresh()
 
 
 def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]:
@@ -208,12 +208,12 @@ def _validate_nodes(session: Session, names: list[str], usage: str) -> list[str]
     return names
 
 
-def _pause() -> None:
+def _wait_before_input() -> None:
     if kernel.CURRENT.view is not None:
         kernel.CURRENT.view.controller.pause(keep_undone=False)
 
 
-def _finish() -> None:
+def _settle_and_refresh() -> None:
     """Let the cluster settle and update the Board. Its status bar is cleared, because the cell shows the output."""
     view = kernel.CURRENT.view
     if view is None or view.controller.should_settle:

@@ -57,6 +57,7 @@ class Autosave:
         self.error = ""
         self._watched: list[Session] = []
         self._written = False
+        # Rerunning a cell creates a new Board, which takes the file over from the previous one.
         earlier = _autosaves_by_path.get(path)
         if earlier is not None:
             earlier.close()
@@ -106,6 +107,7 @@ class Autosave:
         if not text:
             return
         path = self.journal.path
+        # Overwrite the file only if the notebook's copy continues it, so that no work is lost.
         if not os.path.exists(path) or text.startswith(read_text(path, cut=True)):
             write_text(path, text, sources=[get_notebook_path()])
 
@@ -138,7 +140,7 @@ class Autosave:
 
     def _on_change(self) -> None:
         """Save now or, during a step or a tick of the clock, at the next refresh."""
-        if self._state.is_in_step:  # The user has moved on.
+        if self._state.is_in_step:  # A new action dismisses the last notice.
             self.message = ""
         # Each tick would rewrite the file, and saving during a step would delay its first frame.
         if self._state.is_ticking or self._state.is_in_step:
@@ -151,7 +153,7 @@ class Autosave:
             self.save()
 
     def save(self) -> None:
-        """Write the file, unless it already starts with the same inputs and has more."""
+        """Write the branches to the file, without losing an earlier session that the user can still resume."""
         self._has_unsaved_changes = False
         if _is_temporary_branch(self._state.session, self._state.branches):
             return
@@ -163,11 +165,12 @@ class Autosave:
             if is_prefix_of(saved, self.resumable):
                 return  # The file already contains these inputs.
             if _is_same(saved, self.resumable):
-                self.resumable = None
+                self.resumable = None  # The session has caught up with the file.
             elif _has_inputs(saved):
-                self._back_up("save.backup")
+                self._back_up("save.backup")  # They have diverged. A successful backup clears `resumable`.
             else:
                 return
+        # An untouched session creates no file.
         if self.resumable is None and (self._written or _has_inputs(saved)):
             self._write(saved)
 
@@ -263,6 +266,7 @@ def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosav
     """Convert the branches to the form in which they are saved."""
     others: list[autosave_journal.BranchLog] = []
     for name, session in branches.sessions.items():
+        # The file has one header, so it can hold only branches of the same cluster.
         has_same_nodes = session.nodes == branches.current.nodes
         if name != branches.name and has_same_nodes and not _is_temporary_branch(session, branches):
             others.append(_build_branch_log(name, session))
@@ -308,6 +312,7 @@ def restore_branches(
     current = Session._from_header(header)
     done, undone = contents.branches[contents.current_name]
     played = 0
+    # Undone inputs are replayed too. Seeking back afterward puts them on the redo stack.
     inputs = (*done, *undone)
     no_checksums = [""] * len(undone)
     for data, checksum in zip(inputs, (*contents.checksums, *no_checksums), strict=False):
@@ -330,13 +335,13 @@ def restore_branches(
     return BranchSet.from_sessions(sessions, contents.current_name, lang)
 
 
-def _restore_branch(first: Session, name: str, inputs: tuple[Any, ...], known: tuple[Any, ...]) -> Session:
-    """Restore a branch by forking `first` after their common inputs and replaying the rest."""
+def _restore_branch(base: Session, name: str, inputs: tuple[Any, ...], base_inputs: tuple[Any, ...]) -> Session:
+    """Restore a branch by forking `base` after their common inputs and replaying the rest."""
     shared = 0
-    while shared < min(len(inputs), len(known)) and inputs[shared] == known[shared]:
+    while shared < min(len(inputs), len(base_inputs)) and inputs[shared] == base_inputs[shared]:
         shared += 1
-    first.replay.seek(shared)
-    session = first.fork(name)
+    base.replay.seek(shared)
+    session = base.fork(name)
     for data in inputs[shared:]:
         session.apply(data)
     return session
@@ -349,7 +354,10 @@ _boards_per_cell: dict[str, tuple[str, int]] = {}
 
 
 def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) -> str | None:
-    """Return the autosave file for a new Board, or None. `setting` is the Board's `autosave` argument."""
+    """Return the autosave file for a new Board, or None. `setting` is the Board's `autosave` argument.
+
+    The name is ``NOTEBOOK.CELL.hasim.jsonl``, with ``CELL-2`` for the second Board that one run of a cell creates.
+    """
     folder = get_autosave_folder(setting)
     if folder is None:
         return None
@@ -363,6 +371,7 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     with suppress(OSError):  # an error is reported when the file is written
         if folder.name == HIDDEN_FOLDER:
             create_autosave_folder(folder)
+        # If the notebook has been renamed, take over the file with its former name.
         if not path.exists() and (orphans := list_orphaned_files(folder, suffix)):
             orphans[0].rename(path)
     return str(path)
@@ -375,4 +384,5 @@ def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:
         return hash_text(cell), str(message_header.get("msg_id", ""))
     ignored = ("lang", autosave_journal.VERSION_KEY, autosave_journal.REVISION_KEY)
     start = {name: value for name, value in header.items() if name not in ignored}
+    # With a constant execution id, Boards with equal headers are numbered in order of creation.
     return hash_text(json.dumps(start, sort_keys=True)), "one"

@@ -78,12 +78,12 @@ def _explain_outage(session: Session, lang: str) -> CaptionAnswer | None:
     client = build_cluster_view(session.world).client
     if client is not None and not client.served:
         for finding in session.diagnose(lang=lang):
-            if finding.symptom:
+            if finding.symptom:  # The client notices this problem.
                 return _summarize(finding)
     timeline = session.replay.timeline(actions=1)
     services = set(timeline.configuration.services) - timeline.configuration.disabled
     for interval in timeline.select_outages(services):
-        if interval.end is None:
+        if interval.end is None:  # The outage continues.
             return _summarize(session.why(interval.resource, lang=lang))
     return None
 
@@ -96,6 +96,7 @@ class _CaptionExplainer:
         self.lang = lang
         self.narrative = build_narrative(get_world_after(session, start), session.history[start:])
         headline = compose_headline(self.narrative, lang)
+        # A claim is one statement of a caption. If the headline names no cause, use the last claim.
         self.causes = list(headline.causes) or list(self.narrative.claims[-1:])
         self.results = list(headline.results)
         episodes = session._list_episodes()
@@ -104,13 +105,15 @@ class _CaptionExplainer:
 
     def explain(self, with_rules: bool) -> CaptionAnswer:
         """Return the first answer that applies, from the most to the least important result."""
-        main = [claim for claim in self.results if claim.priority > MINOR]
-        changes = [claim for claim in main if not claim.key.startswith("result.running") and self._is_placed(claim)]
+        major_results = [claim for claim in self.results if claim.priority > MINOR]
+        new_placements = [
+            claim for claim in major_results if not claim.key.startswith("result.running") and self._was_started(claim)
+        ]
         answer = (
-            self._explain_resource(main, PROBLEM_CLAIMS)
+            self._explain_resource(major_results, PROBLEM_CLAIMS)
             or self._explain_separation()
             or self._explain_outage(is_new=True)
-            or self._explain_resource(changes, PLACEMENT_CLAIMS)
+            or self._explain_resource(new_placements, PLACEMENT_CLAIMS)
             or self._explain_node()
             or self._explain_quorum()
             or self._explain_outage(is_new=False)
@@ -122,7 +125,7 @@ class _CaptionExplainer:
         )
         return answer or self._explain_input(with_rules)
 
-    def _is_placed(self, claim: Claim) -> bool:
+    def _was_started(self, claim: Claim) -> bool:
         """Return whether the cluster started a resource of a claim during the captioned steps."""
         starts = (each for each in self.narrative.claims if each.key in (*START_KEYS, "promoted"))
         return any(start.resources[0] in claim.resources for start in starts)
@@ -133,7 +136,7 @@ class _CaptionExplainer:
         except SessionError:  # The cluster no longer knows the name.
             return None
 
-    def _answer(self, reaction: Reaction, subject: str) -> CaptionAnswer:
+    def _summarize_reaction(self, reaction: Reaction, subject: str) -> CaptionAnswer:
         text = join_sentences([reaction.event, reaction.decider], self.lang)
         return CaptionAnswer(text, subject, reaction.settings, reaction.triggers)
 
@@ -150,6 +153,7 @@ class _CaptionExplainer:
 
     def _find_named_by_cause(self, names: Sequence[str]) -> str | None:
         """Return the resource among `names` that a cause refers to, trying the latest cause first."""
+        # A cause may name a group or a clone, which stands for its primitives.
         members = self.session.replay.timeline(actions=1).configuration.members
         for cause in reversed(self.causes):
             for target in self._list_targets(cause):
@@ -191,8 +195,8 @@ class _CaptionExplainer:
             if claim.key in QUORUM_CLAIMS:
                 node = claim.nodes[0]
                 event = translate(f"reaction.event.{claim.key}", self.lang, node=node)
-                kinds = NODE_LOSSES if claim.key == "quorum.lost" else ()
-                return self._answer(self.reactions.explain_membership(event, node, kinds), node)
+                trigger_kinds = NODE_LOSSES if claim.key == "quorum.lost" else ()
+                return self._summarize_reaction(self.reactions.explain_membership(event, node, trigger_kinds), node)
         return None
 
     def _explain_stay(self) -> CaptionAnswer | None:
@@ -202,18 +206,20 @@ class _CaptionExplainer:
             return None
         trigger = self.triggers[-1]
         names = self._list_targets(trigger) or [choose_resource(self.session.replay.timeline(actions=1))]
-        if trigger.values.get("kind") == "order":
+        if trigger.values.get("kind") == "order":  # An order constraint does not choose a node.
             return None
-        present = self._ask_why(names[0])
-        if present is None:
+        explanation = self._ask_why(names[0])
+        if explanation is None:
             return None
-        is_running = present.situation == "running" and present.nodes
-        if not is_running or present.hidden_cause or present.actual_state:
-            return _summarize(present)
-        return self._answer(self.reactions.explain_stay(present, trigger), present.subject)
+        # If the resource is stopped or has a problem, that matters more than why it stayed.
+        is_running = explanation.situation == "running" and explanation.nodes
+        if not is_running or explanation.hidden_cause or explanation.actual_state:
+            return _summarize(explanation)
+        return self._summarize_reaction(self.reactions.explain_stay(explanation, trigger), explanation.subject)
 
     def _list_targets(self, cause: Claim | Effect) -> list[str]:
         """Return the resources that a cause or its constraint names."""
+        # A deleted constraint is only in the earlier CIB.
         for cib in (self.session.cib(), get_current_cib(self.narrative.before)):
             constraint = cib.by_id(cause.values.get("id", "")) if cib else None
             if constraint is not None and (name := constraint.get("rsc")):
@@ -227,11 +233,11 @@ class _CaptionExplainer:
                 fields = claim.format_fields(self.narrative.context, self.lang)
                 event = translate(f"caption.{claim.key}", self.lang, **fields)
                 node = claim.nodes[0]
-                return self._answer(self.reactions.explain_membership(event, node, JOIN_TRIGGERS), node)
+                return self._summarize_reaction(self.reactions.explain_membership(event, node, JOIN_TRIGGERS), node)
         return None
 
     def _explain_input(self, with_rules: bool) -> CaptionAnswer:
-        """Say that the cluster had nothing to do, and what the last input means."""
+        """Say that the cluster was idle, if it was. `with_rules` adds what the last input means for later events."""
         sentences = []
         settings: tuple[str, ...] = ()
         if self._was_idle():
@@ -256,7 +262,10 @@ class _CaptionExplainer:
 
 
 def _find_meaning(cause: Claim) -> str:
-    """Return the key of the most specific message about what an input means, or ""."""
+    """Return the key of the most specific message about what an input means, or "".
+
+    For example, "meaning.option.no-quorum-policy.stop" is preferred to "meaning.option.no-quorum-policy".
+    """
     key = f"meaning.{cause.key}"
     if cause.key in OPTION_CLAIMS:
         key = f"meaning.option.{cause.values['name']}"

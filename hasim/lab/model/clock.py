@@ -80,10 +80,10 @@ class RealTimeClock:
         """Let the time since the last tick pass in the session, in multiples of 0.1 seconds."""
         now = monotonic()
         elapsed = round(now - self._ticked_at, 1)
-        self._ticked_at += elapsed
+        self._ticked_at += elapsed  # The rounding error carries over to the next tick.
         if elapsed <= 0:
             return
-        is_due = now - self._refreshed_at >= REFRESH_INTERVAL_SECONDS
-        has_refreshed = self._state.tick(min(elapsed, MAX_TICK_SECONDS), refresh=is_due)
+        is_refresh_due = now - self._refreshed_at >= REFRESH_INTERVAL_SECONDS
+        has_refreshed = self._state.tick(min(elapsed, MAX_TICK_SECONDS), refresh=is_refresh_due)
         if has_refreshed:
             self._refreshed_at = now

@@ -83,7 +83,7 @@ def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuIte
             yield MenuItem("links", translate("menu.links", lang), submenu=links)
         else:
             yield from links
-    if session.view() is not None:
+    if session.view() is not None:  # A cluster is running.
         yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(node))
 
 
@@ -91,7 +91,7 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
     """Yield the items for the power, processes, cables and disks of a node."""
     session, lang = controller.session, controller.lang
     if session.world.machines[node].power == "off":
-        yield MenuItem("power-on", translate("board.power_on", lang), lambda: controller.power(node, True))
+        yield MenuItem("power-on", translate("board.power_on", lang), lambda: controller.power(node, on=True))
         for link, network in enumerate(session.world.network.links):
             if node in network.unplugged:
                 yield _create_fault_item(controller, "plug", link, node=node)
@@ -106,7 +106,7 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
         yield MenuItem("standby", translate("board.standby", lang), lambda: controller.standby(node))
     if not session.world.stacks[node].frozen:  # The shutdown would wait for the frozen daemon.
         yield MenuItem("reboot", translate("menu.reboot", lang), lambda: controller.reboot(node))
-    yield MenuItem("power-off", translate("board.power_off", lang), lambda: controller.power(node, False))
+    yield MenuItem("power-off", translate("board.power_off", lang), lambda: controller.power(node, on=False))
     yield _create_fault_item(controller, "broken", node=node)
     for link, network in enumerate(session.world.network.links):
         kind = "plug" if node in network.unplugged else "unplug"
@@ -173,6 +173,7 @@ def _iter_move_items(controller: BoardController, resource: str, cib: Cib) -> It
     session, lang = controller.session, controller.lang
     top_level_id = find_top_level_id(session, resource)
     definition = read_resources(session.world).get(top_level_id)
+    # If a move to a node has had no effect, offer to force it.
     forcible = find_forcible_target(session, top_level_id)
     for target in session.nodes:
         if definition and not is_placed(definition, target):
@@ -201,7 +202,10 @@ def _iter_stop_failure_items(controller: BoardController, resource: str, node: s
 
 
 def list_cleanup_items(controller: BoardController, resource: str, clicked: str = "") -> list[MenuItem]:
-    """Return a cleanup for the clicked node and each failed one. Unless there is just one, add one for all nodes."""
+    """Return a cleanup item for the node `clicked`, if any, and for each node on which the resource has failed.
+
+    An item for all nodes follows, unless that list has exactly one node.
+    """
     nodes = [clicked] if clicked else []
     nodes += [node for node in list_failed_nodes(controller.session, resource) if node != clicked]
     items = []
@@ -240,7 +244,7 @@ def _iter_network_items(controller: BoardController) -> Iterator[MenuItem]:
     """Yield the items that heal or partition the network. Partitions with sides of the same sizes share a submenu."""
     nodes, lang = controller.session.nodes, controller.lang
     current = set(read_sides(controller.session.world))
-    if len(current) != 1:
+    if len(current) != 1:  # An intact network has a single side.
         yield MenuItem("heal-all", translate("menu.heal_all", lang), controller.heal)
     choices = [sides for sides in list_partitions(nodes) if set(sides) != current]
     has_submenus = _MIN_NODES_FOR_SUBMENUS <= len(nodes) <= MAX_ENUMERATED_NODES

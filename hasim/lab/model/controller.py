@@ -43,6 +43,7 @@ class BoardController(ObservableBoardState):
         super().__init__(session, lang)
         self.tools = detect_command_language()
         """The command syntax that clicks use: crm or pcs."""
+        # By default, only a session created as a `Cluster` pauses before an action.
         self.pause_seconds = MONITOR_SECONDS / 2 if session.replay.header.get(CLUSTER_KEY) else 0.0
         """The simulated time that `pause` lets pass."""
         self.has_quick_clicks = True
@@ -105,7 +106,7 @@ class BoardController(ObservableBoardState):
     def pause(self, *, keep_undone: bool = True) -> None:
         """Let `pause_seconds` pass before an action if every resource runs, as it would while a person types.
 
-        A pause discards undone inputs, so `keep_undone` omits it if there are any, in case the action applies nothing.
+        Like any input, a pause clears the redo stack. With `keep_undone`, it is skipped if there is anything to redo.
         """
         session = self.session
         would_discard_undone = keep_undone and session.replay.can_redo
@@ -120,6 +121,7 @@ class BoardController(ObservableBoardState):
         note = translate("board.kill.command", self.lang, resource=resource)
         pause = None
         if self.session.replay.header.get(CLUSTER_KEY) and self.should_settle:
+            # In a `Cluster`, strike halfway between two monitors, so that the downtime is typical.
             pause = partial(pause_before_kill, self.session, resource, node)
         self._apply(lambda: self.session.kill(resource, node, settle=False), attempt=note, pause=pause)
 
@@ -152,7 +154,7 @@ class BoardController(ObservableBoardState):
         if tools == CRM:  # crmsh does not confirm a node that is still a member, as it is after a failed stop.
             tools = LOW
         line = get_verb("node.clearstate").format(tools, {"target": node}, str(world.dialect))
-        self._run_click(peer, line, "confirm-fenced", node)
+        self._run_click(peer, line, verb="confirm-fenced", target=node)
 
     def _run_click(self, at: str, line: str, verb: str, target: str, node: str | None = None) -> None:
         """Run the command of a menu item on the node `at`, and record the verb and the targets of its label."""
@@ -223,6 +225,7 @@ class BoardController(ObservableBoardState):
         def action() -> None:
             session = self.session
             start = len(session.history)
+            # Use the Board's syntax (crm or pcs) for this change, unless the session has its own.
             previous_tools = session.replay.tools
             session.replay.tools = previous_tools or self.tools
             try:
@@ -245,7 +248,8 @@ class BoardController(ObservableBoardState):
     ) -> None:
         """Call a session method, log its inputs, show the first frame, and let the cluster settle.
 
-        A SessionError is logged and reraised. If `attempt` is given, the error is logged as the output of that line, so
+        `verb` calls the method, and `pause` replaces the default pause before it. A SessionError is logged and
+        reraised. `attempt` is a log line that describes the call. If it is given, the error is logged as its output, so
         it stays concealed while results are hidden. The caption then gives the `obstacle`, if one is known.
         """
         rejection: SessionError | None = None
@@ -258,7 +262,7 @@ class BoardController(ObservableBoardState):
             try:
                 verb()
             except SessionError as error:
-                rejection = error
+                rejection = error  # Raised below, because `run_step` catches all exceptions.
                 self._log_rejection(str(error), attempt, obstacle)
                 return
             self.show_progress()
@@ -295,6 +299,7 @@ class BoardController(ObservableBoardState):
         """Return the log line for a fault, which names its kind and its targets."""
         if fault.kind in ("power-on", "power-off"):
             return create_power_action(fault.where["node"], fault.kind == "power-on", self.lang).note
+        # `where` is, for example, {"between": ["node1", "node2"], "link": 1}. Link 1 is the second network.
         names = []
         for key, value in fault.where.items():
             if key != "link":
@@ -433,7 +438,7 @@ class BoardController(ObservableBoardState):
             self.pause()
             world = self.session.world
             call()
-            if self.session.world is not world:
+            if self.session.world is not world:  # Each input produces a new world.
                 self.show_progress()
                 if self.should_settle:
                     self._settle()

@@ -49,7 +49,7 @@ class DowntimeModel:
         self._comparison = "none"
         self._results: dict[str, ExpectedDowntime[Session]] = {}
         self._configuration: object = None
-        self._steps: Iterator[int] | None = None
+        self._exploration: Iterator[int] | None = None
         # The Board shows `trial_note` above a branch of this name.
         self._example_branch = translate("exercise.trial_branch", self._lang)
         self._home_branch = ""
@@ -79,7 +79,7 @@ class DowntimeModel:
         return True
 
     def _restart(self) -> None:
-        self._steps = None
+        self._exploration = None
         self.is_pending = True
         self.error = ""
 
@@ -97,13 +97,13 @@ class DowntimeModel:
 
     def _explore(self, deadline: float) -> bool:
         """Explore states until `time.monotonic` reaches the deadline, and return whether work remains."""
-        if self._steps is None:
+        if self._exploration is None:
             result = self._prepare_result()
-            self._steps = result._explore()
-            if result._rows:
+            self._exploration = result._explore()
+            if result._rows:  # States from earlier rates already give a result, so show it first.
                 self.state_count = sum(len(row.chain.states) for row in result._rows)
                 return not result.is_complete
-        for count in self._steps:
+        for count in self._exploration:
             self.state_count = count
             if time.monotonic() >= deadline:
                 return True
@@ -144,12 +144,14 @@ class DowntimeModel:
         if self._example_branch in controller.branches.names:
             controller.switch_branch(self._example_branch)  # The user may have left it through the History panel.
             self.close_example()
+        # This key keeps the example out of the autosave file.
         example.replay.set_metadata(EXAMPLE_KEY, uuid4().hex)
+        # Undo the last event in order to replay it as an animation, unless it is part of the initial configuration.
         if example.history and not example.history[-1].input.is_initial:
             example.undo()
         controller.trial_note = note
         inputs = [step.input for step in example.replay.redo_stack]
-        controller.replay_on_branch(self._example_branch, example, inputs, "")
+        controller.replay_on_branch(self._example_branch, example, inputs, note="")
 
     def close_example(self) -> None:
         """Return to the user's cluster if an example is shown."""

@@ -19,6 +19,7 @@ def describe_input(step: Step, before: World, lang: str) -> str:
     """Return a command as it was typed, or a description for any other kind of input."""
     match step.input.action:
         case RunAction(at, line, typed):
+            # `typed` holds the replies to the command's prompts.
             replies = (reply for reply in typed or () if isinstance(reply, str) and reply.isprintable() and reply)
             text = format_prompt(before, at) + " ⏎ ".join([line, *replies])
         case WriteAction(at, path, _):
@@ -28,6 +29,7 @@ def describe_input(step: Step, before: World, lang: str) -> str:
         case SettleAction():
             text = translate("panel.history.settle", lang)
         case FaultAction(kind, where):
+            # For example, "cut" with {"between": ["node1", "node2"]} becomes "cut node1, node2".
             values = (value for value in where.values() if not isinstance(value, bool))
             names = [", ".join(value) if isinstance(value, list) else str(value) for value in values]
             text = f"{kind} {', '.join(names)}"

@@ -85,7 +85,10 @@ def choose_move_target(session: Session, resource: str) -> str:
 
 
 def find_forcible_target(session: Session, name: str) -> str | None:
-    """Return the destination of a move that has had no effect, if the scheduler would obey a forced move."""
+    """Return the destination of a move that has had no effect, if the scheduler would obey a forced move.
+
+    A plain move only prefers the destination. A forced move also bans the resource from its current node.
+    """
     current = find_scheduler_input(session)
     resource = read_resources(session.world).get(name)
     if current is None or resource is None:
@@ -134,6 +137,7 @@ def choose_resource(session: Session, selected: str) -> str | None:
         selected = timeline_series.choose_resource(session.replay.timeline())
     devices = {name for name, resource in resources.items() if all(leaf.is_fence_device for leaf in resource.leaves())}
     failed = [item.id for item in build_cluster_view(session).resources if item.fail_counts]
+    # In order of preference. `min` returns the first candidate that is not a fence device, if there is one.
     preferred = (selected, *failed, *list_killable(session, *session.nodes), *options)
     candidates = [name for name in preferred if name in options]
     return min(candidates, key=lambda name: name in devices, default=None)

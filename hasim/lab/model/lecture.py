@@ -75,6 +75,7 @@ def parse_scenes(rows: ScriptRows, nodes: Sequence[str]) -> list[LectureScene]:
         inputs = _parse_inputs(row, number, nodes)
         hide = bool(row.get("hide"))
         is_wait = bool(inputs) and isinstance(parse_input(inputs[0], nodes).action, WaitAction | SettleAction)
+        # Each note begins a scene. In a script without notes, each input other than a wait does.
         begins_scene = "note" in row if has_notes else not is_wait
         if begins_scene or not scenes:
             scenes.append(LectureScene(_parse_note(row, number), inputs, hide))
@@ -87,7 +88,7 @@ def parse_scenes(rows: ScriptRows, nodes: Sequence[str]) -> list[LectureScene]:
 def _parse_inputs(row: Mapping[str, Any], number: int, nodes: Sequence[str]) -> tuple[Mapping[str, Any], ...]:
     """Return the validated input of a row, or no input if the row has only a note."""
     data = {key: value for key, value in row.items() if key not in SCENE_KEYS}
-    if "note" in row and data.keys() <= {"running"}:  # The expected placement is not an input.
+    if "note" in row and data.keys() <= {"running"}:  # "running" only states the expected placement.
         return ()
     try:
         parse_input(data, nodes)
@@ -216,6 +217,8 @@ class Lecture:
             is_routine = is_change and not step.result.exit and "prints" not in data
             output = step.result.stderr if is_routine else step.result.stdout + step.result.stderr
             state.outcome.printed += translate_notices(output, state.lang)
+
+        # Checkpoint N is the state after N scenes. Those of later scenes are now obsolete.
         self._checkpoints[position + 1 :] = [state.session.fork()]
         self._outcomes[position + 1] = state.outcome
 
@@ -232,7 +235,7 @@ class Lecture:
         self._rewind(position)
 
     def _rewind(self, position: int) -> None:
-        """Show a scene again as it ended."""
+        """Return to the cluster and the log as they were after `position` scenes."""
         if not self.scenes:
             return
         session = self._state.session
@@ -243,7 +246,7 @@ class Lecture:
             self._state.hidden = False
             if _starts_with(session, checkpoint):
                 session.replay.seek(len(checkpoint.history))
-            else:
+            else:  # The history no longer contains the checkpoint.
                 session.replay.adopt(checkpoint)
             self._state.outcome = self._outcomes.get(position, StepOutcome())
 

@@ -26,7 +26,10 @@ def add_relation(session: Session, subject: str, relation: str, target: str) -> 
 
 
 def read_relation(constraint: ConstraintSummary, cib: Cib) -> tuple[str, str, str] | None:
-    """Return the subject, the relation, and the target, or None if they would misstate the constraint."""
+    """Return a constraint as (subject, relation, target), such as ``("db", "with", "web")``.
+
+    Return None if the constraint has details that this form cannot express.
+    """
     element = cib.by_id(constraint.id)
     if element is None or element.children:  # Rules or resource sets
         return None
@@ -34,6 +37,7 @@ def read_relation(constraint: ConstraintSummary, cib: Cib) -> tuple[str, str, st
     if any(element.get(name) != _DEFAULT_ATTRIBUTES.get(name) for name in extra_attributes):
         return None
     names, score = constraint.resources, constraint.score
+    # An order lists (first, then), and a score of 0 makes it optional.
     if constraint.kind == "order" and score != 0:
         return names[1], "after", names[0]
     if not score:
@@ -42,6 +46,7 @@ def read_relation(constraint: ConstraintSummary, cib: Cib) -> tuple[str, str, st
     is_positive = score > 0
     if constraint.kind == "colocation" and is_mandatory:
         return names[0], "with" if is_positive else "not_with", names[1]
+    # Only a location constraint has a node.
     if constraint.node and is_mandatory:
         return names[0], "always" if is_positive else "never", constraint.node
     if constraint.node:
@@ -64,7 +69,7 @@ def explain_unmet_preference(session: Session, resource: str, node: str, score: 
     """Return a note if a resource runs elsewhere and a new preference cannot exceed its stickiness, or else ""."""
     resources = session.resources
     summary = resources[resource]
-    while summary.members:
+    while summary.members:  # A group or a clone is represented by its first primitive.
         summary = resources[summary.members[0]]
     nodes = session.running().get(summary.id)
     runs_elsewhere = nodes and node not in nodes

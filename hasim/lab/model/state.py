@@ -133,6 +133,7 @@ class ObservableBoardState(HasTraits):
         self.is_ticking = True
         try:
             records = self.session.replay.tick(seconds).records
+            # Consecutive ticks are merged into one step, so the records can include older events.
             has_new_event = bool(records) and records[-1].time > start
             refresh = refresh or has_new_event
             if refresh:
@@ -232,6 +233,7 @@ class ObservableBoardState(HasTraits):
             self.close_what_if()
 
     def _on_mode_change(self, change: dict[str, object]) -> None:
+        """Remember the visible state when `hidden` changes, or close the panel when `large` changes."""
         if change["name"] == "hidden":
             self._last_revealed_world = self.session.world
         elif not self.investigating:

@@ -43,7 +43,7 @@ def suggest_setting(session: Session) -> str:
     for action in reversed(timeline.actions):
         is_resource_kill = action.is_kill and set(action.targets) <= set(timeline.resources)
         if action.verb == "crash-loop" or is_resource_kill:
-            break
+            break  # A resource failure gets the default below.
         if action.verb in _NODE_LOSS_VERBS:
             has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)
             return "no_quorum_policy" if has_lost_quorum and not timeline.fencings else "fencing"
@@ -107,6 +107,8 @@ class WhatIfModel:
         previous = self._session
         self._session = self._take_snapshot()
         self._actual_values.clear()
+
+        # `restart` discards the builder. Put it back if the inputs that it has repeated are still valid.
         builder = self._builder
         self.restart()
         if builder and previous.replay.initial_world is self._session.replay.initial_world:
@@ -143,6 +145,7 @@ class WhatIfModel:
         actual = self._read_actual_values(name, self.resource)
         chosen = [self.changes[name].value] if name in self.changes else []
         has_single_value = len(actual) == 1
+        # Holds the actual value if its position can mean "no change". Otherwise, an "as is" position is added.
         unchanged = actual if has_single_value and actual != chosen else []
         values = list(dict.fromkeys([*list_possible_values(self._session, name), *unchanged, *chosen]))
         if setting.unit == "score":
@@ -226,7 +229,7 @@ class WhatIfModel:
         if self.comparison is None or not self.changes or self._controller.what_if_obstacle:
             return
         alternative = self.comparison.alternative
-        if not self._has_logs:
+        if not self._has_logs:  # The preview omitted the nodes' logs, so build it again with them.
             builder = self._create_builder(logs=True)
             for _ in builder.build():
                 pass
@@ -253,11 +256,13 @@ class WhatIfModel:
             return
         deadline = time.monotonic() + seconds
         try:
+            # A preview omits the logs, unless building it again for `adopt` would be slow.
             is_long = len(self._session.history) > MAX_PREVIEW_INPUTS
             builder = self._builder or self._create_builder(logs=is_long)
             self._builder = builder
             if not self._build_until(builder, deadline):
                 return
+            # If a cluster with more nodes has ignored a loss of quorum, also try it with quorum enforced.
             self._quorum_trial = self._quorum_trial or create_quorum_trial(builder)
             if self._quorum_trial and not self._build_until(self._quorum_trial, deadline):
                 return

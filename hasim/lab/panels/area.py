@@ -99,7 +99,7 @@ class PanelArea:
     def _refresh_panel(self, key: str) -> widgets.Widget:
         """Update a panel and return its widget, or a message that says why it is unavailable."""
         lang = self._controller.lang
-        if self._controller.hidden and key != "keys":
+        if self._controller.hidden and key != "keys":  # The list of shortcuts reveals no result.
             self._message.value = escape(translate("disabled.hidden", lang))
             return self._message
         if key == "what_if" and self._controller.what_if_obstacle:

@@ -50,7 +50,7 @@ def _render_rejected(dry_run: DryRun, lang: str) -> str:
         alert += f"<div>{escape(label)}: <code>{escape(text.strip())}</code></div>"
     html = f'<div role="alert" style="{ALERT_STYLE}">{alert}</div>'
     html += _render_output("output", dry_run.output, lang)
-    if dry_run.path.endswith(".crm"):
+    if dry_run.path.endswith(".crm"):  # `before` is in crm syntax, so it cannot be compared with XML.
         diff = render_diff(diff_lines(dry_run.before, dry_run.text))
         html += _render_section("changes", diff, lang)
     return html
@@ -126,7 +126,7 @@ class ConfigurationPanel:
         self._controller = controller
         self._lang = lang
         self._loaded_text = ""
-        self._trial: DryRun | None = None
+        self._dry_run: DryRun | None = None
         forms = [(translate(f"panel.configure.{form}", lang), form) for form in ("crm", "xml")]
         self._form = widgets.Dropdown(options=forms, layout=widgets.Layout(width="13em", margin="2px"))
         self._text = widgets.Textarea(
@@ -167,10 +167,11 @@ class ConfigurationPanel:
         self.builder.refresh()
         current = read_configuration(self._controller.session, self._node, xml=self._xml) if self._node else ""
         has_edits = self._text.value not in (self._loaded_text, current)
+        # The cluster's configuration has changed since the user began editing.
         is_outdated = has_edits and current != self._loaded_text
         if not has_edits:
             self._fill(current)
-        if self._trial is not None and (is_outdated or not has_edits):
+        if self._dry_run is not None and (is_outdated or not has_edits):
             self._clear_preview()
         self._note.value = self._render_note(is_outdated)
         self._update_buttons()
@@ -192,7 +193,7 @@ class ConfigurationPanel:
 
     def _update_buttons(self) -> None:
         set_disabled(self._preview, "" if self._node else translate("panel.configure.no_cluster", self._lang))
-        is_accepted = self._trial is not None and self._trial.accepted
+        is_accepted = self._dry_run is not None and self._dry_run.accepted
         set_disabled(self._apply, "" if is_accepted else translate("disabled.apply", self._lang))
 
     def _on_edit(self) -> None:
@@ -201,7 +202,7 @@ class ConfigurationPanel:
 
     def _clear_preview(self) -> None:
         """Drop the result of the preview, because the text or the configuration has changed."""
-        self._trial = None
+        self._dry_run = None
         self._report.value = ""
         self._commands.show(())
 
@@ -215,19 +216,19 @@ class ConfigurationPanel:
         """Apply the edited text to a copy of the cluster, and show what would happen."""
         if self._node is None:
             return
-        self._trial = dry_run_config(self._controller.session, self._node, self._text.value, xml=self._xml)
-        page = render_dry_run(self._trial, self._lang)
-        tool = CRM if self._trial.command == UPDATE_COMMAND else LOW
-        if self._trial.accepted:
-            path = translate("panel.configure.commands", self._lang, path=self._trial.path)
+        self._dry_run = dry_run_config(self._controller.session, self._node, self._text.value, xml=self._xml)
+        page = render_dry_run(self._dry_run, self._lang)
+        tool = CRM if self._dry_run.command == UPDATE_COMMAND else LOW
+        if self._dry_run.accepted:
+            path = translate("panel.configure.commands", self._lang, path=self._dry_run.path)
             page += f'<div style="{PANEL_STYLE}">{escape(path)}</div>'
         self._report.value = page
-        self._commands.show([(tool, self._trial.command)] if self._trial.accepted else ())
+        self._commands.show([(tool, self._dry_run.command)] if self._dry_run.accepted else ())
         self._update_buttons()
 
     def _apply_text(self) -> None:
         """Save the text on the node and apply it, in one step."""
-        trial = self._trial
+        trial = self._dry_run
         if trial is None or not trial.accepted:
             return
         save = create_write_action(trial.node, trial.path, trial.text, self._lang)

@@ -49,9 +49,10 @@ class ExplanationPanel:
         self.widget = widgets.VBox([self._answer, self._remedies.widget])
 
     def refresh(self) -> None:
-        """Update the explanation."""
+        """Explain the caption, the resource or node that the user asked about, or else the selected resource."""
         controller, session = self._controller, self._controller.session
         name, lead = controller.explained, None
+        # Whatever disables What if, such as an open question, also means that answers must not be given away.
         may_reveal = not controller.what_if_obstacle
         if name == CAPTION:
             # A running cell may have changed the history since the caption was drawn.
@@ -61,6 +62,7 @@ class ExplanationPanel:
         resource_id, _, _ = name.partition(":")  # A clone instance has a number after the colon.
         if name not in session.world.machines and resource_id not in list_movable(session):
             name = controller.selected
+        # `render_answer` needs a subject even if the caption has none.
         if lead and not name:
             name = session.nodes[0]
         answer = render_answer(session, name or None, self._lang, controller.tools, lead=lead, with_link=may_reveal)
@@ -75,6 +77,7 @@ def _find_primitive(session: Session, name: str) -> str | None:
     cib = session.cib()
     if cib is None:
         return None
+    # The primitive `name` itself, or those inside the group or clone `name`.
     members = [
         primitive.id
         for primitive in resource_hierarchy.list_primitives(cib)
@@ -82,7 +85,7 @@ def _find_primitive(session: Session, name: str) -> str | None:
     ]
     instances = list_primitives(cib, int(session.world.now), zone=get_timezone(session.world.timezone))
     for instance in instances:
-        primitive_id, _, _ = instance.partition(":")
+        primitive_id, _, _ = instance.partition(":")  # A clone instance is named like "db:0".
         if instance == name or primitive_id in members:
             return instance
     return None
@@ -118,6 +121,7 @@ def render_answer(
     evidence = [_render_evidence(line, origins, lang) for line in explanation.evidence]
     remedies = [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies]
     urgent = [finding for finding in session.diagnose(lang=lang) if finding.symptom or finding.situation == "refused"]
+    # Also mention the urgent problems that this explanation does not already cover.
     others = [escape(finding.cause) for finding in urgent if not set(explanation.headline).issubset(finding.headline)]
 
     details = "".join(f"<p>{escape(text)}</p>" for text in paragraphs)
@@ -246,6 +250,7 @@ def _render_origin(statement: str, origins: StatementIndex, lang: str, word: str
 
 def _highlight(statement: str, word: str) -> str:
     """Escape a statement, and render the id or option `word` in bold. An option includes its value."""
+    # "timeout" matches "timeout=20s", but not "failure-timeout=60s".
     match = re.search(rf"(?<![\w-]){re.escape(word)}(=\S+)?(?![\w-])", statement) if word else None
     if match is None:
         return escape(statement)

@@ -29,6 +29,7 @@ def render_history(session: Session, lang: str) -> str:
     now = len(session.history)
     first = max(0, now - CONTEXT_INPUTS)
     last = min(len(steps), now + UNDONE_INPUTS)
+    # `worlds[i]` is the state before `steps[i]`. Row 0 is the initial state, so that step is row i + 1.
     worlds = [session.replay.initial_world, *(step.world for step in steps)]
     ellipsis = "<div>…</div>"
     body = ellipsis if last < len(steps) else ""

@@ -52,6 +52,7 @@ class LogsPanel:
         journal = (translate("panel.logs.journal", self._lang), JOURNAL)
         files = [(path, path) for path in list_log_files(machine)]
         set_options(self._file, (journal, *files))
+        # Lines count as new if the last click or cell has added them.
         before = get_world_after(session, find_last_group(session.history))
         page = _render_log(machine, before.machines[node], self._file.value or JOURNAL, self._text.value, self._lang)
         self._shown.html = page

@@ -47,7 +47,7 @@ class MorePlotsPanel:
             set_options(self.transition, list_transitions(session, lang))
         self.transition.layout.display = None if kind == "transition" else "none"
         call_when_loaded(self.refresh)
-        status = get_plot_status(lang)
+        status = get_plot_status(lang)  # The reason why plots are unavailable, or "".
         choice = (kind, self.transition.value, status)
         shown_world, shown_choice = self._shown
         if shown_world is session.world and shown_choice == choice:

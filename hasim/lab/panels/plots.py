@@ -57,6 +57,7 @@ class PlotsPanel(ObservingView):
         super().__init__(controller)
         self._animator = animator
         lang = controller.lang
+        # The session, and a snapshot of its last state that may be shown.
         self._source = (controller.session, controller.session.fork())
         labels = {key: translate(f"diagram.step.{key}", lang) for key in ("back", "next", "start", "events", "now")}
         labels |= {
@@ -101,6 +102,7 @@ class PlotsPanel(ObservingView):
                 alt="",
                 axes=[],
             )
+            # A reply with neither an image nor a status makes the page ask again.
             if CELL.is_running or reply["status"]:
                 return reply
             try:

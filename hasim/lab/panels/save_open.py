@@ -60,7 +60,7 @@ class SaveOpenPanel:
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller = controller
         self._lang = lang
-        self._shown = ""
+        self._offered_text = ""
         self._file = widgets.HTML()
         self._report = widgets.HTML()
         self._note = widgets.HTML()
@@ -80,9 +80,9 @@ class SaveOpenPanel:
     def refresh(self) -> None:
         """Offer the current session for download, and hide any link or report generated from an earlier state."""
         text = self._controller.session.dumps()
-        if text == self._shown:
+        if text == self._offered_text:
             return
-        self._shown = text
+        self._offered_text = text
         self._file.value = render_download_link(
             text, "session.jsonl", "text/plain", translate("save.export", self._lang), "save-file"
         )
@@ -106,6 +106,7 @@ class SaveOpenPanel:
             self._offer_file(translate("save.link.unavailable", self._lang))
             return
         try:
+            # `to_link` masks secrets, and warns if some may remain.
             with warnings.catch_warnings(record=True, action="always", category=UserWarning) as unmasked:
                 encoded = self._controller.session.to_link()
             url = build_session_url(service, base_url, encoded, Edition(self._lang, self._controller.tools))

@@ -90,6 +90,7 @@ class TerminalPane(FrontendWidget):
             "mode": MODE_NAMES[type(mode)],
             **asdict(mode),
         }
+        # The browser keeps unsaved text under this key, so it must stay the same until the editor closes.
         if isinstance(mode, EditorMode):
             state["key"] = self._editor_keys.setdefault(node, f"hasim-editor-{uuid4().hex}")
         else:
@@ -103,6 +104,7 @@ class TerminalPane(FrontendWidget):
 
     def handle_request(self, message: TerminalMessage) -> None:
         """Handle a request from the browser once. The browser waits for the reply even if the request fails."""
+        # The browser repeats a request until it gets the reply.
         earlier = next((reply for reply in self._replies if reply["id"] == message["id"]), None)
         if earlier:
             with self.hold_sync():

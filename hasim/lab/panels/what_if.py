@@ -67,7 +67,7 @@ class WhatIfPanel:
     def __init__(self, controller: BoardController, lang: str) -> None:
         self._controller = controller
         self._lang = lang
-        self._is_showing = False
+        self._is_refreshing = False
         self.model = model = WhatIfModel(controller)
         self._choices: list[Choice] = []
         self.setting = widgets.Dropdown(description=translate("what_if.panel.setting", lang))
@@ -79,27 +79,31 @@ class WhatIfPanel:
             tooltip=translate("what_if.panel.command.tip", lang),
             continuous_update=False,
         )
-        self.setting.observe(lambda change: self._run(model.select_setting, change["new"]), "value")
-        self.resource.observe(lambda change: self._run(model.select_resource, change["new"] or None), "value")
-        self.command.observe(lambda change: self._run(model.set_command, change["new"]), "value")
+        self.setting.observe(lambda change: self._update_model(model.select_setting, change["new"]), "value")
+        self.resource.observe(lambda change: self._update_model(model.select_resource, change["new"] or None), "value")
+        self.command.observe(lambda change: self._update_model(model.set_command, change["new"]), "value")
         self._ticks = ClickableHtml(self._on_tick_clicked)
         self.adopt = create_button(translate("what_if.panel.adopt", lang), model.adopt)
-        self.cancel = create_button("", lambda: self._run(model.restart if model.is_canceled else model.cancel))
+        self.cancel = create_button(
+            "", lambda: self._update_model(model.restart if model.is_canceled else model.cancel)
+        )
         self.enforce_quorum = create_button(
-            translate("what_if.panel.enforce_quorum", lang), partial(self._run, model.enforce_quorum), style="primary"
+            translate("what_if.panel.enforce_quorum", lang),
+            partial(self._update_model, model.enforce_quorum),
+            style="primary",
         )
         self.enforce_quorum.layout.display = "none"
         self.unchanged = widgets.HTML().add_class("hasim-what-if-unchanged")
         tip = translate("what_if.panel.remove", lang)
         self._remove_buttons = {
-            name: create_button("", partial(self._run, model.remove, name), tip=tip, icon="times")
+            name: create_button("", partial(self._update_model, model.remove, name), tip=tip, icon="times")
             for name in (*get_alternative_settings(), COMMAND)
         }
         self.changes = widgets.HBox()
         self.commands = widgets.HTML()
         self.explanation = widgets.HTML()
         self.progress = widgets.IntProgress(style={"description_width": "initial"})
-        self._work = widgets.HBox([self.progress, self.cancel])
+        self._progress_row = widgets.HBox([self.progress, self.cancel])
         self.plot = ComparisonWidget()
         self.plot.on_msg(lambda _, request, __: self.plot.send(self.create_reply(request)))
         self.widget = self._arrange()
@@ -117,7 +121,7 @@ class WhatIfPanel:
             "command": self.command,
             "summary": widgets.HBox([self.changes.add_class("hasim-what-if-changes"), self.unchanged, self.commands]),
             "plot": self.plot,
-            "work": self._work,
+            "work": self._progress_row,
             "result": widgets.HBox([self.explanation, self.enforce_quorum]),
             "adopt": self.adopt,
         }
@@ -133,24 +137,24 @@ class WhatIfPanel:
 
     def refresh(self) -> None:
         """Follow the session."""
-        self._run(self.model.follow_session)
+        self._update_model(self.model.follow_session)
 
     def _on_panel_change(self, _: object) -> None:
         if self._controller.what_if_open and not self.model.changes:
-            self._run(self.model.select_setting, suggest_setting(self._controller.session))
+            self._update_model(self.model.select_setting, suggest_setting(self._controller.session))
 
     def _on_reset(self, _: object) -> None:
-        self._run(self.model.clear)
+        self._update_model(self.model.clear)
 
     def _on_tick_clicked(self, label: str) -> None:
         if label in self.slider.options:
             self.slider.value = label
 
-    def _run(self, command: Callable[..., None], *arguments: Any) -> None:
+    def _update_model(self, command: Callable[..., None], *arguments: Any) -> None:
         """Call a method of the model and show its state. Changes that this makes to the controls are ignored."""
-        if self._is_showing:
+        if self._is_refreshing:
             return
-        self._is_showing = True
+        self._is_refreshing = True
         try:
             command(*arguments)
             self._show_controls()
@@ -159,7 +163,7 @@ class WhatIfPanel:
                 self._show_result()
             self.plot.version = self.model.version
         finally:
-            self._is_showing = False
+            self._is_refreshing = False
 
     def _show_controls(self) -> None:
         """Update the dropdowns, the slider, the list of changes, and the Adopt button from the model."""
@@ -188,7 +192,10 @@ class WhatIfPanel:
         set_disabled(self.adopt, reason, tip=translate("what_if.panel.adopt.tip", lang))
 
     def _show_slider(self, labels: tuple[str, ...], index: int) -> None:
-        """Move or replace the slider. With new options, its views would send back an index within their old range."""
+        """Move the slider to `index`, or replace it if its labels have changed.
+
+        If only its options were changed, the page would send back an index within the old range.
+        """
         previous = self.slider
         if previous.options == labels:
             previous.index = index
@@ -201,7 +208,7 @@ class WhatIfPanel:
             layout=previous.layout,
             style=previous.style,
         ).add_class("hasim-unlabeled")
-        self.slider.observe(lambda change: self._run(self.model.choose, self._choices[change["new"]]), "index")
+        self.slider.observe(lambda change: self._update_model(self.model.choose, self._choices[change["new"]]), "index")
         self._scale.children = (self.slider, self._ticks)
         previous.close()
 
@@ -218,7 +225,7 @@ class WhatIfPanel:
         key = "what_if.panel.retry" if model.is_canceled else "what_if.panel.cancel"
         self.cancel.description = translate(key, self._lang)
         self.progress.layout.display = None if is_working else "none"
-        self._work.layout.display = None if is_working or model.is_canceled else "none"
+        self._progress_row.layout.display = None if is_working or model.is_canceled else "none"
 
     def _show_result(self) -> None:
         """Show the commands and the explanation of the comparison, or clear them if there is none."""
@@ -238,7 +245,7 @@ class WhatIfPanel:
         self.explanation.value = f'<div role="status" lang="{lang}">{text}</div>'
 
     def _restart(self) -> None:
-        self._run(self.model.restart)
+        self._update_model(self.model.restart)
 
     def create_reply(self, request: ComparisonRequest) -> ComparisonReply:
         """Work for one time slice, or return the finished image or the reason why there is none.
@@ -247,11 +254,12 @@ class WhatIfPanel:
         """
         model = self.model
         reply = ComparisonReply(request=request, svg="", text="")
+        # An empty reply makes the page ask again.
         if CELL.is_running or request["version"] != model.version:
             return reply
         with RENDER_LOCK, pause_garbage_collection():
             if model.is_pending:
-                self._run(model.advance, TIME_SLICE_SECONDS)
+                self._update_model(model.advance, TIME_SLICE_SECONDS)
             elif model.comparison is None:
                 reply["text"] = model.error
             elif status := get_plot_status(self._lang):

@@ -100,6 +100,7 @@ def set_options(widget: widgets.Widget, options: tuple[Any, ...]) -> None:
     if tuple(widget.options) == options:
         return
     selected = widget.value
+    # An option is a value or a (label, value) pair.
     values = [option[1] if isinstance(option, tuple) else option for option in options]
     widget.options = options
     widget.value = selected if selected in values else next(iter(values), None)

@@ -61,8 +61,8 @@ class ClusterBuilder:
         self._lang = lang = controller.lang
         self._suggestion = ""
         self._targets: list[str] = []
-        self._existing: set[tuple[str, str, str] | None] = set()
-        self._reported: StepOutcome | None = None
+        self._existing_relations: set[tuple[str, str, str] | None] = set()
+        self._shown_outcome: StepOutcome | None = None
         self.name = widgets.Text()
         self.subject = widgets.Dropdown()
         self.target = widgets.Dropdown()
@@ -96,19 +96,19 @@ class ClusterBuilder:
         session = self._controller.session
         cib = None if self._controller.graded else session.cib()
         self.widget.layout.display = "none" if cib is None else None
-        if self._reported is not self._controller.outcome:
+        if self._shown_outcome is not self._controller.outcome:  # The message is about an older step.
             self.message.value = ""
         if cib is None:
             return
         self._suggest_name(cib)
         constraints = session.constraints
-        self._existing = {relations.read_relation(each, cib) for each in constraints}
+        self._existing_relations = {relations.read_relation(each, cib) for each in constraints}
         self.constraints.show({each.id: relations.describe_constraint(each, cib, self._lang) for each in constraints})
         self._update_resources(cib)
 
     def show_outcome(self, notes: Iterable[str] = (), commands: Iterable[str] | None = None) -> None:
         """Show notes, and the commands or the error of the last step, until the next step."""
-        self._reported = outcome = self._controller.outcome
+        self._shown_outcome = outcome = self._controller.outcome
         lines = escape("\n".join(outcome.lines if commands is None else commands))
         html = "".join(f"<p>{escape(note)}</p>" for note in notes if note)
         if lines:
@@ -134,6 +134,8 @@ class ClusterBuilder:
             if top.tag in ("primitive", "group") and top.get("class") != "stonith":
                 services.append(top.id)
         self.resources.show(labels)
+
+        # Offer the services first in the constraint form, and preselect the newest one as its subject.
         added = [id for id in services if id not in self._targets]
         self._targets = list(dict.fromkeys([*services, *labels]))
         set_options(self.subject, tuple(self._targets))
@@ -159,7 +161,7 @@ class ClusterBuilder:
         reason = ""
         if None in choice:
             reason = translate("builder.needs_resource", self._lang)
-        elif choice in self._existing:
+        elif choice in self._existing_relations:
             reason = translate("builder.exists", self._lang)
         set_disabled(self.constraint_button, reason, tip=translate("builder.add.constraint", self._lang))
 

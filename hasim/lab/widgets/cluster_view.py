@@ -79,12 +79,13 @@ class ClusterAnimator:
         self._widget = widget
         self.lang = lang
         self._numbers = count(1)
-        self._number = 0
-        self._origin: World | None = None
+        self._animation_number = 0
+        """The number of the animation in progress, or 0 if there is none."""
+        self._initial_world: World | None = None
         """The initial world of the session whose animation has ended last. `_shown_history` has its steps."""
         self._shown_history: tuple[Step, ...] = ()
-        self._next: tuple[World | None, tuple[Step, ...]] = None, ()
-        """The values that `_origin` and `_shown_history` take when the current animation ends."""
+        self._last_sent: tuple[World | None, tuple[Step, ...]] = None, ()
+        """The values that `_initial_world` and `_shown_history` take when the current animation ends."""
         self._unfinished: ShownAnimation | None = None
         self._shown_world: World | None = None
         self._live_caption: tuple[int, int] | None = None
@@ -94,7 +95,7 @@ class ClusterAnimator:
         self._frames: tuple[AnimationFrame, ...] = ()
         self._caption: _Caption | None = None
         self._announcement: tuple[World | None, str] = None, ""
-        self._start = self._seek_start = 0
+        self._animation_start = self._seek_start = 0
         """The index of the first step of `_frames`, and of the step whose events the page has."""
         self.captioned_steps = range(0)
         """The indexes of the steps that the caption describes."""
@@ -115,22 +116,23 @@ class ClusterAnimator:
         """Return the last shown state and the steps since then. No steps are new after an undo or a branch switch."""
         shown, history = self._shown_history, session.history
         has_diverged = any(old is not current for old, current in zip(shown, history, strict=False))
-        if self._origin is not session.replay.initial_world or has_diverged:
+        if self._initial_world is not session.replay.initial_world or has_diverged:
             return session.world, ()
         new = history[len(shown) :]
-        if new and new[0].input.is_pause:
+        if new and new[0].input.is_pause:  # The automatic pause before an action is not animated.
             return new[0].world, new[1:]
         before = shown[-1].world if shown else session.replay.initial_world
         return before, new
 
     def _continues_shown_state(self, session: Session) -> bool:
-        """Return whether the session has only moved forward. A tick replaces the previous tick with a longer one."""
-        origin, shown = self._next
+        """Return whether the session's history starts with the steps that were last sent to the page."""
+        origin, shown = self._last_sent
         if origin is not session.replay.initial_world or len(session.history) < len(shown):
             return False
         for old, new in zip(shown, session.history, strict=False):
             if old is new:
                 continue
+            # The running clock extends its last wait, which replaces that step.
             is_longer_tick = old.input.is_tick and new.input.is_tick and old.world.time <= new.world.time
             if not is_longer_tick:
                 return False
@@ -138,16 +140,17 @@ class ClusterAnimator:
 
     def forget(self) -> None:
         """Show the next state without an animation, even if it continues the one that is shown."""
-        self._origin = self._live_caption = self._shown_world = None
+        self._initial_world = self._live_caption = self._shown_world = None
 
     def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
         before, new = self._find_new_steps(session)
-        if new and not self._number and self._widget is not None:
+        has_started = self._animation_number != 0
+        if new and not has_started and self._widget is not None:
             frame = build_first_frame(before, new, self.lang)
             if not frame.text:
                 return  # The previous caption may remain.
-            self._number = next(self._numbers)
+            self._animation_number = next(self._numbers)
             self._shown_world = None
             self._send(session, name, ClusterAnimation((frame,)), is_incomplete=True)
             sys.stderr.flush()  # Wait for the kernel's I/O thread, which would otherwise be starved during the step.
@@ -175,7 +178,7 @@ class ClusterAnimator:
                 "skip_animation": True,
                 "incomplete": False,
             }
-            self._shown_world = None
+            self._shown_world = None  # Make the next `show` redraw.
 
     def show(self, session: Session, name: str, scene_starts: Sequence[int] = ()) -> None:
         """Animate all steps since the last finished animation.
@@ -198,7 +201,10 @@ class ClusterAnimator:
         self._mark_shown(session, may_continue=bool(new))
 
     def _show_last_scene(self, session: Session, name: str, starts: Sequence[int]) -> bool:
-        """Show the present with the caption and the events of the last scene that has any. Return whether one does."""
+        """Show the current state with the caption and the events of the last lecture scene that has either.
+
+        `starts` has the index of each scene's first step. Return False if there is no such scene.
+        """
         history = session.history
         for start in reversed(starts):
             if start >= len(history):
@@ -207,7 +213,7 @@ class ClusterAnimator:
             animation = build_animation(before, history[start:], self.lang)
             if animation.summary or _has_events(animation):
                 self._publish(session, name, before, history[start:], animation, skip_animation=True)
-                self._unfinished = None
+                self._unfinished = None  # These steps are not a result of the running cell.
                 self._mark_shown(session, may_continue=False)
                 return True
         return False
@@ -216,6 +222,7 @@ class ClusterAnimator:
         """Show the current state while the clock runs, captioned with the last notable input and its effects."""
         history = session.history
         before, new = self._find_new_steps(session)
+        # An input of the user starts a new caption if there is something to say about it.
         if any(not step.input.is_tick for step in new):
             animation = build_animation(before, new, self.lang)
             if animation.summary:
@@ -223,6 +230,8 @@ class ClusterAnimator:
                 self._publish(session, name, before, new, animation, skip_animation=True)
                 self._mark_shown(session, may_continue=True)
                 return
+
+        # Otherwise, extend the current caption. It is rebuilt only when there are new events.
         if not self._continues_shown_state(session):
             self._live_caption = None
         start, shown_events = self._live_caption or (find_last_group(history), -1)  # -1 forces an update.
@@ -255,8 +264,10 @@ class ClusterAnimator:
         history = session.history
         shown = self._widget.view_data
         worlds = list_worlds(session)
-        starts = _list_group_starts(history, self._start)
+        starts = _list_group_starts(history, self._animation_start)
         ends = dict(pairwise(starts))  # Only the groups before the current animation have an end.
+
+        # Stop at the first group that has events. The code below uses the values of the last iteration.
         for target in self._list_seek_targets(starts, worlds, time, offset):
             start, is_match, cutoff = target
             frames = self._frames
@@ -265,6 +276,7 @@ class ClusterAnimator:
                 if worlds[first].time > cutoff:
                     continue
                 earlier = build_animation(worlds[first], history[first : ends[start]], self.lang)
+                # The last frame must still show the present.
                 frames = (*earlier.frames, replace(frames[-1], events=()))
             passed_events = _count_events_until(frames, cutoff)
             if passed_events:
@@ -279,6 +291,7 @@ class ClusterAnimator:
             **shown,
             "frames": self._serialize(frames),
             "revision": self.revision,
+            # The event to show: the last one that has passed when going back, and otherwise the first.
             "position": passed_events - 1 if is_match and not is_forward else 0,
             "has_earlier": start > 0 and (is_match or is_forward),
             "later_time": later_time,
@@ -297,7 +310,7 @@ class ClusterAnimator:
             matches = [start for start in reversed(starts) if worlds[start].time <= time]
             targets = [_SeekTarget(start, is_match=True, cutoff=time) for start in matches]
         # Without a match, the search ends at the result or at the first event of the session.
-        fallbacks = [self._start] if offset > 0 else starts
+        fallbacks = [self._animation_start] if offset > 0 else starts
         return targets + [_SeekTarget(start, is_match=False) for start in fallbacks]
 
     def _serialize(self, frames: Sequence[AnimationFrame]) -> list[FrameData]:
@@ -319,20 +332,25 @@ class ClusterAnimator:
         skip_animation: bool,
         keep_events: bool = False,
     ) -> None:
-        """Send the complete animation of the `new` steps to the widget."""
-        self._number = self._number or next(self._numbers)
+        """Send the complete animation of the `new` steps to the widget.
+
+        `before` is the state before them. `skip_animation` makes the page jump to the last frame. `keep_events` is for
+        steps without events, and leaves those of the previous animation available.
+        """
+        self._animation_number = self._animation_number or next(self._numbers)
         self.animation = animation
         end = len(session.history)
         start = end - len(new)
         if not keep_events:
-            self._start = start
-        self._seek_start = self._start
+            self._animation_start = start
+        self._seek_start = self._animation_start
         translation = build_headline(before, new, self.second_language) if new and self.second_language else ""
         view = animation.frames[-1].view
         if keep_events and self._caption and self._caption.view == view:  # The previous caption is still true.
             animation = replace(animation, summary=self._caption.summary)
             translation = self._caption.translation
         else:
+            # The range is empty if there is no caption.
             self.captioned_steps = range(start if animation.summary else end, end)
         self._caption = _Caption(view, animation.summary, translation)
         origin = before if new else None
@@ -350,7 +368,7 @@ class ClusterAnimator:
     def _mark_shown(self, session: Session, *, may_continue: bool) -> None:
         """End the animation, unless further steps of the running cell may continue it."""
         self._shown_world = session.world
-        self._next = session.replay.initial_world, session.history
+        self._last_sent = session.replay.initial_world, session.history
         if not (may_continue and CELL.is_running):
             self.finish()
 
@@ -358,14 +376,14 @@ class ClusterAnimator:
         """End the current animation and return it, if any. Further steps start a new one."""
         finished = self._unfinished
         self._unfinished = None
-        self._number = 0
-        self._origin, self._shown_history = self._next
+        self._animation_number = 0
+        self._initial_world, self._shown_history = self._last_sent
         return finished
 
     @property
     def _animation_id(self) -> str:
         """The name of the current animation in the page."""
-        return f"{self._widget.board if self._widget else 'session'}-{self._number}"
+        return f"{self._widget.board if self._widget else 'session'}-{self._animation_number}"
 
     def announce(self, world: World, text: str) -> None:
         """Use a text as the caption of a state of the cluster whenever it is shown without an event."""
@@ -387,13 +405,13 @@ class ClusterAnimator:
     def show_message(self, session: Session, name: str, text: str) -> None:
         """Replace the diagram with a message."""
         clock = f"{to_local_time(session.world.now, session.world.timezone):%H:%M:%S}"
-        self._number = next(self._numbers)
+        self._animation_number = next(self._numbers)
         self._shown_world = None
         self.captioned_steps = range(0)
         empty_view = ClusterView((), has_status=False, time=session.world.time, clock=clock)
         animation = ClusterAnimation((AnimationFrame(empty_view),))
         self._send(session, name, animation, placeholder=text, skip_animation=True)
-        self._number = 0
+        self._animation_number = 0  # The next step starts a new animation.
 
     def _send(
         self,
@@ -416,7 +434,8 @@ class ClusterAnimator:
         """
         if self._widget is None:
             return
-        world = None if is_incomplete or animation.summary else session.world  # A headline hides the hint.
+        # The page shows the hint only in place of a missing headline, so only then is the world needed.
+        world = None if is_incomplete or animation.summary else session.world
         hint = "" if placeholder else describe_outage(animation.frames[-1].view, self.lang, world)
         announced_world, announcement = self._announcement
         if session.world is announced_world:
@@ -427,7 +446,7 @@ class ClusterAnimator:
         moved = find_moved_instances(build_cluster_view(before), build_cluster_view(session.world)) if before else {}
         self._widget.present = None
         self._widget.view_data = {
-            "number": self._number,
+            "number": self._animation_number,
             "animation_id": self._animation_id,
             "from_cell": CELL.is_running,
             "session": name,
@@ -435,7 +454,7 @@ class ClusterAnimator:
             "frames": self._serialize(self._frames),
             "revision": self.revision,
             "position": None,
-            "has_earlier": self._start > 0 and not (is_incomplete or placeholder),
+            "has_earlier": self._animation_start > 0 and not (is_incomplete or placeholder),
             "later_time": None,
             "summary": "" if is_incomplete else animation.summary,
             "skip_animation": skip_animation,
@@ -499,6 +518,8 @@ def find_moved_instances(before: ClusterView, after: ClusterView) -> dict[str, s
         old_nodes = old_nodes_by_key.get(key, [])
         if len(old_nodes) == len(new_nodes) == 1 and old_nodes != new_nodes:
             moved[key] = old_nodes[0]
+
+    # A newly promoted instance counts as moved from the node that had the role.
     promoted_nodes = {item.resource.id: item.node.name for item in before.instances if item.role == "Promoted"}
     old_roles = {(item.resource.id, item.node.name): item.role for item in before.instances}
     for item in after.instances:

@@ -129,7 +129,7 @@ class ConfigUpload:
             self._show_error(translate("import.error.unsupported", self._lang, error=error))
         else:
             self.show_notes(config)
-            if self._text.value == data:  # Otherwise the pasted text would remain in the page and the notebook.
+            if self._text.value == data:  # Keep the secrets in pasted text out of the page and the notebook.
                 self._text.value = config.dump_sanitized() or data
             if config.mode is ImportMode.LIVE:
                 self._on_import(config)
@@ -142,6 +142,8 @@ class ConfigUpload:
         self._config = config
         self._notes.value = render_import_notes(config, self._lang)
         self._answer.value = ""
+
+        # A configuration that cannot be simulated gets a form for the scheduler's forecast instead.
         static = config.mode is ImportMode.STATIC
         self._node.options = config.nodes if static else ()
         self._node.value = config.nodes[0] if static and config.nodes else None

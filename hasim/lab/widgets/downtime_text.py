@@ -20,7 +20,8 @@ _PANEL_WARNINGS: Final = {
 
 
 def list_warnings(rows: Sequence[DowntimeRow], warnings: Sequence[str], lang: str) -> list[str]:
-    """Return the `warnings` of a result without advice for Python, and one more if fencing seems to be useless."""
+    """Reword the warnings of a result for the panel, and add one if fencing does not reduce the downtime."""
+    # Some warnings give advice for the Python API, which does not apply to the panel.
     replacements = {translate(old, lang): translate(new, lang) for old, new in _PANEL_WARNINGS.items()}
     sentences = [replacements.get(warning, warning) for warning in warnings]
     downtime_by_fencing = {row.values["fencing"]: row.solution.downtime for row in rows if "fencing" in row.values}

@@ -32,19 +32,29 @@ class RemedyPicker:
         self._controller = controller
         self._lang = lang
         self._resource: str | None = None
-        self._found: RemedySearchResult | None = None
+        self._search_result: RemedySearchResult | None = None
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="9em", margin="2px"))
-        self._offer = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
+        self._remedy_number = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
         self._apply_button = create_button(translate("whatif.apply", lang), self.apply, icon="check")
         self._branch_button = create_button(translate("whatif.try", lang), self.apply_on_branch, icon="code-fork")
-        controls = {"node": self._node, "offer": self._offer, "apply": self._apply_button, "try": self._branch_button}
+        controls = {
+            "node": self._node,
+            "offer": self._remedy_number,
+            "apply": self._apply_button,
+            "try": self._branch_button,
+        }
         add_classes("hasim-remedies", controls)
         self._node.observe(lambda _: self._search(), "value")
-        self._offer.observe(lambda _: self._show(), "value")
+        self._remedy_number.observe(lambda _: self._show(), "value")
         self._page = widgets.HTML()
         node_row = widgets.HBox([create_label(translate("whatif.prompt", lang)), self._node])
         self._action_row = widgets.HBox(
-            [create_label(translate("whatif.option", lang)), self._offer, self._apply_button, self._branch_button]
+            [
+                create_label(translate("whatif.option", lang)),
+                self._remedy_number,
+                self._apply_button,
+                self._branch_button,
+            ]
         )
         self.widget = widgets.VBox([node_row, self._page, self._action_row])
 
@@ -56,10 +66,10 @@ class RemedyPicker:
         self._search()
 
     def _search(self) -> None:
-        """Search for remedies if a node is selected."""
+        """List the changes that would make the resource run on the selected node, if there is one."""
         session = self._controller.session
         cib = session.cib()
-        self._found = None
+        self._search_result = None
         if cib is not None and self._resource and self._node.value:
             now = int(session.world.now)
             zone = get_timezone(session.world.timezone)
@@ -67,9 +77,9 @@ class RemedyPicker:
             corrections = suggest_corrections(cib, now, self._resource, self._node.value, zone=zone)
             verifier = Verifier(session.world, session.records(), self._lang)
             remedies = verifier.verify_placement((*corrections, *found.remedies), self._resource, self._node.value)
-            self._found = replace(found, remedies=tuple(remedies))
-        remedy_count = len(self._found.remedies) if self._found is not None else 0
-        set_options(self._offer, tuple((str(number), number) for number in range(1, remedy_count + 1)))
+            self._search_result = replace(found, remedies=tuple(remedies))
+        remedy_count = len(self._search_result.remedies) if self._search_result is not None else 0
+        set_options(self._remedy_number, tuple((str(number), number) for number in range(1, remedy_count + 1)))
         self._show()
 
     def _show(self) -> None:
@@ -78,12 +88,12 @@ class RemedyPicker:
         self._action_row.layout.display = "none" if chosen is None else None
         for button in (self._apply_button, self._branch_button):
             button.disabled = chosen is not None and chosen.is_manual
-        found, tools = self._found, self._controller.tools
-        page = render_remedies(found, self._offer.value, self._lang, tools) if found is not None else ""
+        found, tools = self._search_result, self._controller.tools
+        page = render_remedies(found, self._remedy_number.value, self._lang, tools) if found is not None else ""
         self._page.value = page
 
     def _get_selected(self) -> Remedy | None:
-        result, number = self._found, self._offer.value
+        result, number = self._search_result, self._remedy_number.value
         if result is None or not number or number > len(result.remedies):
             return None
         return result.remedies[number - 1]
@@ -97,8 +107,8 @@ class RemedyPicker:
     def apply_on_branch(self) -> None:
         """Apply the selected remedy on a new branch."""
         remedy = self._get_selected()
-        if remedy is not None and self._found is not None:
-            self._controller.fork_branch(self._choose_branch_name(self._found))
+        if remedy is not None and self._search_result is not None:
+            self._controller.fork_branch(self._choose_branch_name(self._search_result))
             if not self._controller.outcome.error:
                 _apply_changes(self._controller, remedy.changes)
 
@@ -119,7 +129,7 @@ def _apply_changes(controller: BoardController, changes: Sequence[RemedyChange])
     actions: list[UserAction] = []
     for change in changes:
         actions += [_create_action(controller, change), settle]
-    controller.run_actions(*actions[:-1])
+    controller.run_actions(*actions[:-1])  # It settles after the last change, if the Board does so automatically.
 
 
 def _create_action(controller: BoardController, change: RemedyChange) -> UserAction:

@@ -33,6 +33,7 @@ class StaticCopy:
 
     def display(self, widget: widgets.Widget) -> None:
         """Display `widget` without its repr, followed by the copy. A batch run displays only the copy."""
+        # The style that hides the copy is part of the widget, so the copy appears wherever the widget cannot.
         output = f":is(.jp-OutputArea-child, .output_area):has(> * > .{self.display_id})"  # JupyterLab or nbclassic
         page = f":where(body:not({_EXPORT}))"
         style = f"<style>{page} .{self.display_id}, {page} {output} {{ display: none; }}</style>"

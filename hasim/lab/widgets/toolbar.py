@@ -107,8 +107,9 @@ class Toolbar(ObservingView):
     def refresh(self) -> None:
         """Update the controls, except those that would reveal a hidden result."""
         controller, lang = self._controller, self._controller.lang
-        no_undo = "" if controller.session.replay.can_undo else translate("disabled.undo", lang)
-        set_disabled(self._undo, no_undo, tip=translate("board.undo", lang))
+        # An obstacle is the reason why a control is disabled, or "" if it is enabled.
+        undo_obstacle = "" if controller.session.replay.can_undo else translate("disabled.undo", lang)
+        set_disabled(self._undo, undo_obstacle, tip=translate("board.undo", lang))
         set_disabled(self._what_if, controller.what_if_obstacle, tip=translate("toolbar.what_if.tip", lang))
         time_buttons = (self._pause, self._undo) if controller.clock_running else (self._undo,)
         if controller.investigating:
@@ -132,13 +133,13 @@ class Toolbar(ObservingView):
             self._update_resources()
         finally:
             self._is_refreshing = False
-        no_resource = "" if self._selected else translate("disabled.resource", lang)
+        selection_obstacle = "" if self._selected else translate("disabled.resource", lang)
         for control in (self._resource, self._cleanup):
-            set_disabled(control, no_resource)
-        self._update_move(no_resource)
+            set_disabled(control, selection_obstacle)
+        self._update_move(selection_obstacle)
         is_killable = find_kill_node(controller.session, self._selected) is not None
-        no_process = "" if is_killable else translate("disabled.kill", lang, resource=self._selected)
-        set_disabled(self._kill, no_resource or no_process)
+        kill_obstacle = "" if is_killable else translate("disabled.kill", lang, resource=self._selected)
+        set_disabled(self._kill, selection_obstacle or kill_obstacle)
 
     def _update_resources(self) -> None:
         controller, session = self._controller, self._controller.session
@@ -148,23 +149,23 @@ class Toolbar(ObservingView):
         set_options(self._resource, resources)
         self._resource.value = self._selected or None
 
-    def _update_move(self, no_resource: str) -> None:
+    def _update_move(self, selection_obstacle: str) -> None:
         """Make the Move button offer a move, or a forced move if the last one has had no effect.
 
-        `no_resource` is the reason to disable the button because no resource is selected, or "".
+        `selection_obstacle` is the reason to disable the button because no resource is selected, or "".
         """
         session, lang = self._controller.session, self._controller.lang
         moved = find_top_level_id(session, self._selected)
-        forcible = find_forcible_target(session, moved)
-        self._is_forced = forcible is not None
-        self._target = forcible or choose_move_target(session, moved)
-        key = "toolbar.force" if forcible else "toolbar.move"
+        forced_target = find_forcible_target(session, moved)
+        self._is_forced = forced_target is not None
+        self._target = forced_target or choose_move_target(session, moved)
+        key = "toolbar.force" if forced_target else "toolbar.move"
         self._move.description = translate(key, lang, node=self._target)
-        self._move.button_style = "warning" if forcible else ""
-        is_everywhere = not forcible and self._target in find_active_nodes(session, moved)
-        no_target = translate("disabled.move", lang, resource=moved) if is_everywhere else ""
-        tip_key = "toolbar.force.tip" if forcible else "toolbar.move.tip"
-        set_disabled(self._move, no_resource or no_target, tip=translate(tip_key, lang, node=self._target))
+        self._move.button_style = "warning" if forced_target else ""
+        is_everywhere = not forced_target and self._target in find_active_nodes(session, moved)
+        target_obstacle = translate("disabled.move", lang, resource=moved) if is_everywhere else ""
+        tip_key = "toolbar.force.tip" if forced_target else "toolbar.move.tip"
+        set_disabled(self._move, selection_obstacle or target_obstacle, tip=translate(tip_key, lang, node=self._target))
 
 
 NOTE_STYLE = (
@@ -277,8 +278,8 @@ class LectureBar(ObservingView):
         }
         for control, visible in shown.items():
             control.layout.display = None if visible else "none"
-        no_back = "" if position or off_script else translate("disabled.first_scene", controller.lang)
-        set_disabled(self._back, no_back, tip=self._back.description)
+        back_obstacle = "" if position or off_script else translate("disabled.first_scene", controller.lang)
+        set_disabled(self._back, back_obstacle, tip=self._back.description)
         set_disabled(self._next, translate("disabled.last_scene", controller.lang) if position == last else "")
         where = translate("lecture.position", controller.lang, position=position, last=last)
         self._position.value = escape(where)
