@@ -145,7 +145,7 @@ class _HistoryChart(TimeChart):
             style = RESOURCE_STATES[state]
             if state == "duplicate":
                 fill = self.palette.error
-                text_color = self.background
+                text_color: str | None = self.background
                 zorder = 2.1
             else:
                 fill = self.pale_fills[style.tone]
