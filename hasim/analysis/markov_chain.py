@@ -270,7 +270,7 @@ class MarkovChain:
     def _list_cause_keys(self, causes: Sequence[OutageCause | None], occupancy: Vector) -> list[_CauseKey | None]:
         """Return the cause, the services, and the failed members of each state, or None if nothing is down."""
         # Any members of a group can use up its nodes between them, and that is one cause.
-        banned = defaultdict(set)
+        banned: dict[tuple[str, ...], set[str]] = defaultdict(set)
         for state, seconds in zip(self.states, occupancy, strict=True):
             if state.cause is OutageCause.FAIL_COUNT and seconds > 0:
                 banned[state.down].update(state.members)

@@ -181,7 +181,7 @@ def _set_nines_axis(ax: Axes, duration: float, nines: tuple[int, int], width: fl
     n nines of availability allow a downtime of ``duration / 10**n``, so three nines are 99.9%.
     """
     fewest_nines, most_nines = nines
-    left = duration / 10**most_nines
+    left: float = duration / 10**most_nines
     right = duration / 10**fewest_nines
     tick_count = most_nines - fewest_nines + 1
     stride = ceil(tick_count * _TICK_POINTS / width)  # Skip ticks if their labels would overlap.

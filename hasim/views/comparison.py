@@ -142,7 +142,9 @@ class ComparisonWriter:
             if change.name in reasons.FAILURE_SETTINGS and failed:
                 return failed[-1]
         last_changed = choose_resource(self._original_timeline)
-        interrupted = [outage.resource for outage in self._original_timeline.select_outages(self._with_clients)]
+        interrupted: list[str] = [
+            outage.resource for outage in self._original_timeline.select_outages(self._with_clients)
+        ]
         if interrupted and last_changed not in interrupted:
             return interrupted[-1]
         return last_changed

@@ -147,7 +147,7 @@ def _update_cell(previous: Cell | None, installed: Cell) -> Cell:
     """Return the new version of a cell, without the outputs that no longer apply."""
     if installed["cell_type"] != "code":
         return installed
-    cell = installed | {"outputs": []}
+    cell: Cell = installed | {"outputs": []}
     if previous is None or not previous.get("outputs"):
         return cell
     kind = classify_cell(_get_source(cell))

@@ -10,7 +10,6 @@ from html import escape
 from io import StringIO
 from typing import Any
 from uuid import uuid4
-from weakref import WeakSet
 
 import ipywidgets as widgets
 from IPython.core.error import UsageError
@@ -124,7 +123,8 @@ def predict(line: str, cell: str) -> None:
         PredictionPrompt(question, cell).display()
 
 
-_answered: WeakSet[PredictionPrompt] = WeakSet()
+_answered: list[PredictionPrompt] = []
+"""The prompts that have run their cells since the page last connected."""
 _pending: list[PredictionPrompt] = []
 """The unanswered prompts. There are several if the learner has gone back to an earlier question of a lesson."""
 
@@ -163,7 +163,7 @@ class _OpenBuffer(StringIO):
 def _copy_streams() -> Iterator[StringIO]:
     """Yield a buffer that receives a copy of the standard output and the standard error."""
     buffer = _OpenBuffer()
-    with closing(Tee(buffer, channel="stdout")), closing(Tee(buffer, channel="stderr")):  # type: ignore[no-untyped-call]
+    with closing(Tee(buffer, channel="stdout")), closing(Tee(buffer, channel="stderr")):
         yield buffer
 
 
@@ -354,7 +354,7 @@ class PredictionPrompt:
         with self._out, mirror_results(self._result_id), _copy_streams() as printed:
             _run(self._cell)
         self._printed = printed.getvalue()
-        _answered.add(self)
+        _answered.append(self)
         self._lesson.finish()
         result = prediction.grade(controller.session)
         html, color = self._render_verdict(result)
