@@ -518,9 +518,10 @@ class Replay:
         >>> session.undo(), session.view().failcounts
         (True, {})
         """
-        earlier = self._find_undo_target()
+        earlier = self._find_state_before_adoption()
         if earlier is not None:  # The last action was `adopt`.
-            adopted = self._take_over(earlier)
+            adopted = self._take_over(earlier)  # This restores `earlier`, and returns the state that it replaces.
+            # Redo can return to that state for as long as the world stays the same.
             self._undone_adoption = adopted, self.world
             self._notify_listeners()
             return True
@@ -585,7 +586,7 @@ class Replay:
         self._undone_adoption = other._undone_adoption
         return previous
 
-    def _find_undo_target(self) -> Replay | None:
+    def _find_state_before_adoption(self) -> Replay | None:
         """Return the session that `adopt` replaced if that was the last action, or else None."""
         if self._before_adoption is None:
             return None
@@ -739,7 +740,7 @@ class ReplayAccessor:
     @property
     def can_undo(self) -> bool:
         """Whether `undo` would revert anything."""
-        return bool(self._session._steps) or self._session._find_undo_target() is not None
+        return bool(self._session._steps) or self._session._find_state_before_adoption() is not None
 
     @property
     def can_redo(self) -> bool:

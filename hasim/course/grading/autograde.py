@@ -290,8 +290,10 @@ def _grade_attempt(
     seed = header.get("seed", 0)
     if not isinstance(seed, int) or seed.bit_length() > MAX_SEED_BITS:
         raise SessionError("seed must be a 64-bit integer")
+    # The first table is the revision that the learner saw. The later ones may have corrected its goals.
     tables = _select_tables(revisions, grade.revision)
-    if tables[0].get("exam") and header.get("exam") != exam:
+    is_exam_task = tables[0].get("exam")
+    if is_exam_task and header.get("exam") != exam:
         return mark_ungraded(grade, translate("grade.other-exam", lang, number=exam), GradeStatus.REJECTED)
 
     # Replay the inputs under a header with the grader's language.

@@ -168,14 +168,19 @@ def format_choice(question: ClusterQuestion, answer: str, lang: str) -> str:
 
 
 def describe_truth(question: ClusterQuestion, truth: str, lang: str, session: Session | None = None) -> str:
-    """Format the correct answer as a clause. An outage that has not ended in `session` is described as ongoing."""
+    """Format the correct answer as a clause. An outage that has not ended in `session` is described as ongoing.
+
+    `truth` is the result of `ClusterQuestion.solve`, such as "node1,node2" or a number. It is empty without a cluster.
+    """
     if not truth:
         return translate("check.no_cluster", lang)
     fact = SEVERAL if "," in truth else truth  # A set of names is written as "node1,node2".
     key = KINDS[question.kind].facts.get(fact, f"predict.fact.{question.kind}")  # Some answers have their own wording.
     if session and question.kind == "downtime":
-        if truth not in (MANUAL, "0") and measurements.is_down(session, question.resource):
+        is_duration = truth not in (MANUAL, "0")
+        if is_duration and measurements.is_down(session, question.resource):
             key = "predict.fact.downtime.ongoing"
+        # The sentence needs a subject, even if the question names no resource.
         question = replace(question, resource=question.resource or session.replay.timeline().main_resource)
     return translate(key, lang, value=format_answer(truth, lang), **_get_fields(question, lang))
 

@@ -245,8 +245,16 @@ def _blame_term(
         if constraint is not None:
             fixes = (changes.unmove(constraint, search.cib),)
     depth = CauseDepth.RULE if key == "preferred" else CauseDepth.DETAIL
-    edit = changes.combine_edits(fixes)
-    return Cause(key, fields, edit, (node.name,), fixes, elements=(constraint_id,), depth=depth, settings=settings)
+    return Cause(
+        key,
+        fields,
+        edit=changes.combine_edits(fixes),
+        nodes=(node.name,),
+        remedies=fixes,
+        elements=(constraint_id,),
+        depth=depth,
+        settings=settings,
+    )
 
 
 def _has_all_instances(leaf: Primitive) -> bool:

@@ -236,7 +236,10 @@ class DeciderFinder(ReactionWriter):
         return list(TransitionPrediction(decision).get_state(outcome.resource).planned)
 
     def _list_stop_deciders(self, outcome: Outcome, past: Explanation) -> list[Clause]:
-        """Say what kept a resource from staying on its node, unless that is only the state of the node."""
+        """Return the first reason why a resource had to leave its node, unless that is a node state such as standby.
+
+        `past` explains the resource's placement at the time when the scheduler planned the stop.
+        """
         if past.cause_keys & categories.NO_QUORUM:
             return self._describe_past_quorum(outcome)
         local = [cause for cause in past.causes if cause.applies_to(outcome.node)]

@@ -252,8 +252,10 @@ class Verifier:
 
     def _identify_shared_step(self, step: RemedyChange) -> str:
         """Return a key that is equal for the steps that several nodes take in one remedy, or "" for other steps."""
-        # The "join" steps let a node join, as by starting pcsd. "join.packaged" deletes its cluster configuration.
-        if step.category == "join" and step.crm and step.key != "join.packaged":
+        helps_node_join = step.category == "join"  # For example, by starting pcsd.
+        has_command = bool(step.crm)
+        erases_configuration = step.key == "join.packaged"
+        if helps_node_join and has_command and not erases_configuration:
             return step.key
         if self._viewpoint is None and step.key in ("start-node", "power-on"):  # No node runs the cluster.
             return "start"

@@ -187,18 +187,26 @@ class ClusterAnimator:
         `scene_starts` has the index of each scene's first step.
         """
         before, new = self._find_new_steps(session)
-        if not new and self._shown_world is session.world:
+        if not new:
+            self._show_without_steps(session, name, before, scene_starts)
             return
         self._live_caption = None
-        if not new and self._show_last_scene(session, name, scene_starts):
-            return
-        animation = build_animation(before, new, self.lang) if new else build_still(session.world)
+        animation = build_animation(before, new, self.lang)
         # A command that only inspects the cluster, such as crm_mon, must not discard the events of the last step.
-        keep_events = bool(new) and not animation.summary and not _has_events(animation)
-        self._publish(
-            session, name, before, new, animation, skip_animation=not new or keep_events, keep_events=keep_events
-        )
-        self._mark_shown(session, may_continue=bool(new))
+        is_uneventful = not animation.summary and not _has_events(animation)
+        self._publish(session, name, before, new, animation, skip_animation=is_uneventful, keep_events=is_uneventful)
+        self._mark_shown(session, may_continue=True)
+
+    def _show_without_steps(self, session: Session, name: str, before: World, scene_starts: Sequence[int]) -> None:
+        """Show a state to which no new step has led, as after an undo, unless it is already shown."""
+        if self._shown_world is session.world:
+            return
+        self._live_caption = None
+        has_shown_scene = self._show_last_scene(session, name, scene_starts)
+        if not has_shown_scene:
+            still = build_still(session.world)
+            self._publish(session, name, before, (), still, skip_animation=True, keep_events=False)
+            self._mark_shown(session, may_continue=False)
 
     def _show_last_scene(self, session: Session, name: str, starts: Sequence[int]) -> bool:
         """Show the current state with the caption and the events of the last lecture scene that has either.

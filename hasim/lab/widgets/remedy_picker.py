@@ -93,7 +93,8 @@ class RemedyPicker:
         self._page.value = page
 
     def _get_selected(self) -> Remedy | None:
-        result, number = self._search_result, self._remedy_number.value
+        result = self._search_result
+        number: int | None = self._remedy_number.value
         if result is None or not number or number > len(result.remedies):
             return None
         return result.remedies[number - 1]

@@ -273,15 +273,19 @@ def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
     """Return the spans of the secrets in each text of the inputs."""
     programs = {*list_programs(), *BUILTINS}
     found: dict[str, list[Span]] = {}
-    # This call only visits the texts, to fill `found`.
-    _map_texts(inputs, lambda text: found.setdefault(text, find_secrets(text, programs)))
+
+    def search_text(text: str) -> None:
+        found[text] = find_secrets(text, programs)
+
+    _map_texts(inputs, search_text)
 
     for row in inputs:
-        if "run" in row or not _SECRET_PATH.search(str(row.get("write"))):
+        written_path = "" if "run" in row else str(row.get("write", ""))
+        if not _SECRET_PATH.search(written_path):
             continue
         # If a file with a name such as "db.pass" has a single line, that whole line is the secret.
         content = row.get("text", "")
-        only_line = re.fullmatch(r"\s*+(.++)\s*+", content)
+        only_line = re.fullmatch(r"\s*+(.++)\s*+", content)  # Possessive, so that it never backtracks.
         if only_line:
             found[content] = [] if is_masked(only_line[1]) else [only_line.span(1)]
     return found
