@@ -246,7 +246,7 @@ def test_saved_session_is_as_private_as_its_source() -> None:
 
 def test_backup_is_as_private_as_the_notebook() -> None:
     Path("a.ipynb").touch(0o600)
-    assert stat.S_IMODE(notebooks._back_up(Path(), Path("a.ipynb"), b"{").stat().st_mode) == 0o600
+    assert stat.S_IMODE(notebooks._back_up(Path(), Path("a.ipynb"), b"{", ".txt").stat().st_mode) == 0o600
 
 
 def test_chosen_autosave_folder_is_not_hidden_from_git() -> None:
