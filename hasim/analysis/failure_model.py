@@ -241,10 +241,9 @@ def _list_cleanup_inputs(world: World) -> list[InputData]:
     viewpoint = find_viewpoint(world)
     if viewpoint is None:
         return []
-    known = read_resources(world)
     commands = []
     for name, host in (*read_fail_counts(world), *list_crash_loops(world)):  # The latter may have no fail count.
-        if name in known:
+        if name in read_resources(world):
             node, line = build_command(world, {"verb": "cleanup", "target": name}, "en")
             is_apart = host not in viewpoint.members and host in world.stacks and world.stacks[host].cib is not None
             commands.append((host if is_apart else node, line))

@@ -196,7 +196,8 @@ class MarkovChain:
         key = repr((model, duration))
         if key not in self._flows:
             flow = self._estimate_flow(model, duration)
-            if self._has_counters and flow.rates.any():
+            has_crashes = model.resource_mttf or model.crash_loop_mttf
+            if self._has_counters and has_crashes and flow.rates.any():
                 chain = CounterChain(self.states, self.edges, self.runner.state_space.rules, model)
                 flow = chain.solve(duration, flow.occupancy)
             self._flows[key] = flow

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import Final, NamedTuple
 
@@ -40,7 +40,7 @@ from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.board_actions import build_command
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import measure_time_to_mid_interval
-from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.simulator.stack.status.cluster_status import read_fail_counts, unpack_cached
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 FailurePath = tuple[FailureEvent, ...]
@@ -145,6 +145,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         self._signatures = SignatureReader(start, self.nodes)
         self._simulator = ReactionSimulator()
         self.rules = read_count_rules(start, self._simulator.sampler.sample(start))
+        self._hosts: dict[Hashable, list[str]] = {}
         self._visited: set[tuple[str, ...]] = set()
 
     def describe_start(self, services: Sequence[str]) -> RestingState:
@@ -156,7 +157,6 @@ class RestingStateSpace(WorldCache[FailureEvent]):
         """Simulate the last event of a path, and measure the given services."""
         path, services = task
         before = self._get_known_world(path[:-1])
-        counts = dict(self._simulator.sampler.sample(before).fail_counts)
         reaction = self._react(before, path, services)
         work = reaction.world.number - before.number
         if not reaction.is_finished:
@@ -167,6 +167,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
             self._store(path, reaction.world)
 
         event = path[-1]
+        counts = read_fail_counts(before) if reaction.sample.fail_counts else {}
         counts[event.resource, event.node] = self._choose_count(counts, event)
         increments = {}
         for key, count in reaction.sample.fail_counts.items():
@@ -274,6 +275,13 @@ class RestingStateSpace(WorldCache[FailureEvent]):
             isolated=len(isolated),
         )
 
+    def _find_hosts(self, world: World, sample: StateSample, primitive: str) -> list[str]:
+        """Return the nodes on which a primitive can crash. Reading them is slow, and many states share a placement."""
+        key = primitive, frozenset(sample.roles), frozenset(sample.providers.items())
+        if key not in self._hosts:
+            self._hosts[key] = list(find_instances(world, primitive))
+        return self._hosts[key]
+
     def _list_events(
         self, world: World, sample: StateSample, isolated: set[str], decisive: Collection[CountKey]
     ) -> Iterator[tuple[FailureEvent, float]]:
@@ -281,7 +289,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
             yield FailureEvent(EventKind.REPAIR if world.machines[node].broken else EventKind.FAIL, node), 1
             yield FailureEvent(EventKind.RECONNECT if node in isolated else EventKind.ISOLATE, node), 1
         for primitive in list_failing_primitives(sample.catalog):
-            hosts = find_instances(world, primitive)
+            hosts = self._find_hosts(world, sample, primitive)
             for node in hosts:
                 if primitive in world.machines[node].crash_loops:
                     continue
