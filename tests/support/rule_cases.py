@@ -29,6 +29,7 @@ _MEMBERSHIPS = {
     "online": 'in_ccm="true" crmd="online" join="member" expected="member"',
     "offline": 'in_ccm="false" crmd="offline" join="down" expected="down"',
     "lost": 'in_ccm="false" crmd="offline" join="down" expected="member"',
+    "pending": 'in_ccm="true" crmd="online" join="pending" expected="down"',
     "remote": 'remote_node="true" in_ccm="true"',
 }
 _BUNDLE_AGENTS = {r".+-docker-\d": "ocf:heartbeat:docker", r".+-ip-.+": "ocf:heartbeat:IPaddr2"}
@@ -138,6 +139,10 @@ def _format_operations(resource: str, events: list[str], node: str) -> list[str]
             attributes |= {"id": f"{resource}_last_failure_0", "rc": 1}
         if task == "failed":
             task = "asyncmon"  # As recorded by `crm_resource --fail`.
+        elif task == "reloadable":
+            task = "start"
+            attributes |= {"id": f"{resource}_last_0", "op_digest": "old"}
+            attributes |= {"op_force_restart": " state ", "op_restart_digest": digest}
         elif task == "monitor":
             attributes["interval"] = 10_000
         elif task == "migrate_to":

@@ -469,7 +469,7 @@ a resource leaves a remote node whose connection stops:
       - a start n1 <- a stop far
       - far stop n1 <- a stop far
 
-no instance starts while a remote node cannot be probed:
+instances start elsewhere while a remote node cannot be probed:
   config: |
     property enable-startup-probes=true
     primitive far ocf:pacemaker:remote
@@ -507,3 +507,141 @@ a resource restarts with the resource that contains it:
       - a stop n1 <- b stop n1
       - a start n1 <- a stop n1
       - b start n1 <- a start n1, b stop n1
+
+a running bundle's connection is probed without waiting for a start:
+  config: |
+    property enable-startup-probes=true
+    bundle web docker image=app replicas=1 network control-port=3121 primitive a
+  status:
+    n1: web-docker-0
+  expect:
+    summary:
+      - Start web-0 ( n1 )
+      - Start a:0 ( web-0 )
+    graph:
+      - web start
+      - web-0 monitor n1
+      - web-0 monitor n2
+      - web-docker-0 monitor n2
+      - web-docker-0 monitor_60000 n1
+      - web-0 start n1 <- web-0 monitor n1, web-0 monitor n2
+      - a:0 monitor web-0 <- web-0 start n1
+      - web-0 monitor_30000 n1 <- web-0 start n1
+      - web-clone start <- a:0 monitor web-0, web start
+      - a:0 start web-0 <- web-0 start n1, web-clone start
+      - web-clone running <- a:0 start web-0, web-clone start
+      - web running <- web-clone running
+
+a stopping bundle's connection is still probed:
+  config: |
+    property enable-startup-probes=true
+    bundle web docker image=app replicas=1 network control-port=3121 meta target-role=Stopped primitive a
+  status:
+    n1: web-docker-0
+  expect:
+    summary:
+      - Stop web-docker-0 ( n1 ) due to node availability
+    graph:
+      - web stop
+      - web-0 monitor n1
+      - web-0 monitor n2
+      - web-docker-0 monitor n2
+      - web-docker-0 stop n1 <- web stop
+      - web stopped <- web-docker-0 monitor n2, web-docker-0 stop n1
+
+the connection of a blocked bundle is not probed:
+  config: |
+    property enable-startup-probes=true
+    bundle web docker image=app replicas=1 network control-port=3121 primitive a
+    primitive b Dummy meta target-role=Stopped
+    order b-then-web b web
+  expect:
+    summary:
+      - Start web-docker-0 ( n1 ) due to unrunnable b start (blocked)
+      - Start web-0 ( n1 ) due to unrunnable web-docker-0 start (blocked)
+      - Start a:0 ( web-0 ) due to unrunnable web-docker-0 start (blocked)
+    graph:
+      - b monitor n1
+      - b monitor n2
+      - web-docker-0 monitor n1
+      - web-docker-0 monitor n2
+
+a replica is promoted according to its new host:
+  config: |
+    node n3
+    bundle web docker image=app replicas=2 promoted-max=1 network control-port=3121 primitive a
+    location web-on-n2 web -inf: n2
+    colocation web-with-b 50: web:Promoted b
+    location b-on-n3 b 10: n3
+  status:
+    n1: web-docker-0, web-0
+    n2: web-docker-1, web-1
+    web-0: remote, a, master-a=10
+    web-1: remote, a, master-a=5
+  expect:
+    summary:
+      - Start b ( n3 )
+      - Move web-docker-1 ( n2 -> n3 )
+      - Move web-1 ( n2 -> n3 )
+      - Restart a:1 ( Unpromoted -> Promoted web-1 ) due to required web-docker-1 start
+    scores:
+      b: n1=0 n2=-50 n3=10
+      web-docker-0: n1=0 n2=-INFINITY n3=0
+      web-docker-1: n1=-INFINITY n2=-INFINITY n3=0
+      web-0: n1=10000 n2=0 n3=0
+      a:0: web-0=INFINITY
+      web-1: n1=0 n2=0 n3=10000
+      a:1: web-1=INFINITY
+      a:1 promotion: web-1=55
+      a:0 promotion: web-0=10
+  changed_since_2_1_5: [summary, scores]
+
+a bundled resource can read the promotion score of its host:
+  config: |
+    primitive a Dummy meta container-attribute-target=host
+    bundle web docker image=app replicas=2 promoted-max=1 network control-port=3121 primitive a
+  status:
+    n1: web-docker-0, web-0
+    n2: web-docker-1, web-1, master-a=10
+    web-0: remote, a
+    web-1: remote, a
+  expect:
+    summary:
+      - Promote a:1 ( Unpromoted -> Promoted web-1 )
+    scores:
+      web-docker-0: n1=0 n2=0
+      web-docker-1: n1=-INFINITY n2=0
+      web-0: n1=10000 n2=0
+      a:0: web-0=INFINITY
+      web-1: n1=0 n2=10000
+      a:1: web-1=INFINITY
+      a:1 promotion: web-1=10
+      a:0 promotion: web-0=-1
+
+a fenced host takes its guest node down:
+  config: |
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy
+    primitive a Dummy meta remote-node=guest
+    location b-on-guest b 10: guest
+  status:
+    n1: fencer
+    n2: lost, a, guest
+    guest: remote, b
+  expect:
+    summary:
+      - 'Fence (reboot) guest (resource: a) ''guest is unclean'''
+      - Fence (reboot) n2 'peer is no longer part of the cluster'
+      - Recover a ( n2 -> n1 )
+      - Recover b ( guest )
+      - Move guest ( n2 -> n1 )
+    graph:
+      - guest stop
+      - stonith-n2-reboot n2
+      - a stop <- guest stop, stonith-n2-reboot n2
+      - stonith-guest-reboot guest <- a stop
+      - a start n1 <- a stop, stonith-guest-reboot guest, stonith-n2-reboot n2
+      - b stop <- stonith-guest-reboot guest
+      - guest start n1 <- a start n1, guest stop, stonith-guest-reboot guest
+      - b start guest <- a start n1, b stop, guest start n1, stonith-guest-reboot guest, stonith-n2-reboot n2
+      - guest monitor_30000 n1 <- guest start n1

@@ -583,3 +583,165 @@ a clone whose instances are all blocked blocks its dependent:
       - Start a ( n1 ) due to colocation with b-clone (blocked)
       - Start b:0 ( n1 ) due to unrunnable c start (blocked)
       - Start b:1 ( n2 ) due to unrunnable c start (blocked)
+
+a mandatory clone adds nothing to the promotion score:
+  config: |
+    clone a-clone a meta promotable=true
+    clone b-clone b
+    colocation a-with-b inf: a-clone:Promoted b-clone
+  status:
+    n1: master-a=10
+    n2: master-a=5
+  expect:
+    summary:
+      - Promote a:0 ( Stopped -> Promoted n1 )
+      - Start a:1 ( n2 )
+      - Start b:0 ( n1 )
+      - Start b:1 ( n2 )
+    scores:
+      b:0: n1=0 n2=0
+      b:1: n1=-INFINITY n2=0
+      a:0: n1=10 n2=5
+      a:1: n1=-INFINITY n2=5
+      a:0 promotion: n1=10
+      a:1 promotion: n2=5
+
+a stopped bundle adds nothing to the promotion score:
+  config: |
+    clone a-clone a meta promotable=true
+    bundle web docker image=app replicas=1 meta target-role=Stopped
+    colocation a-with-web 50: a-clone:Promoted web
+  status:
+    n1: master-a=10
+    n2: master-a=5
+  expect:
+    summary:
+      - Promote a:0 ( Stopped -> Promoted n1 )
+      - Start a:1 ( n2 )
+    scores:
+      web-docker-0: n1=-INFINITY n2=-INFINITY
+      a:0: n1=10 n2=5
+      a:1: n1=-INFINITY n2=5
+      a:0 promotion: n1=10
+      a:1 promotion: n2=5
+
+a missing interleaved partner adds nothing to the promotion score:
+  config: |
+    clone a-clone a meta promotable=true interleave=true
+    clone b-clone b meta target-role=Stopped
+    colocation a-with-b 50: a-clone:Promoted b-clone
+  status:
+    n1: master-a=10
+    n2: master-a=5
+  expect:
+    summary:
+      - Promote a:0 ( Stopped -> Promoted n1 )
+      - Start a:1 ( n2 )
+    scores:
+      b:0: n1=-INFINITY n2=-INFINITY
+      b:1: n1=-INFINITY n2=-INFINITY
+      a:0: n1=10 n2=5
+      a:1: n1=-INFINITY n2=5
+      a:0 promotion: n1=10
+      a:1 promotion: n2=5
+
+an interleaved instance is not paired with a stopped one:
+  config: |
+    clone a-clone a meta interleave=true
+    clone b-clone b
+    location b-on-n1 b-clone -inf: n1
+    colocation a-with-b inf: a-clone b-clone
+  status:
+    n1: a, b
+    n2: a, b
+  expect:
+    summary:
+      - Stop a:0 ( n1 ) due to node availability
+      - Stop b:0 ( n1 ) due to node availability
+    scores:
+      b:1: n1=-INFINITY n2=1
+      b:0: n1=-INFINITY n2=-INFINITY
+      a:1: n1=-INFINITY n2=1
+      a:0: n1=-INFINITY n2=-INFINITY
+
+a colocation without a role does not change the promotion score:
+  config: |
+    clone a-clone a meta promotable=true
+    colocation a-with-b 50: a-clone b
+    location b-on-n2 b 10: n2
+  status:
+    n1: master-a=10
+    n2: master-a=5
+  expect:
+    summary:
+      - Start b ( n2 )
+      - Promote a:1 ( Stopped -> Promoted n1 )
+      - Start a:0 ( n2 )
+    scores:
+      b: n1=0 n2=10
+      a:0: n1=10 n2=55
+      a:1: n1=10 n2=-INFINITY
+      a:1 promotion: n1=10
+      a:0 promotion: n2=5
+  changed_since_2_1_5: [summary, scores]
+
+the preferences of a primary's primary count toward promotion:
+  config: |
+    clone a-clone a meta promotable=true
+    colocation a-with-b 500000: a-clone:Promoted b
+    colocation b-with-c inf: b c
+    location c-on-n2 c 100: n2
+  status:
+    n1: master-a=10
+    n2: master-a=5
+  expect:
+    summary:
+      - Start b ( n2 )
+      - Start c ( n2 )
+      - Promote a:1 ( Stopped -> Promoted n2 )
+      - Start a:0 ( n1 )
+    scores:
+      c: n1=0 n2=100
+      b: n1=-INFINITY n2=0
+      a:0: n1=10 n2=5
+      a:1: n1=-INFINITY n2=5
+      a:1 promotion: n2=500005
+      a:0 promotion: n1=10
+  changed_since_2_1_5: [scores]
+
+an optional anti-colocation with the promoted role is ignored if one node is left:
+  config: |
+    clone b-clone b meta promotable=true
+    colocation a-not-with-b -1: a b-clone:Promoted
+  status:
+    n1: master-b=10
+    n2: offline
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Promote b:0 ( Stopped -> Promoted n1 )
+    scores:
+      b:0: n1=10 n2=-INFINITY
+      b:1: n1=-INFINITY n2=-INFINITY
+      b:0 promotion: n1=10
+      a: n1=0 n2=0
+
+instances run unpromoted if the role that their promotion needs is missing:
+  config: |
+    clone a-clone a meta promotable=true
+    clone b-clone b meta promotable=true target-role=Stopped
+    colocation a-with-b inf: a-clone:Promoted b-clone:Unpromoted
+  status:
+    n1: master-a=10
+    n2: master-a=5
+  expect:
+    summary:
+      - Start a:0 ( n1 )
+      - Start a:1 ( n2 )
+    scores:
+      b:0: n1=-INFINITY n2=-INFINITY
+      b:1: n1=-INFINITY n2=-INFINITY
+      a:0: n1=10 n2=5
+      a:1: n1=-INFINITY n2=5
+      a:0 promotion: n1=-INFINITY
+      a:1 promotion: n2=-INFINITY

@@ -572,3 +572,211 @@ a clone does not wait for an instance that has failed to stop:
       - a-clone stop
       - a stop n2 <- a-clone stop
       - a-clone stopped <- a stop n2, a-clone stop
+
+clone-min also blocks a resource under an optional ordering:
+  config: |
+    clone a-clone a meta clone-min=2
+    order a-then-b Optional: a-clone b
+  status:
+    n2: offline
+  expect:
+    summary:
+      - Start b ( n1 ) due to unrunnable clone-one-or-more:a-then-b (blocked)
+      - Start a:0 ( n1 )
+    graph:
+      - a-clone start
+      - a:0 start n1 <- a-clone start
+      - a-clone running <- a-clone start, a:0 start n1
+
+a resource keeps running while clone-min is met:
+  config: |
+    clone a-clone a meta clone-min=1
+    order a-then-b a-clone b
+  status:
+    n1: a, b
+  expect:
+    summary:
+      - Start a:1 ( n2 )
+    graph:
+      - a-clone start
+      - a:1 start n2 <- a-clone start
+      - a-clone running <- a-clone start, a:1 start n2
+      - clone-one-or-more:a-then-b <- a:1 start n2
+
+a resource stops when clone-min is no longer met:
+  config: |
+    clone a-clone a meta clone-min=2
+    order a-then-b a-clone b
+  status:
+    n1: a, b
+    n2: a, standby=on
+  expect:
+    summary:
+      - Stop b ( n1 ) due to unrunnable clone-one-or-more:a-then-b
+      - Stop a:1 ( n2 ) due to node availability
+    graph:
+      - b stop n1
+      - a-clone stop <- b stop n1
+      - a stop n2 <- a-clone stop
+      - a-clone stopped <- a stop n2, a-clone stop
+      - a-clone start <- a-clone stopped
+      - a-clone running <- a-clone start
+
+an asymmetric ordering leaves promotable instances running:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    clone b-clone b meta promotable=true
+    order a-then-b a b-clone symmetrical=false
+  status:
+    n1: b promote, master-b=10
+    n2: b
+  expect:
+    summary: []
+    graph: []
+
+an instance restarts with the resource before it while another one stops:
+  config: |
+    clone b-clone b
+    order a-then-b a b-clone
+  status:
+    n1: b, standby=on
+    n2: b
+  expect:
+    summary:
+      - Start a ( n2 )
+      - Restart b:1 ( n2 ) due to required a start
+      - Stop b:0 ( n1 ) due to node availability
+    graph:
+      - a start n2
+      - b-clone stop
+      - b stop n1 <- b-clone stop
+      - b stop n2 <- b-clone stop
+      - b-clone stopped <- b stop n1, b stop n2, b-clone stop
+      - b-clone start <- a start n2, b-clone stopped
+      - b start n2 <- b stop n2, b-clone start
+      - b-clone running <- b start n2, b-clone start
+
+an instance that has failed to stop does not hold up the others' restart:
+  config: |
+    clone b-clone b
+    order a-then-b a b-clone
+  status:
+    n1: b failed-stop
+    n2: b
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Restart b:1 ( n2 ) due to required a start
+    graph:
+      - a start n1
+      - b-clone stop
+      - b stop n2 <- b-clone stop
+      - b-clone stopped <- b stop n2, b-clone stop
+      - b-clone start <- a start n1, b-clone stopped
+      - b start n2 <- b stop n2, b-clone start
+      - b-clone running <- b start n2, b-clone start
+
+an ordered clone starts instances in the order of their numbers:
+  config: |
+    clone a-clone a meta ordered=true globally-unique=true
+  status:
+    n1: a:1 failed
+    n2: a:0 failed
+  expect:
+    summary:
+      - Recover a:0 ( n2 )
+      - Recover a:1 ( n1 )
+    graph:
+      - a-clone stop
+      - a:1 stop n1 <- a-clone stop
+      - a:0 stop n2 <- a-clone stop, a:1 stop n1
+      - a-clone stopped <- a-clone stop, a:0 stop n2, a:1 stop n1
+      - a-clone start <- a-clone stopped
+      - a:0 start n2 <- a-clone start, a:0 stop n2
+      - a:1 start n1 <- a-clone start, a:0 start n2, a:1 stop n1
+      - a-clone running <- a-clone start, a:0 start n2, a:1 start n1
+
+an interleaved instance does not start next to a blocked partner:
+  config: |
+    clone a-clone a
+    clone b-clone b meta interleave=true
+    order a-then-b a-clone b-clone
+  status:
+    n1: a failed-stop
+    n2: a
+  expect:
+    summary:
+      - Start b:1 ( n2 )
+    graph:
+      - b-clone start
+      - b:1 start n2 <- b-clone start
+      - b-clone running <- b-clone start, b:1 start n2
+
+a promotion is blocked if the clone cannot start:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    clone b-clone b meta promotable=true clone-max=1
+    order a-then-b a b-clone
+  status:
+    n1: master-b=10
+  expect:
+    summary:
+      - Promote b:0 ( Stopped -> Promoted n1 ) blocked
+    graph: []
+
+a failed promoted instance of an interleaved clone is recovered in order:
+  config: |
+    clone a-clone a meta promotable=true interleave=true
+  status:
+    n1: a promote failed, master-a=10
+    n2: a
+  expect:
+    summary:
+      - Recover a:0 ( Promoted n1 )
+    graph:
+      - a-clone demote
+      - a demote n1 <- a-clone demote
+      - a-clone demoted <- a demote n1, a-clone demote
+      - a-clone stop <- a-clone demoted
+      - a stop n1 <- a demote n1, a-clone stop
+      - a-clone stopped <- a stop n1, a-clone stop
+      - a-clone start <- a-clone demoted, a-clone stopped
+      - a start n1 <- a stop n1, a-clone start
+      - a-clone running <- a start n1, a-clone start
+      - a-clone promote <- a-clone demoted, a-clone running, a-clone stopped
+      - a promote n1 <- a demote n1, a start n1, a-clone promote
+      - a-clone promoted <- a promote n1
+
+interleaved groups restart on one node only:
+  config: |
+    group grp b c
+    clone a-clone a
+    clone grp-clone grp meta interleave=true
+    order a-then-grp a-clone grp-clone
+  status:
+    n1: a failed, b, c
+    n2: a, b, c
+  expect:
+    summary:
+      - Recover a:0 ( n1 )
+      - Restart b:0 ( n1 ) due to required a:0 start
+      - Restart c:0 ( n1 ) due to required b:0 start
+    graph:
+      - grp-clone stop
+      - grp:0 stop <- grp-clone stop
+      - c stop n1 <- grp:0 stop
+      - b stop n1 <- c stop n1, grp:0 stop
+      - grp:0 stopped <- b stop n1, c stop n1, grp:0 stop
+      - grp-clone stopped <- grp-clone stop, grp:0 stopped
+      - a-clone stop <- grp-clone stopped
+      - a stop n1 <- a-clone stop, grp:0 stopped
+      - a-clone stopped <- a stop n1, a-clone stop
+      - a-clone start <- a-clone stopped
+      - a start n1 <- a stop n1, a-clone start
+      - a-clone running <- a start n1, a-clone start
+      - grp-clone start <- a-clone running, grp-clone stopped
+      - grp:0 start <- a start n1, grp-clone start, grp:0 stopped
+      - b start n1 <- b stop n1, grp:0 start
+      - c start n1 <- b start n1, c stop n1, grp:0 start
+      - grp:0 running <- b start n1, c start n1, grp:0 start
+      - grp-clone running <- grp-clone start, grp:0 running

@@ -431,3 +431,105 @@ a dependent does not move the instances of a clone that runs everywhere:
       b:1: n1=-INFINITY n2=1
       a: n1=-INFINITY n2=0
   changed_since_2_1_5: [scores]
+
+an optional dependent's ban counts in proportion:
+  config: |
+    node n3
+    colocation a-with-b 100: a b
+    location a-on-n1 a -inf: n1
+  expect:
+    summary:
+      - Start a ( n2 )
+      - Start b ( n2 )
+    scores:
+      b: n1=-100 n2=0 n3=0
+      a: n1=-INFINITY n2=100 n3=0
+
+a primary ignores an anti-colocated dependent's small dislike if it has a choice:
+  config: |
+    node n3
+    colocation a-not-with-b -inf: a b
+    location a-on-n1 a -1: n1
+  expect:
+    summary:
+      - Start a ( n2 )
+      - Start b ( n1 )
+    scores:
+      b: n1=0 n2=0 n3=0
+      a: n1=-INFINITY n2=0 n3=0
+
+a clone keeps a score of 1 where its dependent is banned:
+  config: |
+    node n3
+    clone b-clone b meta clone-max=1
+    colocation a-with-b inf: a b-clone
+    location a-on-n2 a -inf: n2
+    location b-on-n2 b-clone 1: n2
+    location a-on-n1 a -inf: n1
+  expect:
+    summary:
+      - Start a ( n3 )
+      - Start b:0 ( n3 )
+    scores:
+      b:0: n1=-INFINITY n2=-INFINITY n3=0
+      a: n1=-INFINITY n2=-INFINITY n3=0
+
+a dependent can reduce a clone's score to exactly 0:
+  config: |
+    clone b-clone b meta clone-max=1
+    colocation a-with-b inf: a b-clone
+    location a-on-n2 a -5: n2
+    location b-on-n2 b-clone 5: n2
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b:0 ( n1 )
+    scores:
+      b:0: n1=0 n2=0
+      a: n1=0 n2=-INFINITY
+
+the order of the constraints does not decide a conflict:
+  config: |
+    colocation a-with-c inf: a c
+    colocation b-with-c inf: b c
+    location a-on-n1 a -inf: n1
+    location b-on-n2 b -inf: n2
+  expect:
+    summary:
+      - Start a ( n2 )
+      - Start c ( n2 )
+    scores:
+      c: n1=-INFINITY n2=0
+      a: n1=-INFINITY n2=0
+      b: n1=-INFINITY n2=-INFINITY
+
+the order of the constraints does not decide among optional anti-colocations:
+  config: |
+    colocation c-not-with-a -50: c a
+    colocation c-not-with-b -50: c b
+    location a-on-n1 a 10: n1
+    location b-on-n2 b 10: n2
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b ( n2 )
+      - Start c ( n2 )
+    scores:
+      a: n1=10 n2=0
+      b: n1=0 n2=10
+      c: n1=-50 n2=0
+
+the last of two colocations with the same primary is applied first:
+  config: |
+    colocation a-not-with-b -30: a b
+    colocation a-not-with-b-again -40: a b
+    location a-on-n1 a 50: n1
+  status:
+    n2: offline
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b ( n1 )
+    scores:
+      b: n1=0 n2=0
+      a: n1=10 n2=0

@@ -308,3 +308,14 @@ the failures of a bundle's connection do not count against its container:
       web-docker-0: n1=0 n2=0
       web-0: n1=10000 n2=0
       a:0: web-0=INFINITY
+
+a failure with on-fail=block also keeps those on other nodes from expiring:
+  config: |
+    primitive a Dummy meta migration-threshold=1 failure-timeout=60 op monitor interval=10s on-fail=block
+  status:
+    n1: a failed-monitor, fail-count-a#monitor_10000=1, last-failure-a#monitor_10000=now-900
+    n2: fail-count-a#monitor_10000=1, last-failure-a#monitor_10000=now-900
+  expect:
+    summary: []
+    scores:
+      a: n1=INFINITY n2=-INFINITY

@@ -674,3 +674,223 @@ an unordered group promotes its members in parallel:
       - b promote n1 <- grp:0 promote
       - grp:0 promoted <- a promote n1, b promote n1
       - grp-clone promoted <- grp:0 promoted
+
+an active group is not affected by a blocked asymmetric ordering:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    group grp b c
+    order a-then-grp a grp symmetrical=false
+  status:
+    n1: b, c
+  expect:
+    summary: []
+    graph: []
+
+an unordered group restarts with the resource before it:
+  config: |
+    group grp b c meta ordered=false
+    order a-then-grp a grp
+  status:
+    n2: b, c
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Restart b ( n2 ) due to required a start
+      - Restart c ( n2 ) due to required a start
+    graph:
+      - a start n1
+      - grp stop
+      - b stop n2 <- grp stop
+      - c stop n2 <- grp stop
+      - grp stopped <- b stop n2, c stop n2, grp stop
+      - grp start <- a start n1, grp stopped
+      - b start n2 <- b stop n2, grp start
+      - c start n2 <- c stop n2, grp start
+      - grp running <- b start n2, c start n2, grp start
+
+an unordered group recovers one member:
+  config: |
+    group grp a b meta ordered=false
+    order grp-then-c grp c
+  status:
+    n1: c
+    n2: a failed, b
+  expect:
+    summary:
+      - Restart c ( n1 ) due to required grp running
+      - Recover a ( n2 )
+    graph:
+      - c stop n1
+      - grp stop <- c stop n1
+      - a stop n2 <- grp stop
+      - grp stopped <- a stop n2, grp stop
+      - grp start <- grp stopped
+      - a start n2 <- a stop n2, grp start
+      - grp running <- a start n2, grp start
+      - c start n1 <- c stop n1, grp running
+
+an unordered group starts a missing member:
+  config: |
+    group grp a b meta ordered=false
+  status:
+    n1: a
+  expect:
+    summary:
+      - Start b ( n1 )
+    graph:
+      - grp start
+      - b start n1 <- grp start
+      - grp running <- b start n1, grp start
+
+a failed last member restarts the resource after the group:
+  config: |
+    group grp a b
+    order grp-then-c grp c
+  status:
+    n1: c
+    n2: a, b failed
+  expect:
+    summary:
+      - Restart c ( n1 ) due to required grp running
+      - Recover b ( n2 )
+    graph:
+      - c stop n1
+      - grp stop <- c stop n1
+      - b stop n2 <- grp stop
+      - grp stopped <- b stop n2, grp stop
+      - grp start <- grp stopped
+      - b start n2 <- b stop n2, grp start
+      - grp running <- b start n2, grp start
+      - c start n1 <- c stop n1, grp running
+
+a failed first member restarts the group after it:
+  config: |
+    group grp a b
+    group other c d
+    order grp-then-other grp other
+  status:
+    n1: a failed, b
+    n2: c, d
+  expect:
+    summary:
+      - Recover a ( n1 )
+      - Restart b ( n1 ) due to required a start
+      - Restart c ( n2 ) due to required grp running
+      - Restart d ( n2 ) due to required c start
+    graph:
+      - other stop
+      - d stop n2 <- other stop
+      - c stop n2 <- d stop n2, other stop
+      - other stopped <- c stop n2, d stop n2, other stop
+      - grp stop <- other stopped
+      - b stop n1 <- grp stop
+      - a stop n1 <- b stop n1, grp stop
+      - grp stopped <- a stop n1, b stop n1, grp stop
+      - grp start <- grp stopped
+      - a start n1 <- a stop n1, grp start
+      - b start n1 <- a start n1, b stop n1, grp start
+      - grp running <- a start n1, b start n1, grp start
+      - other start <- grp running, other stopped
+      - c start n2 <- c stop n2, other start
+      - d start n2 <- c start n2, d stop n2, other start
+      - other running <- c start n2, d start n2, other start
+
+a disabled last member stops the resource after the group:
+  config: |
+    primitive b Dummy meta target-role=Stopped
+    group grp a b
+    order grp-then-c grp c
+  status:
+    n1: c
+    n2: a, b
+  expect:
+    summary:
+      - Stop c ( n1 ) due to unrunnable grp running
+      - Stop b ( n2 ) due to node availability
+    graph:
+      - c stop n1
+      - grp stop <- c stop n1
+      - b stop n2 <- grp stop
+      - grp stopped <- b stop n2, grp stop
+
+the later members restart if the first one is inactive:
+  config: |
+    group grp a b c
+  status:
+    n1: b, c
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Restart b ( n1 ) due to required a start
+      - Restart c ( n1 ) due to required b start
+    graph:
+      - grp stop
+      - c stop n1 <- grp stop
+      - b stop n1 <- c stop n1, grp stop
+      - grp stopped <- b stop n1, c stop n1, grp stop
+      - grp start <- grp stopped
+      - a start n1 <- b stop n1, grp start
+      - b start n1 <- a start n1, b stop n1, grp start
+      - c start n1 <- b start n1, c stop n1, grp start
+      - grp running <- a start n1, b start n1, c start n1, grp start
+  changed_since_2_1_5: [graph]
+
+a group that cannot be placed stops:
+  config: |
+    group grp a b
+    location grp-on-n1 grp -inf: n1
+    location grp-on-n2 grp -inf: n2
+  status:
+    n1: a, b
+  expect:
+    summary:
+      - Stop a ( n1 ) due to node availability
+      - Stop b ( n1 ) due to node availability
+    scores:
+      a: n1=-INFINITY n2=-INFINITY
+      b: n1=-INFINITY n2=-INFINITY
+
+an unmanaged member keeps the earlier members from stopping:
+  config: |
+    primitive b Dummy meta is-managed=false
+    group grp a b c meta target-role=Stopped
+  status:
+    n1: a, b, c
+  expect:
+    summary:
+      - Stop a ( n1 ) due to node availability (blocked)
+      - Stop c ( n1 ) due to node availability
+    graph:
+      - grp stop
+      - c stop n1 <- grp stop
+
+a group blocks no dependent while one member can start:
+  config: |
+    group grp a b
+    primitive d Dummy meta target-role=Stopped
+    order d-then-b d b
+    colocation c-with-grp inf: c grp
+  expect:
+    summary:
+      - Start c ( n1 )
+      - Start a ( n1 )
+      - Start b ( n1 ) due to unrunnable d start (blocked)
+
+a member with its own colocation repeats the first of its group's colocations:
+  config: |
+    group grp a
+    colocation a-with-b 1: a b
+    colocation grp-with-c 10: grp c
+    colocation grp-with-d 100: grp d
+  expect:
+    summary:
+      - Start b ( n1 )
+      - Start c ( n2 )
+      - Start d ( n1 )
+      - Start a ( n2 )
+    scores:
+      b: n1=0 n2=0
+      c: n1=0 n2=0
+      d: n1=0 n2=0
+      a: n1=1 n2=20
+  changed_since_2_1_5: [summary, scores]

@@ -415,3 +415,41 @@ nothing starts if fencing is enabled without a fence device:
     location a-on-n1 a 10: n1
   expect:
     summary: []
+
+an invalid score-attribute does not allow a node in an opt-in cluster:
+  config: |
+    property symmetric-cluster=false
+    location fast a rule speed: defined #uname
+  status:
+    n1: speed=high
+    n2: speed=0
+  expect:
+    summary:
+      - Start a ( n2 )
+    scores:
+      a: n2=0
+  changed_since_2_1_5: [summary, scores]
+
+a constraint without a role applies to a resource with a target-role:
+  config: |
+    primitive a Dummy meta target-role=Started
+    location a-on-n2 a 10: n2
+  expect:
+    summary:
+      - Start a ( n2 )
+    scores:
+      a: n1=0 n2=10
+
+an unmanaged resource stays on a standby node:
+  config: |
+    primitive a Dummy meta is-managed=false
+    colocation b-with-a 50: b a
+    location b-on-n1 b 60: n1
+  status:
+    n2: a, standby=on
+  expect:
+    summary:
+      - Start b ( n1 )
+    scores:
+      a: n1=1 n2=INFINITY
+      b: n1=60 n2=50

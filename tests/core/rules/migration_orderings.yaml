@@ -215,3 +215,85 @@ an unfinished migration continues:
       - a migrate_from n2 <- a migrate_to n1
       - a stop n1 <- a migrate_from n2
       - a start <- a migrate_from n2, a stop n1
+
+a migration does not wait for capacity on its source:
+  config: |
+    property placement-strategy=utilization
+    node n1 utilization cpu=1
+    node n2 utilization cpu=1
+    node n3
+    primitive a Dummy utilization cpu=1 meta allow-migrate=true
+    location a-on-n2 a 10: n2
+  status:
+    n1: a
+  expect:
+    summary:
+      - Migrate a ( n1 -> n2 )
+    graph:
+      - load stopped_n2
+      - load stopped_n3
+      - a migrate_to n1 <- load stopped_n2
+      - a migrate_from n2 <- a migrate_to n1
+      - a stop n1 <- a migrate_from n2
+      - a start <- a migrate_from n2, a stop n1, load stopped_n2
+      - load stopped_n1 <- a stop n1
+
+a resource that is staying does not migrate with its predecessor:
+  config: |
+    rsc_defaults allow-migrate=true
+    order a-then-b a b
+    location a-on-n2 a 10: n2
+  status:
+    n1: a, b
+  expect:
+    summary:
+      - Migrate a ( n1 -> n2 )
+    graph:
+      - a migrate_to n1
+      - a migrate_from n2 <- a migrate_to n1
+      - a stop n1 <- a migrate_from n2
+      - a start <- a migrate_from n2, a stop n1
+
+a resource migrates away before the clone instance before it stops:
+  config: |
+    primitive b Dummy meta allow-migrate=true
+    clone a-clone a
+    order a-then-b a-clone b
+  status:
+    n1: a, b, standby=on
+    n2: a
+  expect:
+    summary:
+      - Migrate b ( n1 -> n2 )
+      - Stop a:0 ( n1 ) due to node availability
+    graph:
+      - b migrate_to n1
+      - b migrate_from n2 <- b migrate_to n1
+      - b stop n1 <- b migrate_from n2
+      - a-clone stop <- b stop n1
+      - b start <- b migrate_from n2, b stop n1
+      - a stop n1 <- a-clone stop
+      - a-clone stopped <- a stop n1, a-clone stop
+
+all members of a group can migrate:
+  config: |
+    group grp a b meta allow-migrate=true
+  status:
+    n1: a, b, standby=on
+  expect:
+    summary:
+      - Migrate a ( n1 -> n2 )
+      - Migrate b ( n1 -> n2 )
+    graph:
+      - a migrate_to n1
+      - grp stop
+      - a migrate_from n2 <- a migrate_to n1
+      - b migrate_to n1 <- a migrate_from n2
+      - b migrate_from n2 <- b migrate_to n1
+      - b stop n1 <- b migrate_from n2, grp stop
+      - a stop n1 <- a migrate_from n2, b stop n1, grp stop
+      - grp stopped <- a stop n1, b stop n1, grp stop
+      - grp start <- grp stopped
+      - a start <- a migrate_from n2, a stop n1, grp start
+      - b start <- a start, b migrate_from n2, b stop n1, grp start
+      - grp running <- a start, b start, grp start

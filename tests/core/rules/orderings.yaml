@@ -426,3 +426,184 @@ a group on a lost node is recovered after fencing:
       - b start n1 <- a start n1, b stop, grp start, stonith-n2-reboot n2
       - grp running <- a start n1, b start n1, grp start
       - c start n1 <- c stop n1, grp running, stonith-n2-reboot n2
+
+an asymmetric ordering leaves an active then where it prefers to be:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    order a-then-b a b symmetrical=false
+    order b-then-c b c
+    location b-on-n2 b 10: n2
+    location c-on-n2 c 10: n2
+  status:
+    n2: b, c
+  expect:
+    summary: []
+    graph: []
+
+a resource that requires unfencing restarts when its node is unfenced:
+  config: |
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy meta provides=unfencing
+    primitive a Dummy
+  status:
+    n1: fencer, a
+  expect:
+    summary:
+      - Fence (on) n2 'required by fencer start'
+      - Fence (on) n1 'required by a start'
+      - Restart a ( n1 ) due to required stonith
+      - Move fencer ( n1 -> n2 )
+    graph:
+      - a stop n1
+      - fencer stop n1
+      - stonith-n2-on n2
+      - fencer start n2 <- fencer stop n1, stonith-n2-on n2
+      - stonith-n1-on n1 <- a stop n1
+      - a start n1 <- a stop n1, stonith-n1-on n1
+
+a group restarts when its node is unfenced:
+  config: |
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy meta provides=unfencing
+    group grp a b
+    location grp-on-n2 grp 10: n2
+  status:
+    n1: fencer
+    n2: a, b
+  expect:
+    summary:
+      - Fence (on) n2 'required by a start'
+      - Fence (on) n1 'required by fencer start'
+      - Restart fencer ( n1 ) due to required stonith
+      - Restart a ( n2 ) due to required stonith
+      - Restart b ( n2 ) due to required stonith
+    graph:
+      - fencer stop n1
+      - grp stop
+      - stonith-n1-on n1
+      - b stop n2 <- grp stop
+      - fencer start n1 <- fencer stop n1, stonith-n1-on n1
+      - a stop n2 <- b stop n2, grp stop
+      - grp stopped <- a stop n2, b stop n2, grp stop
+      - stonith-n2-on n2 <- a stop n2, b stop n2
+      - grp start <- grp stopped
+      - a start n2 <- a stop n2, grp start, stonith-n2-on n2
+      - b start n2 <- a start n2, b stop n2, grp start, stonith-n2-on n2
+      - grp running <- a start n2, b start n2, grp start
+
+a restart replaces a reload:
+  config: |
+    order a-then-b a b
+  status:
+    n2: b reloadable
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Restart b ( n2 ) due to required a start
+    graph:
+      - a start n1
+      - b stop n2
+      - b start n2 <- a start n1, b stop n2
+
+a reload does not restart then:
+  config: |
+    order a-then-b a b
+  status:
+    n1: a reloadable
+    n2: b
+  expect:
+    summary:
+      - Reload a ( n1 )
+    graph:
+      - a reload-agent n1
+
+first can stop while an unmanaged then is active:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    primitive b Dummy meta is-managed=false
+    order a-then-b a b
+  status:
+    n1: a
+    n2: b
+  expect:
+    summary:
+      - Stop a ( n1 ) due to node availability
+    graph:
+      - a stop n1
+
+an optional ordering does not wait for a failed stop:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    order a-then-b Optional: a b
+  status:
+    n1: a
+    n2: b failed-stop
+  expect:
+    summary:
+      - Stop a ( n1 ) due to node availability
+    graph:
+      - a stop n1
+
+then restarts after first is recovered from a lost node:
+  config: |
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy
+    clone a-clone a meta clone-max=1
+    order a-then-b a-clone b
+  status:
+    n1: fencer, b
+    n2: lost, a
+  expect:
+    summary:
+      - Fence (reboot) n2 'peer is no longer part of the cluster'
+      - Restart b ( n1 ) due to required a-clone running
+      - Move a:0 ( n2 -> n1 )
+    graph:
+      - b stop n1
+      - stonith-n2-reboot n2
+      - a-clone stop <- b stop n1, stonith-n2-reboot n2
+      - a stop <- a-clone stop, stonith-n2-reboot n2
+      - a-clone stopped <- a stop, a-clone stop
+      - a-clone start <- a-clone stopped
+      - a start n1 <- a stop, a-clone start, stonith-n2-reboot n2
+      - a-clone running <- a start n1, a-clone start
+      - b start n1 <- a-clone running, b stop n1, stonith-n2-reboot n2
+
+a stop can require another stop:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    order a-then-b a:stop b:stop
+  status:
+    n1: a
+    n2: b
+  expect:
+    summary:
+      - Stop a ( n1 ) due to node availability
+      - Restart b ( n2 )
+    graph:
+      - a stop n1
+      - b stop n2 <- a stop n1
+      - b start n2 <- b stop n2
+
+a start does not wait for the demotion of an unpromoted clone:
+  config: |
+    clone a-clone a meta promotable=true
+    order a-then-b a-clone:demote b:start
+  status:
+    n1: a
+    n2: a
+  expect:
+    summary:
+      - Start b ( n1 )
+    graph:
+      - b start n1
+
+a start is blocked by a demotion that cannot happen:
+  config: |
+    order a-then-b a:demote b:start symmetrical=false
+  status:
+    n1: a
+  expect:
+    summary:
+      - Start b ( n2 ) due to unrunnable a demote (blocked)
+    graph: []

@@ -281,3 +281,61 @@ recovery from a lost node waits for probes and fencing:
       - a stop <- b monitor n1, b stop, stonith-n2-reboot n2
       - a start n1 <- a monitor n1, a stop, stonith-n2-reboot n2
       - b start n1 <- a start n1, b monitor n1, b stop, stonith-n2-reboot n2
+
+no new instance starts until a joining node can be probed:
+  config: |
+    property enable-startup-probes=true
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy
+    node n3
+    clone a-clone a
+  status:
+    n1: fencer, a failed
+    n3: pending
+  expect:
+    summary:
+      - Recover a:0 ( n1 )
+      - Start a:1 ( n2 ) due to unrunnable a:0 monitor (blocked)
+    graph:
+      - a-clone stop
+      - a:1 monitor n2
+      - fencer monitor n2
+      - a stop n1 <- a-clone stop
+      - a-clone stopped <- a stop n1, a-clone stop, a:1 monitor n2
+      - a-clone start <- a-clone stopped, a:1 monitor n2
+      - a start n1 <- a stop n1, a-clone start
+      - a-clone running <- a start n1, a-clone start
+  changed_since_2_1_5: [summary, graph]
+
+no instance of a group starts until a joining node can be probed:
+  config: |
+    property enable-startup-probes=true
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy
+    group grp a b
+    clone grp-clone grp
+  status:
+    n1: fencer
+    n2: pending
+  expect:
+    summary:
+      - Start a:0 ( n1 ) due to unrunnable b:0 monitor (blocked)
+      - Start b:0 ( n1 ) blocked
+    graph:
+      - a:0 monitor n1
+      - b:0 monitor n1
+
+a primitive does not start until a joining node can be probed:
+  config: |
+    property enable-startup-probes=true
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy
+    primitive a Dummy
+  status:
+    n1: fencer
+    n2: pending
+  expect:
+    summary:
+      - Start a ( n1 ) blocked
+    graph:
+      - a monitor n1

@@ -10,6 +10,7 @@ import pytest
 from hasim.core.cib import Element, parse_xml
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary_text import format_summary
+from hasim.core.scores import sum_causes
 from hasim.simulator.tools.pacemaker.crm_simulate.graph_output import render_transition_xml
 from tests.support import require_program
 from tests.support.rule_cases import RuleCase, build_cib, describe_graph, describe_scores, load_cases
@@ -29,6 +30,8 @@ def describe(summary: Iterable[str], scores: list[str], graph: Element) -> dict[
 
 def run_hasim(case: RuleCase) -> dict[str, object]:
     decision = schedule(build_cib(case), NOW, explain=True)
+    for record in decision.scores:
+        assert sum_causes(record.causes) == record.score, record
     scores = [record.text() for record in decision.scores]
     return describe(format_summary(decision.summary), scores, parse_xml(render_transition_xml(decision.graph)))
 

@@ -225,3 +225,110 @@ a clone instance that moves frees its node:
       a:0: n1=1 n2=100
       b: n1=0 n2=0
   changed_since_2_1_5: [scores]
+
+stop-all-resources also stops clone instances:
+  config: |
+    property stop-all-resources=true
+    clone a-clone a
+  status:
+    n1: a
+  expect:
+    summary:
+      - Stop a:0 ( n1 ) due to node availability
+
+a group instance that moves no longer counts as load:
+  config: |
+    group grp a b
+    clone grp-clone grp meta clone-max=1 priority=1
+    colocation grp-with-c 100: grp-clone c
+    location c-on-n2 c 10: n2
+    primitive d Dummy
+    primitive e Dummy
+    primitive f Dummy
+  status:
+    n1: a, b
+  expect:
+    summary:
+      - Move a:0 ( n1 -> n2 )
+      - Move b:0 ( n1 -> n2 )
+      - Start c ( n2 )
+      - Start d ( n1 )
+      - Start e ( n1 )
+      - Start f ( n1 )
+    scores:
+      c: n1=0 n2=10
+      a:0: n1=2 n2=100
+      b:0: n1=-INFINITY n2=0
+      d: n1=0 n2=0
+      e: n1=0 n2=0
+      f: n1=0 n2=0
+
+an instance that moves gives back exactly its capacity:
+  config: |
+    property placement-strategy=utilization
+    node n1 utilization cpu=1
+    node n2 utilization cpu=1
+    primitive a Dummy utilization cpu=1
+    clone a-clone a meta clone-max=1 priority=1
+    primitive b Dummy utilization cpu=2
+    colocation a-with-c 100: a-clone c
+    location c-on-n2 c 10: n2
+  status:
+    n1: a
+  expect:
+    summary:
+      - Move a:0 ( n1 -> n2 )
+      - Start c ( n2 )
+
+an instance that moves gives back exactly its load:
+  config: |
+    node n3
+    clone a-clone a meta clone-max=1 priority=1
+    colocation a-with-c 100: a-clone c
+    location c-on-n3 c 10: n3
+    primitive b Dummy
+    primitive d Dummy
+  status:
+    n2: a
+  expect:
+    summary:
+      - Move a:0 ( n2 -> n3 )
+      - Start b ( n1 )
+      - Start c ( n3 )
+      - Start d ( n2 )
+
+a primary needs room for its mandatory dependent:
+  config: |
+    property placement-strategy=utilization
+    node n1 utilization cpu=1
+    node n2 utilization cpu=1
+    node n2 utilization cpu=2
+    primitive a Dummy utilization cpu=1
+    primitive b Dummy utilization cpu=1
+    colocation a-with-b inf: a b
+  expect:
+    summary:
+      - Start a ( n2 )
+      - Start b ( n2 )
+    scores:
+      b: n1=0 n2=0
+      a: n1=-INFINITY n2=0
+
+a missing capacity counts as 0:
+  config: |
+    property placement-strategy=balanced
+    node n2 utilization cpu=0
+    primitive a Dummy
+  expect:
+    summary:
+      - Start a ( n1 )
+
+the current node wins a tie at a positive health score:
+  config: |
+    property node-health-strategy=progressive node-health-base=10
+    primitive a Dummy
+    primitive b Dummy
+  status:
+    n1: a, b
+  expect:
+    summary: []
