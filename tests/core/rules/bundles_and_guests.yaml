@@ -645,3 +645,120 @@ a fenced host takes its guest node down:
       - guest start n1 <- a start n1, guest stop, stonith-guest-reboot guest
       - b start guest <- a start n1, b stop, guest start n1, stonith-guest-reboot guest, stonith-n2-reboot n2
       - guest monitor_30000 n1 <- guest start n1
+
+a threshold of 0 keeps a failed resource in its container:
+  config: |
+    primitive a Dummy meta migration-threshold=0
+    bundle web docker image=app replicas=1 network control-port=3121 primitive a
+  status:
+    n1: web-docker-0, web-0
+    web-0: remote, a, fail-count-a#monitor_10000=1
+  expect:
+    summary: []
+    scores:
+      web-docker-0: n1=0 n2=0
+      web-0: n1=10000 n2=0
+      a:0: web-0=INFINITY
+
+a bundled resource stops at its threshold:
+  config: |
+    primitive a Dummy meta migration-threshold=1
+    bundle web docker image=app replicas=1 network control-port=3121 primitive a
+  status:
+    n1: web-docker-0, web-0
+    web-0: remote, a, fail-count-a#monitor_10000=1
+  expect:
+    summary:
+      - Stop a:0 ( web-0 ) due to node availability
+    scores:
+      web-docker-0: n1=0 n2=0
+      web-0: n1=10000 n2=0
+      a:0: web-0=-INFINITY
+
+an optional dependent prefers the host of the promoted replica:
+  config: |
+    bundle web docker image=app replicas=2 promoted-max=1 network control-port=3121 primitive a
+    colocation b-with-web 50: b web:Promoted
+  status:
+    n1: web-docker-0, web-0
+    n2: web-docker-1, web-1
+    web-0: remote, a
+    web-1: remote, a, master-a=10
+  expect:
+    summary:
+      - Start b ( n2 )
+      - Promote a:1 ( Unpromoted -> Promoted web-1 )
+    scores:
+      web-docker-0: n1=0 n2=0
+      web-docker-1: n1=-INFINITY n2=0
+      web-0: n1=10000 n2=0
+      a:0: web-0=INFINITY
+      web-1: n1=0 n2=10000
+      a:1: web-1=INFINITY
+      a:1 promotion: web-1=10
+      a:0 promotion: web-0=-1
+      b: n1=0 n2=50
+  changed_since_2_1_5: [summary, scores]
+
+a promotable bundle follows its primary with its containers only:
+  config: |
+    bundle web docker image=app replicas=2 promoted-max=1 network control-port=3121 primitive a
+    colocation web-with-b 50: web b
+    location b-on-n2 b 10: n2
+  expect:
+    summary:
+      - Start b ( n2 )
+      - Start web-docker-0 ( n2 )
+      - Start web-0 ( n2 )
+      - Start a:0 ( web-0 )
+      - Start web-docker-1 ( n1 )
+      - Start web-1 ( n1 )
+      - Start a:1 ( web-1 )
+    scores:
+      b: n1=0 n2=10
+      web-docker-0: n1=0 n2=50
+      web-docker-1: n1=0 n2=-INFINITY
+      web-0: n1=0 n2=10000
+      a:0: web-0=INFINITY
+      web-1: n1=10000 n2=0
+      a:1: web-1=INFINITY
+      a:0 promotion: web-0=-1
+      a:1 promotion: web-1=-1
+  changed_since_2_1_5: [summary, scores]
+
+a failed virtual machine restarts with the clone instance inside it:
+  config: |
+    property enable-startup-probes=true
+    primitive a Dummy meta remote-node=guest
+    clone b-clone b meta promotable=true
+  status:
+    n1: a failed, guest, b
+    n2: b
+    guest: remote, b promote, master-b=10
+  expect:
+    summary:
+      - 'Fence (reboot) guest (resource: a) ''guest is unclean'''
+      - Recover a ( n1 )
+      - Recover b:2 ( Promoted guest )
+      - Restart guest ( n1 ) due to required a start
+    graph:
+      - a monitor n2
+      - b-clone demote
+      - guest monitor n2
+      - guest stop n1 <- a monitor n2
+      - a stop n1 <- guest stop n1
+      - stonith-guest-reboot guest <- a stop n1
+      - a start n1 <- a monitor n2, a stop n1, stonith-guest-reboot guest
+      - b demote <- b-clone demote, stonith-guest-reboot guest
+      - b-clone demoted <- b demote, b-clone demote
+      - guest start n1 <- a start n1, guest monitor n2, guest stop n1, stonith-guest-reboot guest
+      - b-clone stop <- b-clone demoted, stonith-guest-reboot guest
+      - guest monitor_30000 n1 <- guest start n1
+      - b stop <- b demote, b-clone stop, stonith-guest-reboot guest
+      - b-clone stopped <- b stop, b-clone stop
+      - b-clone start <- b-clone demoted, b-clone stopped
+      - b start guest <- a start n1, b stop, b-clone start, guest start n1
+      - b-clone running <- b start guest, b-clone start
+      - b-clone promote <- b-clone demoted, b-clone running, b-clone stopped
+      - b promote guest <- a start n1, b demote, b start guest, b-clone promote, guest start n1
+      - b-clone promoted <- b promote guest

@@ -745,3 +745,102 @@ instances run unpromoted if the role that their promotion needs is missing:
       a:1: n1=-INFINITY n2=5
       a:0 promotion: n1=-INFINITY
       a:1 promotion: n2=-INFINITY
+
+every member of an interleaved group stops without a partner:
+  config: |
+    group grp a b
+    clone grp-clone grp meta interleave=true
+    clone c-clone c meta target-role=Stopped
+    colocation grp-with-c inf: grp-clone c-clone
+  status:
+    n1: a, b, c
+  expect:
+    summary:
+      - Stop a:0 ( n1 ) due to node availability
+      - Stop b:0 ( n1 ) due to node availability
+      - Stop c:0 ( n1 ) due to node availability
+    scores:
+      c:0: n1=-INFINITY n2=-INFINITY
+      c:1: n1=-INFINITY n2=-INFINITY
+      a:0: n1=-INFINITY n2=-INFINITY
+      b:0: n1=-INFINITY n2=-INFINITY
+      a:1: n1=-INFINITY n2=-INFINITY
+      b:1: n1=-INFINITY n2=-INFINITY
+
+a clone stops if its primary may have no instances:
+  config: |
+    clone a-clone a meta interleave=true
+    clone b-clone b meta clone-max=0
+    colocation a-with-b inf: a-clone b-clone
+  status:
+    n1: a, b
+  expect:
+    summary:
+      - Stop a:0 ( n1 ) due to node availability
+      - Stop b:0 ( n1 ) due to node availability
+    scores:
+      a:0: n1=-INFINITY n2=-INFINITY
+      a:1: n1=-INFINITY n2=-INFINITY
+
+a clone that is still being placed adds nothing to a promotion score:
+  config: |
+    clone a-clone a
+    clone b-clone b meta promotable=true
+    colocation a-with-b 50: a-clone b-clone
+    colocation b-with-a 50: b-clone:Promoted a-clone
+  status:
+    n1: master-b=10
+  expect:
+    summary:
+      - Start a:0 ( n1 )
+      - Start a:1 ( n2 )
+      - Promote b:0 ( Stopped -> Promoted n1 )
+      - Start b:1 ( n2 )
+    scores:
+      b:0: n1=10 n2=0
+      b:1: n1=-INFINITY n2=0
+      b:0 promotion: n1=10
+      b:1 promotion: n2=-1
+      a:0: n1=52 n2=50
+      a:1: n1=-INFINITY n2=50
+  changed_since_2_1_5: [scores]
+
+a group that is still being placed adds nothing to a promotion score:
+  config: |
+    group grp a
+    clone b-clone b meta promotable=true
+    colocation grp-with-b 50: grp b-clone
+    colocation b-with-grp 50: b-clone:Promoted grp
+  status:
+    n1: master-b=10
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Promote b:0 ( Stopped -> Promoted n1 )
+      - Start b:1 ( n2 )
+    scores:
+      b:0: n1=10 n2=0
+      b:1: n1=-INFINITY n2=0
+      b:0 promotion: n1=10
+      b:1 promotion: n2=-1
+      a: n1=52 n2=51
+
+a bundle that is still being placed adds nothing to a promotion score:
+  config: |
+    bundle web docker image=app replicas=1
+    clone b-clone b meta promotable=true
+    colocation web-with-b 50: web b-clone
+    colocation b-with-web 50: b-clone:Promoted web
+  status:
+    n1: master-b=10
+  expect:
+    summary:
+      - Start web-docker-0 ( n1 )
+      - Promote b:0 ( Stopped -> Promoted n1 )
+      - Start b:1 ( n2 )
+    scores:
+      b:0: n1=10 n2=0
+      b:1: n1=-INFINITY n2=0
+      b:0 promotion: n1=10
+      b:1 promotion: n2=-1
+      web-docker-0: n1=51 n2=50

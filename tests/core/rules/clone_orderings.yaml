@@ -780,3 +780,139 @@ interleaved groups restart on one node only:
       - c start n1 <- b start n1, c stop n1, grp:0 start
       - grp:0 running <- b start n1, c start n1, grp:0 start
       - grp-clone running <- grp-clone start, grp:0 running
+
+interleaved clones without instances to start need no actions:
+  config: |
+    clone a-clone a meta target-role=Stopped
+    clone b-clone b meta interleave=true target-role=Stopped
+    order a-then-b a-clone b-clone
+  expect:
+    summary: []
+    graph: []
+
+interleaved instances that are all withdrawn block the resource after them:
+  config: |
+    clone a-clone a meta target-role=Stopped
+    clone b-clone b meta interleave=true
+    order a-then-b a-clone b-clone
+    order b-then-c b-clone c
+  status:
+    n1: a, b, c
+  expect:
+    summary:
+      - Stop c ( n1 ) due to required b-clone running
+      - Stop a:0 ( n1 ) due to node availability
+      - Stop b:0 ( n1 )
+    graph:
+      - c stop n1
+      - b-clone stop <- c stop n1
+      - b stop n1 <- b-clone stop
+      - b-clone stopped <- b stop n1, b-clone stop
+      - a-clone stop <- b-clone stopped
+      - a stop n1 <- a-clone stop, b stop n1
+      - a-clone stopped <- a stop n1, a-clone stop
+
+a surplus interleaved instance stops while another one restarts:
+  config: |
+    clone a-clone a
+    clone b-clone b meta interleave=true clone-max=1
+    order a-then-b a-clone b-clone
+  status:
+    n1: a failed, b
+    n2: a, b
+  expect:
+    summary:
+      - Recover a:0 ( n1 )
+      - Restart b:0 ( n1 ) due to required a:0 start
+      - Stop b:1 ( n2 ) due to node availability
+    graph:
+      - b-clone stop
+      - b stop n1 <- b-clone stop
+      - b stop n2 <- b-clone stop
+      - b-clone stopped <- b stop n1, b stop n2, b-clone stop
+      - a-clone stop <- b-clone stopped
+      - a stop n1 <- a-clone stop, b stop n1
+      - a-clone stopped <- a stop n1, a-clone stop
+      - a-clone start <- a-clone stopped
+      - a start n1 <- a stop n1, a-clone start
+      - a-clone running <- a start n1, a-clone start
+      - b-clone start <- a-clone running, b-clone stopped
+      - b start n1 <- a start n1, b stop n1, b-clone start
+      - b-clone running <- b start n1, b-clone start
+
+a withdrawn instance is still monitored as stopped:
+  config: |
+    primitive b Dummy op monitor interval=10s op monitor interval=20s role=Stopped
+    clone a-clone a
+    clone b-clone b meta interleave=true
+    order a-then-b a-clone b-clone
+    location a-on-n1 a-clone -inf: n1
+  expect:
+    summary:
+      - Start a:0 ( n2 )
+      - Start b:1 ( n2 )
+    graph:
+      - a-clone start
+      - a:0 start n2 <- a-clone start
+      - a-clone running <- a-clone start, a:0 start n2
+      - b-clone start <- a-clone running
+      - b:1 start n2 <- a:0 start n2, b-clone start
+      - b-clone running <- b-clone start, b:1 start n2
+      - b:1 monitor_10000 n2 <- b:1 start n2
+
+a stopped promotable clone is not demoted before it starts:
+  config: |
+    primitive a Dummy op monitor interval=10s
+    clone a-clone a meta promotable=true
+  status:
+    n1: master-a=10
+  expect:
+    summary:
+      - Promote a:0 ( Stopped -> Promoted n1 )
+      - Start a:1 ( n2 )
+    graph:
+      - a-clone start
+      - a:0 start n1 <- a-clone start
+      - a:1 start n2 <- a-clone start
+      - a-clone running <- a-clone start, a:0 start n1, a:1 start n2
+      - a:1 monitor_10000 n2 <- a:1 start n2
+      - a-clone promote <- a-clone running
+      - a:0 promote n1 <- a-clone promote, a:0 start n1
+      - a-clone promoted <- a:0 promote n1
+
+an unpromoted instance stops without a demotion:
+  config: |
+    clone a-clone a meta promotable=true target-role=Stopped
+  status:
+    n1: a promote
+    n2: a
+  expect:
+    summary:
+      - Stop a:0 ( Promoted n1 ) due to node availability
+      - Stop a:1 ( Unpromoted n2 ) due to node availability
+    graph:
+      - a-clone demote
+      - a demote n1 <- a-clone demote
+      - a-clone demoted <- a demote n1, a-clone demote
+      - a-clone stop <- a-clone demoted
+      - a stop n1 <- a demote n1, a-clone stop
+      - a stop n2 <- a-clone stop
+      - a-clone stopped <- a stop n1, a stop n2, a-clone stop
+
+an unpromoted group stops without a demotion:
+  config: |
+    group grp a b
+    clone grp-clone grp meta promotable=true target-role=Stopped clone-max=1
+  status:
+    n1: a, b
+  expect:
+    summary:
+      - Stop a:0 ( Unpromoted n1 ) due to node availability
+      - Stop b:0 ( Unpromoted n1 ) due to node availability
+    graph:
+      - grp-clone stop
+      - grp:0 stop <- grp-clone stop
+      - b stop n1 <- grp:0 stop
+      - a stop n1 <- b stop n1, grp:0 stop
+      - grp:0 stopped <- a stop n1, b stop n1, grp:0 stop
+      - grp-clone stopped <- grp-clone stop, grp:0 stopped

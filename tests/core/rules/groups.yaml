@@ -894,3 +894,182 @@ a member with its own colocation repeats the first of its group's colocations:
       d: n1=0 n2=0
       a: n1=1 n2=20
   changed_since_2_1_5: [summary, scores]
+
+each member stops directly before the previous active one:
+  config: |
+    group grp a b c d e meta target-role=Stopped
+  status:
+    n1: b, c, e
+  expect:
+    summary:
+      - Stop b ( n1 ) due to node availability
+      - Stop c ( n1 ) due to node availability
+      - Stop e ( n1 ) due to node availability
+    graph:
+      - grp stop
+      - e stop n1 <- grp stop
+      - c stop n1 <- e stop n1, grp stop
+      - b stop n1 <- c stop n1, grp stop
+      - grp stopped <- b stop n1, c stop n1, e stop n1, grp stop
+
+the stop order skips several inactive members during a recovery:
+  config: |
+    group grp a b c d
+  status:
+    n1: a failed, d
+  expect:
+    summary:
+      - Recover a ( n1 )
+      - Start b ( n1 )
+      - Start c ( n1 )
+      - Restart d ( n1 ) due to required c start
+    graph:
+      - grp stop
+      - d stop n1 <- grp stop
+      - a stop n1 <- d stop n1, grp stop
+      - grp stopped <- a stop n1, d stop n1, grp stop
+      - grp start <- grp stopped
+      - a start n1 <- a stop n1, grp start
+      - b start n1 <- a start n1, grp start
+      - c start n1 <- b start n1, d stop n1, grp start
+      - d start n1 <- c start n1, d stop n1, grp start
+      - grp running <- a start n1, b start n1, c start n1, d start n1, grp start
+  changed_since_2_1_5: [graph]
+
+a group that depends on its own dependent still starts:
+  config: |
+    group grp a b
+    colocation c-with-grp inf: c grp
+    colocation b-with-c inf: b c
+  expect:
+    summary:
+      - Start c ( n1 )
+      - Start a ( n1 )
+      - Start b ( n1 )
+    scores:
+      a: n1=0 n2=0
+      b: n1=0 n2=-INFINITY
+      c: n1=0 n2=-INFINITY
+
+a dependent ignores a group that is still being placed:
+  config: |
+    group grp a b meta priority=1 collocated=false
+    colocation c-with-grp 50: c grp
+    colocation b-with-c 50: b c
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b ( n2 )
+      - Start c ( n2 )
+    scores:
+      a: n1=0 n2=0
+      c: n1=0 n2=0
+      b: n1=0 n2=51
+
+a primary needs room for all members of a dependent group:
+  config: |
+    property placement-strategy=utilization
+    node n1 utilization cpu=1
+    node n2 utilization cpu=1
+    node n2 utilization cpu=3
+    primitive a Dummy utilization cpu=1
+    primitive b Dummy utilization cpu=1
+    primitive c Dummy utilization cpu=1
+    group grp a b
+    colocation grp-with-c inf: grp c
+  expect:
+    summary:
+      - Start c ( n2 )
+      - Start a ( n2 )
+      - Start b ( n2 )
+    scores:
+      c: n1=0 n2=0
+      a: n1=-INFINITY n2=0
+      b: n1=-INFINITY n2=0
+
+an unordered group stops with the resource before it:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    group grp b c meta ordered=false
+    order a-then-grp a grp
+  status:
+    n1: a, b, c
+  expect:
+    summary:
+      - Stop a ( n1 ) due to node availability
+      - Stop b ( n1 ) due to required a start
+      - Stop c ( n1 ) due to required a start
+    graph:
+      - grp stop
+      - b stop n1 <- grp stop
+      - c stop n1 <- grp stop
+      - grp stopped <- b stop n1, c stop n1, grp stop
+      - a stop n1 <- grp stopped
+
+an unordered group without quorum stops:
+  config: |
+    group grp a b meta ordered=false
+  status:
+    n1: a
+  quorum: false
+  expect:
+    summary:
+      - Stop a ( n1 ) due to no quorum
+      - Start b ( n1 ) due to no quorum (blocked)
+    graph:
+      - grp stop
+      - a stop n1 <- grp stop
+      - grp stopped <- a stop n1, grp stop
+      - grp start <- grp stopped
+
+an unordered group starts a missing member after the resource before it:
+  config: |
+    group grp a b meta ordered=false
+    order c-then-grp c:start grp:start symmetrical=false
+  status:
+    n2: a
+  expect:
+    summary:
+      - Start c ( n1 )
+      - Start b ( n2 )
+    graph:
+      - c start n1
+      - grp start <- c start n1
+      - b start n2 <- grp start
+      - grp running <- b start n2, grp start
+
+an unordered group is not promoted without the resource before it:
+  config: |
+    group grp a b meta ordered=false
+    clone grp-clone grp meta promotable=true clone-max=1
+    primitive c Dummy meta target-role=Stopped
+    order c-then-grp c:start grp-clone:promote
+  status:
+    n1: a, b, master-a=10, master-b=10
+  expect:
+    summary:
+      - Promote a:0 ( Unpromoted -> Promoted n1 ) due to unrunnable c start (blocked)
+      - Promote b:0 ( Unpromoted -> Promoted n1 ) due to unrunnable c start (blocked)
+    graph: []
+
+a group with a disabled last member restarts in order:
+  config: |
+    primitive b Dummy meta target-role=Stopped
+    group grp a b
+    order grp-then-c grp c
+  status:
+    n1: a failed, b
+    n2: c
+  expect:
+    summary:
+      - Stop c ( n2 ) due to required grp running
+      - Recover a ( n1 )
+      - Stop b ( n1 ) due to node availability
+    graph:
+      - c stop n2
+      - grp stop <- c stop n2
+      - b stop n1 <- grp stop
+      - a stop n1 <- b stop n1, grp stop
+      - grp stopped <- a stop n1, b stop n1, grp stop
+      - grp start <- grp stopped
+      - a start n1 <- a stop n1, grp start

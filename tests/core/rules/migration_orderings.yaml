@@ -297,3 +297,29 @@ all members of a group can migrate:
       - a start <- a migrate_from n2, a stop n1, grp start
       - b start <- a start, b migrate_from n2, b stop n1, grp start
       - grp running <- a start, b start, grp start
+
+a migration does not wait for a stop on a third node:
+  config: |
+    property placement-strategy=utilization
+    node n1 utilization cpu=1
+    node n2 utilization cpu=1
+    node n3 utilization cpu=1
+    primitive a Dummy utilization cpu=1 meta allow-migrate=true
+    primitive b Dummy utilization cpu=1 meta target-role=Stopped
+    location a-on-n2 a 10: n2
+  status:
+    n1: a
+    n3: b
+  expect:
+    summary:
+      - Migrate a ( n1 -> n2 )
+      - Stop b ( n3 ) due to node availability
+    graph:
+      - b stop n3
+      - load stopped_n2
+      - a migrate_to n1 <- load stopped_n2
+      - load stopped_n3 <- b stop n3
+      - a migrate_from n2 <- a migrate_to n1
+      - a stop n1 <- a migrate_from n2
+      - a start <- a migrate_from n2, a stop n1, load stopped_n2
+      - load stopped_n1 <- a stop n1

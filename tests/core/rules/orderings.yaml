@@ -607,3 +607,38 @@ a start is blocked by a demotion that cannot happen:
     summary:
       - Start b ( n2 ) due to unrunnable a demote (blocked)
     graph: []
+
+a resource that needs no unfencing does not wait for it:
+  config: |
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy meta provides=unfencing
+    primitive a Dummy meta requires=fencing
+  expect:
+    summary:
+      - Fence (on) n2 'required by fencer start'
+      - Start a ( n1 )
+      - Start fencer ( n2 )
+    graph:
+      - a start n1
+      - stonith-n2-on n2
+      - fencer start n2 <- stonith-n2-on n2
+
+a stopped resource is not affected if the stop before it cannot run:
+  config: |
+    primitive a Dummy
+    order a-then-b a:stop b:stop symmetrical=false
+    primitive b Dummy meta target-role=Stopped
+  status:
+    n1: a failed-stop
+  expect:
+    summary: []
+    graph: []
+
+a node does not shut down while a resource cannot stop:
+  config: |
+    primitive a Dummy
+  status:
+    n2: a failed-stop, shutdown=1
+  expect:
+    summary: []
+    graph: []

@@ -339,3 +339,46 @@ a primitive does not start until a joining node can be probed:
       - Start a ( n1 ) blocked
     graph:
       - a monitor n1
+
+an interleaved instance restarts after the probe of its missing partner:
+  config: |
+    property enable-startup-probes=true
+    clone a-clone a
+    clone b-clone b meta interleave=true
+    order a-then-b a-clone b-clone
+  status:
+    n1: a, b
+    n2: b
+  expect:
+    summary:
+      - Start a:1 ( n2 )
+      - Restart b:1 ( n2 ) due to required a:1 start
+    graph:
+      - a:1 monitor n2
+      - b-clone stop
+      - a-clone start <- a:1 monitor n2
+      - b stop n2 <- a:1 monitor n2, b-clone stop
+      - a:1 start n2 <- a-clone start
+      - b-clone stopped <- b stop n2, b-clone stop
+      - a-clone running <- a-clone start, a:1 start n2
+      - b-clone start <- a-clone running, b-clone stopped
+      - b start n2 <- a:1 start n2, b stop n2, b-clone start
+      - b-clone running <- b start n2, b-clone start
+
+a clone without active instances waits for a joining node:
+  config: |
+    property enable-startup-probes=true
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy
+    clone a-clone a
+    order a-then-b a-clone b
+  status:
+    n1: fencer
+    n2: pending
+  expect:
+    summary:
+      - Start b ( n1 ) blocked
+      - Start a:0 ( n1 ) blocked
+    graph:
+      - a:0 monitor n1
+      - b monitor n1
