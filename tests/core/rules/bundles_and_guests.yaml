@@ -762,3 +762,33 @@ a failed virtual machine restarts with the clone instance inside it:
       - b-clone promote <- b-clone demoted, b-clone running, b-clone stopped
       - b promote guest <- a start n1, b demote, b start guest, b-clone promote, guest start n1
       - b-clone promoted <- b promote guest
+
+a resource does not start on a guest node that has to stop:
+  config: |
+    primitive a Dummy meta remote-node=guest op monitor interval=10s on-fail=stop
+    location b-on-guest b 10: guest
+  status:
+    n1: a failed-monitor, guest
+    guest: remote, b
+  expect:
+    summary:
+      - 'Fence (off) guest (resource: a) ''guest is unclean'''
+      - Stop a ( n1 ) due to node availability
+      - Recover b ( guest -> n1 )
+      - Stop guest ( n1 ) due to node availability
+    graph:
+      - guest stop n1
+      - a stop n1 <- guest stop n1
+      - stonith-guest-off guest <- a stop n1
+      - b stop <- stonith-guest-off guest
+      - b start n1 <- b stop
+
+an unmanaged connection that is stopped keeps its node offline:
+  config: |
+    primitive far ocf:pacemaker:remote meta is-managed=false
+    location a-on-far a 10: far
+  expect:
+    summary:
+      - Start a ( n1 )
+    graph:
+      - a start n1

@@ -840,7 +840,7 @@ a surplus interleaved instance stops while another one restarts:
       - b start n1 <- a start n1, b stop n1, b-clone start
       - b-clone running <- b start n1, b-clone start
 
-a withdrawn instance is still monitored as stopped:
+an instance without a partner gets no monitor:
   config: |
     primitive b Dummy op monitor interval=10s op monitor interval=20s role=Stopped
     clone a-clone a

@@ -533,3 +533,21 @@ the last of two colocations with the same primary is applied first:
     scores:
       b: n1=0 n2=0
       a: n1=10 n2=0
+
+a clone's score that would drop to -1 does not ban the node:
+  config: |
+    node n3
+    clone b-clone b meta clone-max=2
+    colocation a-with-b inf: a b-clone
+    location a-on-n2 a -6: n2
+    location b-on-n2 b-clone 5: n2
+    location b-on-n3 b-clone -inf: n3
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b:0 ( n1 )
+      - Start b:1 ( n2 )
+    scores:
+      b:0: n1=0 n2=-1 n3=-INFINITY
+      b:1: n1=-INFINITY n2=5 n3=-INFINITY
+      a: n1=0 n2=-6 n3=-INFINITY

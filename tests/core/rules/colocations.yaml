@@ -369,3 +369,13 @@ a blocked dependent blocks what is ordered after it:
       - Start b ( n2 ) due to colocation with c (blocked)
       - Start c ( n2 ) due to unrunnable d start (blocked)
     graph: []
+
+a dependent that is already blocked keeps its own reason:
+  config: |
+    colocation a-with-b inf: a b
+    colocation b-with-a inf: b a
+  quorum: false
+  expect:
+    summary:
+      - Start a ( n1 ) due to no quorum (blocked)
+      - Start b ( n1 ) due to no quorum (blocked)

@@ -1073,3 +1073,46 @@ a group with a disabled last member restarts in order:
       - grp stopped <- a stop n1, b stop n1, grp stop
       - grp start <- grp stopped
       - a start n1 <- a stop n1, grp start
+
+a group does not restart when a clone before it starts on another node:
+  config: |
+    clone a-clone a
+    group grp b c
+    order a-then-grp a-clone grp
+    location grp-on-n1 grp 10: n1
+  status:
+    n1: a, b, c
+  expect:
+    summary:
+      - Start a:1 ( n2 )
+    graph:
+      - a-clone start
+      - a:1 start n2 <- a-clone start
+      - a-clone running <- a-clone start, a:1 start n2
+
+a group restarts when a clone before it starts on its node:
+  config: |
+    clone a-clone a
+    group grp b c
+    order a-then-grp a-clone grp
+    location grp-on-n2 grp 10: n2
+  status:
+    n1: a
+    n2: b, c
+  expect:
+    summary:
+      - Start a:1 ( n2 )
+      - Restart b ( n2 ) due to required a-clone running
+      - Restart c ( n2 ) due to required b start
+    graph:
+      - a-clone start
+      - grp stop
+      - a:1 start n2 <- a-clone start
+      - c stop n2 <- grp stop
+      - a-clone running <- a-clone start, a:1 start n2
+      - b stop n2 <- c stop n2, grp stop
+      - grp stopped <- b stop n2, c stop n2, grp stop
+      - grp start <- a-clone running, grp stopped
+      - b start n2 <- b stop n2, grp start
+      - c start n2 <- b start n2, c stop n2, grp start
+      - grp running <- b start n2, c start n2, grp start

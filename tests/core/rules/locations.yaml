@@ -453,3 +453,25 @@ an unmanaged resource stays on a standby node:
     scores:
       a: n1=1 n2=INFINITY
       b: n1=60 n2=50
+
+exclusive discovery on a noncolocated group bans each member elsewhere:
+  config: |
+    group grp a b meta collocated=false
+    location only grp resource-discovery=exclusive 0: n2
+  expect:
+    summary:
+      - Start a ( n2 )
+      - Start b ( n2 )
+    scores:
+      a: n1=-INFINITY n2=0
+      b: n1=-INFINITY n2=0
+
+exclusive discovery for the promoted role bans a clone everywhere:
+  config: |
+    clone a-clone a meta promotable=true
+    location only a-clone role=Promoted resource-discovery=exclusive 0: n2
+  expect:
+    summary: []
+    scores:
+      a:0: n1=-INFINITY n2=-INFINITY
+      a:1: n1=-INFINITY n2=-INFINITY

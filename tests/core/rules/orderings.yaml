@@ -642,3 +642,52 @@ a node does not shut down while a resource cannot stop:
   expect:
     summary: []
     graph: []
+
+an asymmetric ordering blocks the recovery of then:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    order a-then-b a b symmetrical=false
+  status:
+    n1: b failed
+  expect:
+    summary:
+      - Stop b ( n1 ) due to unrunnable a start
+    graph:
+      - b stop n1
+
+a resource stops before its node is unfenced again:
+  config: |
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy meta provides=unfencing
+    primitive a Dummy meta target-role=Stopped
+    location b-on-n2 b 10: n2
+  status:
+    n1: fencer
+    n2: a, b
+  expect:
+    summary:
+      - Fence (on) n2 'required by b start'
+      - Fence (on) n1 'required by fencer start'
+      - Stop a ( n2 ) due to node availability
+      - Restart b ( n2 ) due to required stonith
+      - Restart fencer ( n1 ) due to required stonith
+    graph:
+      - a stop n2
+      - b stop n2
+      - fencer stop n1
+      - stonith-n1-on n1
+      - fencer start n1 <- fencer stop n1, stonith-n1-on n1
+      - stonith-n2-on n2 <- a stop n2, b stop n2
+      - b start n2 <- b stop n2, stonith-n2-on n2
+
+a primitive that is found promoted is demoted before it stops:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+  status:
+    n1: a promote
+  expect:
+    summary:
+      - Stop a ( Promoted n1 ) due to node availability
+    graph:
+      - a demote n1
+      - a stop n1 <- a demote n1

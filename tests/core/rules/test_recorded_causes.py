@@ -86,6 +86,15 @@ def test_nodes_are_tied_if_only_their_names_decide(statements: list[str], tied: 
         pytest.param(100, {"n1": "a"}, [], id="finite score"),
     ],
 )
-def test_tie_at_infinity_is_logged_if_resource_could_stay(score: int, status: dict[str, str], counts: list[int]) -> None:
+def test_tie_at_infinity_is_logged_if_resource_could_stay(
+    score: int, status: dict[str, str], counts: list[int]
+) -> None:
     cluster = assign("node n3", f"location everywhere a rule {score}: defined #uname", **status)
     assert [diagnostic.count for diagnostic in cluster.diagnostics] == counts
+
+
+@pytest.mark.parametrize(("score", "kind"), [(-5, CauseKind.DEPENDENT), (-6, CauseKind.FLOOR)])
+def test_clone_score_is_limited_only_if_dependent_would_make_it_negative(score: int, kind: CauseKind) -> None:
+    locations = ["location near web 5: n2", f"location away a {score}: n2"]
+    cluster = assign("clone web b", "colocation pair inf: a web", *locations)
+    assert get_last_cause(cluster, "web", "n2").kind is kind
