@@ -211,6 +211,7 @@ def test_copy_is_independent(duplicate: Callable[[ClusterModel], ClusterModel]) 
     assert (cluster.fail_count("web", "b"), other.fail_count("web", "b")) == (0, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "script", "hosts"),
     [

@@ -174,6 +174,7 @@ def test_sudo_options_are_accepted(options: str) -> None:
     assert [element.id for element in config.cib.resources.children] == ["vip", "web"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "is_lost"),
     [

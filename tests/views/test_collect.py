@@ -136,6 +136,7 @@ def test_view_of_cib_shows_guest_nodes_and_failures() -> None:
     assert not view.has_network
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SAMPLE_NAMES)
 def test_graph_edges_and_alt_text_match_running_resources(name: str) -> None:
     session = get_sample_session(name)

@@ -150,6 +150,7 @@ INITIAL_PLACEMENTS = {
 """The initial placement that each quiz's text describes."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", INITIAL_PLACEMENTS)
 def test_quiz_setup_matches_its_text(name: str) -> None:
     running = get_exercise(name).setup.create_session().running()

@@ -155,6 +155,7 @@ def test_satisfied_placement_has_no_remedies(start: Session) -> None:
     assert result.format_notes() == [translate("whatif.already_running", "en", resource="httpd", node="node1")]
 
 
+@pytest.mark.slow
 def test_preference_score_is_minimal(states: dict[str, Session]) -> None:
     """Both group members have a stickiness of 50, so the preference must be at least 101."""
     lines = [change.crm for remedy in search(states["sticky"], "vip", "node2").remedies for change in remedy.changes]

@@ -51,6 +51,7 @@ def test_node_is_logged_as_unclean_without_quorum() -> None:
     assert "Scheduling node" not in log
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("dialect", "policy", "stays_on"),
     [("1.1", "suicide", False), ("3.0", "fence", False), ("3.0", "suicide", False), ("2.1", "fence", True)],

@@ -57,6 +57,7 @@ def test_unsupported_freeze_is_rejected_before_any_signal(dialect: str, before: 
     assert result.stderr.startswith("not simulated by hasim: freezing ")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("daemon", "command"),
     [

@@ -85,6 +85,7 @@ def test_apache_agent_names_its_own_pid_file_after_the_resource() -> None:
     assert session.run(node, "kill -0 $(cat /var/run/httpd-pages.pid)").exit == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("site", "status"),
     [

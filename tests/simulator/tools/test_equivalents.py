@@ -57,6 +57,7 @@ def apply_real(before: Cib, lines: list[str], folder: Path) -> Cib:
     return Cib.parse(path.read_text(encoding="utf-8"))
 
 
+@pytest.mark.slow
 @pytest.mark.exhaustive(sample=40)
 @pytest.mark.parametrize("seed", generate_seeds(200))
 def test_translated_commands_apply_change_in_simulated_tools(seed: int) -> None:

@@ -122,6 +122,7 @@ def test_real_pcs_commands_and_their_options_are_recognized() -> None:
     assert not missing, str(missing)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("dialect", "line", "status"),
     [

@@ -207,6 +207,7 @@ def test_only_ffsplit_passes_vote_to_partition_that_lost(algorithm: str, is_quor
     assert get_vote_counts(after(world, wait(2), settled=False), "node2")[3] is is_quorate
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [ADD_DEVICE, f"crm cluster init qdevice -y --qnetd-hostname {QNETD_ADDRESS}"])
 def test_one_command_adds_device_that_survives_power_cycle(command: str) -> None:
     cluster = Cluster(PAIR)

@@ -57,6 +57,7 @@ def test_session_matches_real_nodes(recording: Path) -> None:
     assert [item for item in differences if mask_output(item[2]) != mask_output(item[3])] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", sorted(FOLDER.glob("*.warnings.txt")), ids=get_name)
 def test_real_warnings_are_logged(path: Path) -> None:
     head, *lines = map(json.loads, (FOLDER / f"{get_name(path)}.session.jsonl").read_text("utf-8").splitlines())

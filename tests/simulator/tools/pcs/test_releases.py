@@ -62,6 +62,7 @@ def test_version_depends_on_dialect(dialect: str, version: str) -> None:
     assert run_until_settled(fork(dialect), "pcs --version") == f"{version}\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("dialect", "line", "message"),
     [
