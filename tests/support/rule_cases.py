@@ -169,7 +169,9 @@ def describe_scores(lines: list[str]) -> dict[str, str]:
     """Return the final scores of each primitive and the promotion scores, given the output of ``crm_simulate -s``."""
     tables: dict[str, dict[str, str]] = defaultdict(dict)
     for line in lines:
-        if (match := re.search(r"pcmk__primitive_assign: (\S+) allocation score on (\S+): (\S+)", line)) or (match := re.search(r"(\S+ promotion) score on (?!none)(\S+): (\S+)", line)):
+        assignment = re.search(r"pcmk__primitive_assign: (\S+) allocation score on (\S+): (\S+)", line)
+        promotion = re.search(r"(\S+ promotion) score on (?!none)(\S+): (\S+)", line)
+        if match := assignment or promotion:
             tables[match[1]][match[2]] = match[3]
     return {name: " ".join(map("=".join, table.items())) for name, table in tables.items()}
 
