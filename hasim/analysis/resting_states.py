@@ -66,6 +66,7 @@ class OutageCause(StrEnum):
     UNFENCED = "unfenced"
     CRASH_LOOP = "crash_loop"
     UNCOUNTED_LOOP = "uncounted_loop"
+    BLOCKED = "blocked"
     NO_MONITOR = "no_monitor"
     RETRYING = "retrying"
     OTHER = "other"
@@ -355,6 +356,8 @@ def _blame_members(
             has_monitor = any(element.get("name") == "monitor" for element in resource.element.walk())
             if resource.active_on and name not in running and not has_monitor:
                 return OutageCause.NO_MONITOR, (name,)
+            if resource.failed and resource.blocked and not resource.managed:
+                return OutageCause.BLOCKED, (name,)
             # The DC ignores a failed monitor until the transition that has started it ends.
             has_loop = any((name, node.name) in list_crash_loops(world) for node in resource.active_on)
             if has_loop and name not in running and resource.managed:

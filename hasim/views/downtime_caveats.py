@@ -58,9 +58,21 @@ def list_design_caveats(row: DowntimeRow, resource: str | None, lang: str) -> It
         yield translate("downtime.caveat.remote", lang)
     if any(state.is_restless for state in chain.states):  # The cluster keeps retrying in some state.
         yield translate("downtime.caveat.restless", lang)
+    if _depends_on_fence_race(row):
+        yield translate("downtime.caveat.fence_race", lang)
     yield from _explain_largest_cause(row, lang)
     if chain.runner.worker_error:
         yield translate("downtime.caveat.worker", lang, error=chain.runner.worker_error)
+
+
+def _depends_on_fence_race(row: DowntimeRow) -> bool:
+    """Return whether two nodes try to fence each other in a partition, and no other cause outweighs the failovers."""
+    protection = read_protection(row.start)
+    can_race = protection.has_fencing and not protection.has_quorum_device and len(row.start.nodes) == 2
+    if not (can_race and row.model.partition_mttf and row.solution.is_reliable):
+        return False
+    causes = row.solution.causes
+    return not causes or causes[0].cause in (OutageCause.FAILOVER, OutageCause.FAILBACK)
 
 
 def _explain_largest_cause(row: DowntimeRow, lang: str) -> Iterator[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from math import floor, log10
+from textwrap import shorten
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from hasim.analysis.failure_model import FAILURE_RATES, RATE_NAMES, FailureModel, MeanSeconds
@@ -19,6 +20,8 @@ if TYPE_CHECKING:
     import networkx as nx
 
 YEAR_SECONDS: Final = 365 * UNIT_SECONDS["days"]
+_COMMAND_END_CHARACTERS: Final = 30
+"""The length of each end of a long command in a label. Compared commands often differ only in their last words."""
 _MAX_NAMED_SERVICES: Final = 3
 
 
@@ -68,6 +71,10 @@ def format_values(values: Mapping[str, Any], lang: str) -> str:
             labels.append(translate(f"downtime.rate.{name}", lang, mean=_format_mean(value, lang)))
         elif name == COMMAND and value is None:
             labels.append(translate("downtime.no_command", lang))
+        elif name == COMMAND and len(value) > 2 * _COMMAND_END_CHARACTERS:
+            start = shorten(value, _COMMAND_END_CHARACTERS, placeholder="")
+            end = value[-_COMMAND_END_CHARACTERS:].split(" ", 1)[-1]  # Without the word that was cut.
+            labels.append(f"{start} … {end}")
         elif name != COMMAND and value and get_alternative_settings()[name].unit == "seconds":
             labels.append(f"{format_setting(SettingChange(name, value), lang)}: {format_period(value, lang)}")
         else:

@@ -273,6 +273,22 @@ def test_crash_loop_during_a_slow_start_never_reaches_the_threshold() -> None:
     assert "never recovers" not in str(result)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("node", "has_downtime"), [("node1", False), ("node2", True)])
+def test_fence_race_is_named_where_the_placement_decides(node: str, has_downtime: bool) -> None:
+    result = build_slow_start().expected_downtime(partition_mttf=YEAR, partition_mttr=HOUR, preferred_node=node)
+    assert (result.summary()["downtime"][0] > 1) == has_downtime
+    assert "fence race" in str(result)
+
+
+@pytest.mark.slow
+def test_blocked_resource_and_its_command_are_named() -> None:
+    command = "pcs resource update web op monitor interval=10s timeout=20s on-fail=block"
+    result = build_cluster(2).expected_downtime(resource_mttf=YEAR, command=[None, command])
+    assert result.causes()["cause"][0] == "blocked after a failure"
+    assert "on-fail=block: " in str(result)
+
+
 def test_missing_monitor_is_the_cause() -> None:
     cluster = Cluster.from_config("primitive web Dummy\nproperty stonith-enabled=false")
     assert list(read_causes(cluster.expected_downtime(resource_mttf=90 * DAY))) == ["no_monitor"]
