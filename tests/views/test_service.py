@@ -137,7 +137,7 @@ def test_caption_and_timeline_share_one_replay(monkeypatch: pytest.MonkeyPatch) 
     session = Session("tutorial")
     session.kill("httpd")
     build_headline(session.replay.initial_world, session.history, "en")
-    monkeypatch.delattr(StateSampler, "_finish")
+    monkeypatch.delattr(StateSampler, "_cache_samples")
     assert session.replay.timeline().service_spans is session.replay.timeline().service_spans
 
 

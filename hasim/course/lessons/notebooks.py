@@ -1,5 +1,7 @@
 """Locate, copy, and update the lesson notebooks, and detect the language of the open notebook."""
 
+from __future__ import annotations
+
 import json
 import locale
 import os
@@ -8,15 +10,18 @@ from dataclasses import dataclass, field
 from functools import cache
 from hashlib import blake2b
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import hasim
 from hasim.course.learner.record import METADATA_KEY
 from hasim.course.lessons.compiled import LESSONS, Edition, list_own_lessons
 from hasim.course.lessons.previews import remove_previews
-from hasim.course.lessons.updates import LessonMerge, Notebook, merge_lesson
 from hasim.host_files import HIDDEN_FOLDER, create_autosave_folder, write_bytes, write_text
 from hasim.i18n import LANGUAGES
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
+
+if TYPE_CHECKING:
+    from hasim.course.lessons.updates import LessonMerge, Notebook
 
 INDEX_CALL = "; show_progress()"
 """The end of the cell that shows the course index. Its output is built with the notebook."""
@@ -132,6 +137,8 @@ def copy_lessons(folder: Path) -> LessonCopyReport:
 
 def _copy_lesson(folder: Path, name: Path, source: Path, report: LessonCopyReport) -> None:
     """Create, update, or repair one copy, and note that in `report`. Any other file of that name is left alone."""
+    from hasim.course.lessons.updates import merge_lesson  # Slow to import, and a Board does not need it.
+
     target = folder / name
     # Jupyter keeps the previous content in ".~NAME" while it saves, and uses that to recover from a failed save.
     if target.is_symlink() or target.is_dir() or target.with_name(f".~{target.name}").exists():
@@ -173,6 +180,8 @@ def merge_installed_lesson(folder: Path, file_name: str, saved: Notebook) -> Les
 
     The text of an instructor's lesson is that of the compiled file in the same folder.
     """
+    from hasim.course.lessons.updates import merge_lesson  # Slow to import, and a Board does not need it.
+
     # The name is "EDITION/LESSON", such as "en-pcs/01-failover". An earlier build has none, so its path is used.
     name = Path(saved["metadata"]["hasim"].get("name") or Path(folder.name, file_name))
     if LANGUAGE_KEY in saved["metadata"]:  # Only an instructor's notebook has this key.

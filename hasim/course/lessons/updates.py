@@ -13,7 +13,6 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from hashlib import blake2b
 from typing import Any, Final, NamedTuple, TypeAlias
-from uuid import uuid4
 
 from hasim.course.activities.factory import classify_table
 from hasim.course.activities.revisions import compute_revision
@@ -136,11 +135,18 @@ def _group_own_cells(
         if old is None and new is None:  # The learner has added the cell.
             groups[anchor].append(cell)
         elif is_edited and old != new:  # Both the learner and the lesson have changed it.
-            # The page recognizes a learner's cell by its UUID.
-            groups[anchor].append(cell | {"id": str(uuid4()), "metadata": _get_trust(cell) | {NOTE_KEY: "edited"}})
+            own_id = _derive_own_id(cell, saved)
+            groups[anchor].append(cell | {"id": own_id, "metadata": _get_trust(cell) | {NOTE_KEY: "edited"}})
         elif new is None and _list_record_outputs(cell):  # The lesson has dropped it, but it holds saved work.
             groups[anchor].append(cell)
     return groups
+
+
+def _derive_own_id(cell: Cell, saved: list[Cell]) -> str:
+    """Return an unused ID in the format of a UUID, by which the page recognizes a learner's cell."""
+    ids = [each["id"] for each in (cell, *saved)]
+    digits = blake2b(json.dumps(ids).encode(), digest_size=16).hexdigest()
+    return "-".join([digits[:8], digits[8:12], digits[12:16], digits[16:20], digits[20:]])
 
 
 def _update_cell(previous: Cell | None, installed: Cell) -> Cell:

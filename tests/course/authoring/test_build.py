@@ -197,7 +197,7 @@ def test_build_runs_only_what_has_changed(capsys: Capture) -> None:
     assert build("Title\n+++\n" + text, "--check") == 1
     assert read_cells() == before
     assert build("Title\n+++\n" + text) == 0
-    assert capsys.readouterr().err == "hasim: week-3.ipynb is out of date\n"
+    assert capsys.readouterr().err == "hasim: week-3.ipynb is out of date\nhasim: week-3.lesson.json is out of date\n"
     assert read_cells().keys() > before.keys()
 
 
