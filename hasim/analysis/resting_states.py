@@ -352,17 +352,24 @@ def _blame_members(
     if cause is OutageCause.OTHER:
         running = {name for name, _ in sample.roles}
         for name in members:
-            resource = read_resources(world)[name]
-            has_monitor = any(element.get("name") == "monitor" for element in resource.element.walk())
-            if resource.active_on and name not in running and not has_monitor:
-                return OutageCause.NO_MONITOR, (name,)
-            if resource.failed and resource.blocked and not resource.managed:
-                return OutageCause.BLOCKED, (name,)
-            # The DC ignores a failed monitor until the transition that has started it ends.
-            has_loop = any((name, node.name) in list_crash_loops(world) for node in resource.active_on)
-            if has_loop and name not in running and resource.managed:
-                return OutageCause.UNCOUNTED_LOOP, (name,)
+            if member_cause := _find_member_cause(world, name, is_running=name in running):
+                return member_cause, (name,)
     return cause, ()
+
+
+def _find_member_cause(world: World, name: str, *, is_running: bool) -> OutageCause | None:
+    """Return why the cluster does not recover a primitive that has failed, or None if no such reason applies."""
+    resource = read_resources(world)[name]
+    has_monitor = any(element.get("name") == "monitor" for element in resource.element.walk())
+    if resource.active_on and not is_running and not has_monitor:
+        return OutageCause.NO_MONITOR
+    if resource.failed and resource.blocked and not resource.managed:
+        return OutageCause.BLOCKED
+    # The DC ignores a failed monitor until the transition that has started it ends.
+    has_loop = any((name, node.name) in list_crash_loops(world) for node in resource.active_on)
+    if has_loop and not is_running and resource.managed:
+        return OutageCause.UNCOUNTED_LOOP
+    return None
 
 
 def _find_cause(world: World, sample: StateSample, nodes: Sequence[str], down: Sequence[str]) -> OutageCause:
