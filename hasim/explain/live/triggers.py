@@ -13,6 +13,11 @@ from hasim.replay.history.effects import Effect
 
 def describe_trigger(trigger: Effect, lang: str) -> str:
     """Return a trigger as a clause, in the words of the captions."""
+    return _format_clause(trigger, lang).replace("|", "")
+
+
+def _format_clause(trigger: Effect, lang: str) -> str:
+    """Return the caption's clause for a trigger, in which "|" may separate the stem from a remark."""
     fields = dict(trigger.values)
     for name, value in fields.items():
         if isinstance(value, tuple):
@@ -22,23 +27,29 @@ def describe_trigger(trigger: Effect, lang: str) -> str:
         "node": format_names(trigger.nodes, lang),
         "count": len(trigger.resources or trigger.nodes),
     }
-    clause = translate(f"caption.{trigger.kind}", lang, **{**defaults, **fields})
-    return clause.replace("|", "")  # In a caption, "|" separates the clause from its remark.
+    return translate(f"caption.{trigger.kind}", lang, **{**defaults, **fields})
 
 
 def describe_triggers(triggers: Sequence[Effect], lang: str) -> str:
     """Return the last triggers as a statement that can stand alone, such as in a table, or "" if there are none."""
     if not triggers:
         return ""
-    return translate("reaction.trigger", lang, trigger=join_triggers(merge_triggers(triggers), lang))
+    # Japanese completes the last verb, so its ending must come before the remark.
+    stem, _, remark = _join_clauses(merge_triggers(triggers), lang).partition("|")
+    return translate("reaction.trigger", lang, trigger=stem) + remark
 
 
 def join_triggers(triggers: Sequence[Effect], lang: str) -> str:
     """Join the clauses of the last one or two distinct triggers."""
-    texts = list(dict.fromkeys(describe_trigger(each, lang) for each in triggers))[-2:]
+    return _join_clauses(triggers, lang).replace("|", "")
+
+
+def _join_clauses(triggers: Sequence[Effect], lang: str) -> str:
+    """Join the last one or two distinct clauses, keeping the "|" of only the last."""
+    texts = list(dict.fromkeys(_format_clause(each, lang) for each in triggers))[-2:]
     if len(texts) == 1:
         return texts[0]
-    return translate("reaction.both", lang, first=texts[0], second=texts[1])
+    return translate("reaction.both", lang, first=texts[0].replace("|", ""), second=texts[1])
 
 
 def select_triggers(triggers: Sequence[Effect], about: Sequence[str], count: int) -> list[Effect]:
