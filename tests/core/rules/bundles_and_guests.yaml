@@ -792,3 +792,21 @@ an unmanaged connection that is stopped keeps its node offline:
       - Start a ( n1 )
     graph:
       - a start n1
+
+a resource leaves a remote node whose connection is banned everywhere:
+  config: |
+    primitive far ocf:pacemaker:remote
+    location far-on-n1 far -inf: n1
+    location far-on-n2 far -inf: n2
+    location a-on-far a 10: far
+  status:
+    n1: far
+    far: remote, a
+  expect:
+    summary:
+      - Move a ( far -> n1 )
+      - Stop far ( n1 ) due to node availability
+    graph:
+      - a stop far
+      - a start n1 <- a stop far
+      - far stop n1 <- a stop far

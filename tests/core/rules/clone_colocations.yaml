@@ -844,3 +844,23 @@ a bundle that is still being placed adds nothing to a promotion score:
       b:0 promotion: n1=10
       b:1 promotion: n2=-1
       web-docker-0: n1=51 n2=50
+
+a colocation adds nothing to the promotion score of a group whose first member is stopped:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    primitive b Dummy meta is-managed=false
+    group grp a b
+    clone grp-clone grp meta promotable=true
+    colocation grp-with-c 10: grp-clone:Promoted c
+  status:
+    n1: b, master-b=10
+  expect:
+    summary:
+      - Start c ( n1 )
+    scores:
+      c: n1=0 n2=0
+      a:0: n1=-INFINITY n2=-INFINITY
+      b:0: n1=-INFINITY n2=-INFINITY
+      a:1: n1=-INFINITY n2=-INFINITY
+      b:1: n1=-INFINITY n2=-INFINITY
+      grp:0 promotion: n1=-1

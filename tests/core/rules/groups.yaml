@@ -1116,3 +1116,16 @@ a group restarts when a clone before it starts on its node:
       - b start n2 <- b stop n2, grp start
       - c start n2 <- b start n2, c stop n2, grp start
       - grp running <- b start n2, c start n2, grp start
+
+a blocked member of an unordered group does not hold back an earlier one:
+  config: |
+    group grp a b meta ordered=false
+    primitive c Dummy meta target-role=Stopped
+    order c-then-b c b
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b ( n1 ) due to unrunnable c start (blocked)
+    graph:
+      - grp start
+      - a start n1 <- grp start

@@ -475,3 +475,44 @@ exclusive discovery for the promoted role bans a clone everywhere:
     scores:
       a:0: n1=-INFINITY n2=-INFINITY
       a:1: n1=-INFINITY n2=-INFINITY
+
+promotion preferences are added from last to first, and INFINITY absorbs the rest:
+  config: |
+    clone a-clone a meta promotable=true
+    location avoid a-clone role=Promoted -500000: n1
+    location prefer a-clone role=Promoted 600000: n1
+    location prefer-again a-clone role=Promoted 600000: n1
+  status:
+    n1: master-a=10
+    n2: master-a=5
+  expect:
+    summary:
+      - Promote a:0 ( Stopped -> Promoted n1 )
+      - Start a:1 ( n2 )
+    scores:
+      a:0: n1=10 n2=5
+      a:1: n1=-INFINITY n2=5
+      a:0 promotion: n1=INFINITY
+      a:1 promotion: n2=5
+
+exclusive discovery that matches no node bans every member of a group:
+  config: |
+    group grp a b
+    location only grp resource-discovery=exclusive rule 0: defined storage
+  expect:
+    summary: []
+    scores:
+      a: n1=-INFINITY n2=-INFINITY
+      b: n1=-INFINITY n2=-INFINITY
+
+exclusive discovery on a member does not ban its group elsewhere:
+  config: |
+    group grp a b
+    location only b resource-discovery=exclusive 0: n2
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b ( n1 )
+    scores:
+      a: n1=0 n2=0
+      b: n1=0 n2=-INFINITY

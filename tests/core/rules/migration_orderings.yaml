@@ -323,3 +323,17 @@ a migration does not wait for a stop on a third node:
       - a stop n1 <- a migrate_from n2
       - a start <- a migrate_from n2, a stop n1, load stopped_n2
       - load stopped_n1 <- a stop n1
+
+a resource does not migrate if an asymmetric ordering blocks its start:
+  config: |
+    primitive a Dummy meta target-role=Stopped
+    primitive b Dummy meta allow-migrate=true
+    order a-then-b a b symmetrical=false
+    location b-on-n2 b 10: n2
+  status:
+    n1: b
+  expect:
+    summary:
+      - Stop b ( n1 ) due to unrunnable a start
+    graph:
+      - b stop n1

@@ -691,3 +691,19 @@ a primitive that is found promoted is demoted before it stops:
     graph:
       - a demote n1
       - a stop n1 <- a demote n1
+
+a resource that needs no unfencing keeps running while its node is unfenced:
+  config: |
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy meta provides=unfencing
+    primitive a Dummy meta requires=fencing
+  status:
+    n1: a
+    n2: offline
+  expect:
+    summary:
+      - Fence (on) n1 'required by fencer start'
+      - Start fencer ( n1 )
+    graph:
+      - stonith-n1-on n1
+      - fencer start n1 <- stonith-n1-on n1

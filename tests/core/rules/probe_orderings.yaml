@@ -382,3 +382,46 @@ a clone without active instances waits for a joining node:
     graph:
       - a:0 monitor n1
       - b monitor n1
+
+a recovery does not wait for a probe merely because both are ordered with fencing:
+  config: |
+    property stonith-enabled=true
+    primitive fencer stonith:fence_dummy
+    property enable-startup-probes=true
+    primitive a Dummy meta remote-node=guest
+    primitive b Dummy
+    group grp c
+    order c-then-a c:start a:stop
+  status:
+    n1: b failed
+    n2: a failed, guest
+    guest: remote
+  expect:
+    summary:
+      - 'Fence (reboot) guest (resource: a) ''guest is unclean'''
+      - Recover a ( n2 )
+      - Recover b ( n1 )
+      - Start fencer ( n1 )
+      - Start c ( guest )
+      - Restart guest ( n2 ) due to required a start
+    graph:
+      - a monitor n1
+      - b monitor n2
+      - b stop n1
+      - c monitor n1
+      - c monitor n2
+      - fencer monitor n1
+      - fencer monitor n2
+      - guest monitor n1
+      - guest stop n2 <- a monitor n1, c monitor n1, c monitor n2
+      - a stop n2 <- c monitor n1, c monitor n2, guest stop n2
+      - grp start <- a monitor n1, a stop n2
+      - stonith-guest-reboot guest <- a stop n2
+      - a start n2 <- a monitor n1, a stop n2, stonith-guest-reboot guest
+      - b start n1 <- a monitor n1, a stop n2, b monitor n2, b stop n1, stonith-guest-reboot guest
+      - fencer start n1 <- fencer monitor n1, fencer monitor n2, stonith-guest-reboot guest
+      - guest start n2 <- a start n2, guest monitor n1, guest stop n2, stonith-guest-reboot guest
+      - c start guest <- a start n2, c monitor n1, c monitor n2, grp start, guest start n2, stonith-guest-reboot
+        guest
+      - guest monitor_30000 n2 <- guest start n2
+      - grp running <- c start guest, grp start

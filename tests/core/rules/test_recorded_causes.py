@@ -67,6 +67,11 @@ def test_stop_is_attributed_to_failure_unless_resource_is_disabled(role: str, ki
         pytest.param(["location load a 1: n2"], ["n3"], id="higher load"),
         pytest.param(["location load a 1: n2", "property placement-strategy=minimal"], ["n2", "n3"], id="load ignored"),
         pytest.param([BALANCED, "node n1 utilization cpu=1", "node n3 utilization cpu=1"], ["n3"], id="less capacity"),
+        pytest.param(
+            [BALANCED, "node n1 utilization cpu=2", "node n2 utilization cpu=1", "node n3 utilization ram=1"],
+            ["n3"],
+            id="capacities cancel out",
+        ),
         pytest.param(["node n1 utilization cpu=1"], ["n2", "n3"], id="capacity ignored"),
     ],
 )
