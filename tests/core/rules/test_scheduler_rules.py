@@ -51,7 +51,7 @@ def assert_parts_match(actual: dict[str, object], case: RuleCase, parts: Iterabl
     for part in parts:
         # A case lists the actions of its graph in the order in which they can run.
         expected = sorted(case.expect[part]) if part == "graph" else case.expect[part]
-        assert actual[part] == expected, part
+        assert actual[part] == expected, f"wrong {part} for:\n{case.config}status: {case.status}"
 
 
 @pytest.mark.parametrize("case", CASES)
