@@ -224,7 +224,7 @@ class Verifier:
             steps = tuple(dict.fromkeys(converted))
             if not steps:
                 continue
-            # A step without a command line (`crm`) has to be done by hand.
+            # A repair without a command line (`crm`) has to be done by hand.
             manual_repairs = [step for step in steps if not step.crm and step.category in _CLEANUPS]
             step_key = self._identify_shared_step(steps[0])
             if manual_repairs:
@@ -362,7 +362,7 @@ class Verifier:
             candidates += self._suggest_disabling_fencing()
         name = explanation.primitive
 
-        if explanation.symptom and self._viewpoint:  # A symptom means that the website's client gets no page.
+        if explanation.symptom and self._viewpoint:  # A symptom means that the website has an outage.
             found = self._select_working(candidates, _ends_outage, name)
             # Widen the search if nothing was found, or only manual or destructive remedies.
             if all(_is_last_resort(remedy) for remedy in found):

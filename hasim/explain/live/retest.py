@@ -99,7 +99,7 @@ def _list_retest_steps(leaf: Primitive, host: Node, admin_node: str, *, must_sto
     """Return the steps that clean up a primitive, force it onto a node and, if `must_stop`, stop it there."""
     cleanup = f"crm_resource --cleanup --resource {leaf.configured_id}"
     exit_statuses = [failure.operation.rc for failure in leaf.cluster.failures if failure.resource.top is leaf.top]
-    # "Not configured" on any node stops a clone on all of them, so the cleanup must then cover every node.
+    # "Not configured" on any node stops an anonymous clone everywhere, so the cleanup must then cover every node.
     is_stopped_everywhere = leaf.in_clone and ocf.NOT_CONFIGURED in exit_statuses
     if not is_stopped_everywhere:
         cleanup += f" --node {host.name}"

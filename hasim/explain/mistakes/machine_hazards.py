@@ -177,7 +177,7 @@ def _find_apache_hazards(machine: Machine) -> Iterator[Mistake]:
         if machine.files.is_file(path) and not machine.files.read(path).strip():
             yield build_hazard("empty_page", path, machine.name)
 
-    # A status page is public if none of the <Location> sections that cover it denies an outside client.
+    # A status page is public if the <Location> sections that cover it, taken together, admit an outside client.
     status_pages = [section.path for section in server.sections if section.handler == "server-status"]
     for page in status_pages:
         covering = [each for each in server.sections if each.kind == "location" and page.startswith(each.path)]

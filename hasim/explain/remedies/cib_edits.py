@@ -241,14 +241,13 @@ def add_expected_attributes(cib: Cib, node: str) -> Cib:
 def _predict_attributes(cib: Cib, node: str) -> dict[str, str]:
     """Return the transient attributes that a node will probably have once it runs its clone instances.
 
-    These are the values that all online peers share, such as pingd=100. An attribute that no peer has gets the value
-    that its agent sets on a healthy node.
+    These are the values that all online peers share, such as pingd=100, except node-specific ones. An attribute that no
+    peer has gets its healthy value, unless its agent sets another value when it stops.
     """
     peers = _list_online_peers(cib, node)
     reported = {name for state in peers for name in _read_transient_attributes(state)}
     healthy = {}
     for attribute in iter_published_attributes(cib):
-        # `stopped` is None if the agent deletes the attribute when it stops, which would explain its absence.
         if attribute.name not in reported and attribute.stopped is None:
             healthy[attribute.name] = attribute.healthy
     return healthy | _find_common_attributes(peers)

@@ -165,7 +165,7 @@ class _RemedySearch:
         if self._start.decision is not None and self._can_start(self._start):
             return RemedySearchResult(self._resource, self._node, is_satisfied=True)
 
-        # Start without the constraints that earlier moves and bans left behind. None means that this was enough.
+        # Start without the opposing constraints of earlier moves and bans. None means that this was enough.
         cleared = self._remove_leftovers()
         frontier = [cleared] if cleared is not None else []
         seen = {state.key for state in frontier}

@@ -75,7 +75,7 @@ def _starts_on_other_nodes(builder: AlternativeBuilder[Any], primitives: Collect
         old_world, new_world = builder.original.world, builder.alternative.world
     old_nodes, new_nodes = find_running(old_world), find_running(new_world)
     for name in primitives:
-        is_clone = len(old_nodes.get(name, ())) > 1  # A clone differs whenever the number of nodes does.
+        is_clone = len(old_nodes.get(name, ())) > 1  # A clone may differ just because the number of nodes does.
         if not is_clone and old_nodes.get(name) != new_nodes.get(name):
             return True
     return False

@@ -121,7 +121,7 @@ class _ValueMasker:
         if element.tag != "nvpair" or name in self._rule_attributes or "utilization" in ancestors:
             return value
         if "nodes" in ancestors or "status" in ancestors:
-            # Keep node attributes, which a later rule could read. Those with "#" are Pacemaker's own.
+            # A later rule could read any node attribute, so keep its first word. Those with "#" are kept whole.
             return value if name.startswith("#") else _keep_first_word(value)
         return self._mask_option(name, value, is_parameter=ancestors[-1] == "instance_attributes")
 

@@ -167,7 +167,7 @@ def _find_kills(before: World, step: Step, make_effect: _EffectFactory) -> Itera
 def _find_kill_time(before: World, step: Step, resource: str, node: str) -> tuple[int, int | None]:
     """Return when a resource was killed, in milliseconds, and the number of the first event record after that.
 
-    Records count from 1, and None stands for the end of the step. A short command is taken to kill at its start. A long
+    Records count from 1, and None stands for the end of the step. A short command gives its start time and None. A long
     one, such as ``sleep 30; pkill httpd``, is sampled.
     """
     if step.world.time - before.time <= MAX_COMMAND_MS:

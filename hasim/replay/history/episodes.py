@@ -279,7 +279,7 @@ def list_outcomes(events: Iterable[EventRecord]) -> Iterator[Outcome]:
         is_clone_instance = ":" in plan.row.resource  # As in "ping:0".
         if not is_clone_instance:  # In a clone, the last stop may have been that of another instance.
             origin = _correct_origin(origin or last_stop, record, plan.decision, results)
-        if (name, origin) in failed_starts:  # It never ran there, so this is not a move.
+        if (name, origin) in failed_starts:  # A start has failed there, so this does not count as a move.
             origin = ""
         yield _describe_start(name, record, plan.decision, origin)
 

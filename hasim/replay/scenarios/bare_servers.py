@@ -47,7 +47,7 @@ def build_machines(options: ScenarioOptions) -> dict[str, Machine]:
 def build_world(options: ScenarioOptions, machines: dict[str, Machine], time: int = 0) -> World:
     """Return a world with these machines. `time` is in milliseconds since the session start."""
     network = options.network.build_network(options.second_addresses)
-    # Only the default power switch has a fixed login. A device named in the header also acts as the hypervisor.
+    # Only the default power switch has a fixed login. A shared device in the header also acts as the hypervisor.
     if network.power_switch == POWER_SWITCH and network.hypervisor != POWER_SWITCH:
         network = replace(network, power_switch_login=POWER_SWITCH_LOGIN)
     return World(

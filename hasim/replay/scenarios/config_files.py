@@ -76,7 +76,7 @@ def format_default_conf(
     text = format_corosync_conf(dialect, first, cluster_name, second, prefix)
     text = text.replace("        token: 1000\n", "")
     if sbd is not None and sbd.needs_tie_breaker(len(first)):
-        # Diskless SBD needs one side of an even split to lose quorum, so replace two_node with a tie-breaker.
+        # Diskless SBD needs exactly one side of an even split to keep quorum, so replace two_node with a tie-breaker.
         text = text.replace("        two_node: 1\n", "")
         text = text.replace("corosync_votequorum\n", "corosync_votequorum\n        auto_tie_breaker: 1\n")
     return text
