@@ -108,7 +108,7 @@ def format_availability(fraction: float) -> str:
         return "100%"
     nines = floor(-log10(1 - fraction))
     decimals = max(1, nines - 1)  # Two of the nines come before the decimal point.
-    # The inner rounding keeps a floating-point error from turning 99.9 into 99.89.
+    # The inner rounding keeps a floating-point error from turning 99.9 into 99.8.
     percent = floor(round(100 * fraction * 10**decimals, 4)) / 10**decimals
     return f"{percent:.{decimals}f}".rstrip("0").rstrip(".") + "%"
 

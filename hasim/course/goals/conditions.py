@@ -136,8 +136,8 @@ class ConditionChecker:
     ) -> Iterator[ConditionResult]:
         """Compare values by name, skipping those expected to be None. `kind` selects Pacemaker's default values.
 
-        `kind` is "cluster" for cluster properties, or "meta" for meta-attributes. `owner` is the resource, node, or
-        section that the messages name.
+        `kind` is "cluster" for cluster properties, or "meta" for meta-attributes. `owner` is the resource, node,
+        constraint, or section that the messages name.
 
         `misplaced` holds a resource's parameters if `values` are its meta-attributes, and vice versa.
         """

@@ -68,7 +68,7 @@ class SurveyComparison:
         """Return whether the attempt must have a quality of the solved cluster.
 
         A quality, such as "fencing is enabled", is required if the cluster had it before and the sample solution keeps
-        it unchanged. A false value means that the solved cluster lacks it too.
+        it unchanged. A quality whose value in the solved cluster is false is never required.
         """
         expected = self.solved.qualities[aspect]
         if not expected or self._may_differ(aspect):

@@ -95,7 +95,7 @@ class LessonFollower:
         self.lesson = lesson
         self._lang = lang
         self._tools = tools
-        # The set-up cell, `cells[0]`, is running now. Its source is the last entry of IPython's history.
+        # Test whether the running cell is the set-up cell, `cells[0]`, by its ID or by IPython's last input.
         self._uses_ids = bool(cells) and get_cell_id() == cells[0].id
         history_manager = getattr(get_ipython(), "history_manager", None)
         inputs = getattr(history_manager, "input_hist_raw", [""])

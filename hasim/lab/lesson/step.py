@@ -119,7 +119,8 @@ def _run_solution(step: Task, controller: BoardController, lesson: LessonFollowe
 def _apply_input(data: dict[str, Any], controller: BoardController) -> str:
     """Apply an input of a solution as if the learner had, and return its transcript.
 
-    `data` is a command such as ``{"at": "node1", "run": "crm_mon -1"}``, a file to write, a fault, or a wait.
+    `data` is a command such as ``{"at": "node1", "run": "crm_mon -1"}``, a file to write, a fault, a wait, or a Board
+    action.
     """
     lang = controller.lang
     data = resolve_input(data, controller.session.world)
@@ -497,7 +498,7 @@ class StepPanel:
         observations = list_observations(self._step, hide_history(session, since), result, lang)
         if result.is_diagnosed:
             self._diagnosis = result.hint
-        else:  # The hint is the first unmet goal's observation plus advice, so it replaces that observation.
+        else:  # If the hint is a goal's observation plus advice, it replaces that observation.
             observations = [result.hint if text and result.hint.startswith(text) else text for text in observations]
 
         # After a delay, `_run_trial` tries the solution on a copy. `blocker` is the input that made it fail.
