@@ -31,7 +31,9 @@ def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
     if lines == expected:
         return ""
     # The learner may have chosen other ids, so ignore the words that only the recorded ids have.
-    renamed = _list_id_words(recorded.world) - _list_id_words(step.world)
+    id_words = _list_id_words(step.world)
+    recorded_id_words = _list_id_words(recorded.world)
+    renamed = recorded_id_words - id_words
     words_by_line = {line: _list_words(line, step.world) for line in lines}
     # Pair each recorded line with the shortest unused line that has all its words in order.
     unmatched = sorted(lines, key=lambda line: len(words_by_line[line]))
@@ -42,6 +44,10 @@ def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
         if match is None:
             return translate("lesson.differs.missing_line", lang, line=_quote(expected_line))
         unmatched.remove(match)
+    if expected:
+        # A listing may also show what the learner's own solution has added, such as a second constraint.
+        added = id_words - recorded_id_words
+        unmatched = [line for line in unmatched if added.isdisjoint(_WORD.findall(line))]
     if unmatched and len(expected) <= 1:
         return translate("lesson.differs.extra_line", lang, line=_quote(unmatched[0]))
     return ""
