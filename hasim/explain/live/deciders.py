@@ -294,7 +294,9 @@ class DeciderFinder(ReactionWriter):
         for cause in before_trigger.causes:
             if outcome.node in cause.nodes and cause.key in (*categories.FAILURE_BAN, "cli-ban"):
                 obstacle = self._describe_cause(replace(cause, nodes=(outcome.node,)))
-                return self._build_clause("former_obstacle", setting=obstacle.setting, obstacle=obstacle.text)
+                # The full wording of a failed start quotes its error, which no longer matters.
+                text = obstacle.brief if cause.key == "start-failed" else obstacle.text
+                return self._build_clause("former_obstacle", setting=obstacle.setting, obstacle=text)
             if cause.key == "target-role" and cause.links:  # A resource that it depends on was disabled.
                 dependency = cause.links[0]
                 return Clause(dependency.describe(self.lang), elements=(dependency.id,))
