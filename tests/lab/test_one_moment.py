@@ -16,8 +16,10 @@ from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.display import format_duration
 from hasim.lab import Board
 from hasim.plotting._axes import measure_text
+from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import format_fail_count
+from hasim.views.timeline_series import build_client_series
 from tests.lab.board_inspection import iter_visible, request_plot
 from tests.support.plot_oracle import expand_lanes
 
@@ -62,8 +64,48 @@ def read_labels(svg: Element, index: int, prefix: str) -> dict[str, list[str]]:
     return labels
 
 
+def read_title(svg: Element) -> str:
+    return next(text for text in svg.itertext() if re.match(r"Fail count|フェイルカウントの|Timeline|タイム", text))
+
+
+def read_strips(svg: Element, index: int, timeline: Timeline) -> dict[str, str]:
+    """Return the current status of each service that has a strip."""
+    names, statuses = [], []
+    for each in iter_visible(svg, index):
+        kind, _, value = each.get("data-gid", "").partition(":")
+        if kind == "select":
+            names.append((float(each.find(".//{*}text").get("y")), value))
+        elif kind == "current-client":
+            _, _, y, *_ = each.find(".//{*}path").get("d").split()
+            statuses.append((float(y), value))
+    # A single service is named in the title. Of several blocks, those without a strip come last.
+    resources = [name for _, name in sorted(names)] or [read_title(svg).partition(": ")[2]]
+    pairs = zip(resources, sorted(statuses), strict=False)
+    return {build_client_series(timeline, resource).service: status for resource, (_, status) in pairs}
+
+
+def compare_strips(
+    svg: Element, index: int, scene: dict[str, Any], view: ClusterView, timeline: Timeline, lang: str
+) -> Iterator[str]:
+    if not scene["client"]:
+        return
+    strips = read_strips(svg, index, timeline)
+    members = timeline.list_members(timeline.configuration.website)
+    runs_twice = any(len(each.running) > 1 for each in view.resources if each.id in members and not each.cloned)
+    expected = "served" if scene["client"]["served"] and not runs_twice else "down"
+    if strips.get(WEBSITE, "served") != expected:  # Only a website that is up may be left out.
+        yield f"the strips show {strips}, but the website is {expected}"
+
+    spans = [span for service in strips for span in timeline.spans.get(service, ())]
+    finished = [span for span in spans if not span.nodes and not span.is_current and span.end <= view.time]
+    known = {format_duration((span.end - span.start) / 1000, lang) for span in finished}
+    plotted = set(read_labels(svg, index, "duration")[""])
+    if not plotted <= known:
+        yield f"the plot shows outages of {plotted}, not {known}"
+
+
 def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
-    title = next(text for text in svg.itertext() if re.match(r"Fail count|フェイル|Timeline|タイム", text))
+    title = read_title(svg)
     states = expand_lanes(read_labels(svg, index, "current-state:"))
     names = read_labels(svg, index, "name")[""]
     for node in view.nodes if is_resting else ():
@@ -118,29 +160,22 @@ def compare_scene(svg: Element, index: int, scene: dict[str, Any], view: Cluster
             {f"note:{name}" for name in noted},
         ),
     ]
-    if client := scene["client"]:
-        status = "served" if client["served"] else "down"
-        pairs.append(({gid for gid in gids if gid.startswith("current-client:")}, {f"current-client:{status}"}))
     yield from (f"the plots show {plotted}, the diagram {drawn}" for plotted, drawn in pairs if plotted != drawn)
 
 
 def find_disagreements(board: Board) -> Iterator[str]:
     data, reply = board.view.cluster_widget.view_data, request_plot(board)
     assert (reply["status"], reply["revision"]) == ("", data["revision"])
-    svg, frames, spans = fromstring(reply["svg"]), data["frames"], board.session.replay.timeline().service_spans
+    svg, frames, timeline = fromstring(reply["svg"]), data["frames"], board.session.replay.timeline()
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
         view = board.view.animator.moments[index].view
         problems = [*compare_scene(svg, index, scene, view), *find_label_defects(svg, index)]
         problems += compare_lanes(svg, index, view, is_resting=index == len(frames) - 1)
-        finished = [span for span in spans if not span.nodes and not span.is_current and span.end <= view.time]
-        known = {format_duration((span.end - span.start) / 1000, data["lang"]) for span in finished}
-        plotted = set(read_labels(svg, index, "duration")[""])
-        if scene["client"] and not plotted <= known:
-            problems.append(f"the plot shows outages of {plotted}, not {known}")
+        problems += compare_strips(svg, index, scene, view, timeline, data["lang"])
         yield from (f"{scene['time']} ms, {scene['text']}: {problem}" for problem in problems)
     left = 1000 * reply["axes"][0]["times"][0]
     remark = re.escape(translate("caption.impact.downtime", data["lang"], duration="@")).replace("@", f"({DURATION})")
-    outages = [span for span in spans if not span.nodes and span.end > frames[0]["time"]]
+    outages = [span for span in timeline.service_spans if not span.nodes and span.end > frames[0]["time"]]
     if (
         (stated := re.search(remark, data["summary"]))
         and len(outages) == 1

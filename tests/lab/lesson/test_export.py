@@ -76,7 +76,7 @@ def test_explanation_is_folded_until_answered_without_the_extension(lab_page: La
     lab_page.run_cell("location").locator(".hasim-predict[data-hasim-card=open]").scroll_into_view_if_needed()
     lab_page.save_screenshot("folded-without-extension")
     assert not explanation.is_visible()
-    answer(lab_page, "node1", "db scored 100 when it was placed, from location constraint")
+    answer(lab_page, "node1", "makes db prefer node3")
     explanation.scroll_into_view_if_needed()
     explanation.wait_for()
     lab_page.save_screenshot("unfolded-without-extension")
