@@ -33,7 +33,7 @@ jobs:
       matrix:
         step: [lint, default, slow, conformance, differential, browser, packaging]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 150
     container:
       image: python:3.11-bookworm # The differential tests expect Debian 12's Pacemaker.
       # Chromium needs the host's shared memory, and the differential tier creates a network namespace.

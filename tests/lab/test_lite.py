@@ -217,7 +217,7 @@ def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSi
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", interruptions.SEEDS)
+@pytest.mark.parametrize("seed", interruptions.SEEDS[:2])  # Each takes three minutes. JupyterLab runs them all.
 def test_interrupted_lesson_continues_at_the_right_card(site: jupyterlite.ServedSite, page: Any, seed: int) -> None:
     page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
     page.set_default_timeout(4 * MINUTE_MS)  # Each interruption starts Pyodide again.
