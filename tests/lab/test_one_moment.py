@@ -90,6 +90,8 @@ def compare_strips(
     if not scene["client"]:
         return
     strips = read_strips(svg, index, timeline)
+    if not strips:
+        yield "the plot has no strip"
     members = timeline.list_members(timeline.configuration.website)
     runs_twice = any(len(each.running) > 1 for each in view.resources if each.id in members and not each.cloned)
     expected = "served" if scene["client"]["served"] and not runs_twice else "down"

@@ -24,7 +24,8 @@ _FINAL_VALUE: Final = re.compile(r":\s+(-?\d+)\s*$")
 def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
     """Return a sentence about a line of a command's recorded output that it no longer prints, or "".
 
-    Further lines are harmless, unless the text can refer to the output as empty or as a single line.
+    Further lines are harmless, unless the text can refer to the output as empty or as a single line. Even a single
+    line may be joined by lines that name an id that only the learner's configuration has.
     """
     lines = _list_output_lines(step)
     expected = _list_output_lines(recorded)
