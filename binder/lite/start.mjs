@@ -16,9 +16,25 @@ from IPython.core.completer import IPCompleter
 IPCompleter.use_jedi = property(lambda self: False, lambda self, value: None)
 del IPCompleter`;
 
+// The kernel ignores a request's `silent` flag, so the extension's calls would count as cells that the learner has run.
+const SILENCE_EXTENSION_CALLS = `
+from IPython.core.interactiveshell import InteractiveShell
+
+original_run_cell = InteractiveShell.run_cell
+
+def run_cell(self, raw_cell, *args, **kwargs):
+    from hasim.lab.libraries import EXTENSION_CALL_PREFIX
+
+    if raw_cell.startswith(EXTENSION_CALL_PREFIX):
+        return original_run_cell(self, raw_cell, silent=True)
+    return original_run_cell(self, raw_cell, *args, **kwargs)
+
+InteractiveShell.run_cell = run_cell`;
+
 export const loadPyodide = async (options) => {
   const python = await load({ ...options, packages: ["hasim"] });
   python.runPython(DISABLE_JEDI);
+  python.runPython(SILENCE_EXTENSION_CALLS, { globals: python.toPy({}) });
   // The kernel awaits this function before every cell. It sees import statements only, not the libraries that hasim imports.
   const loadImports = python.loadPackagesFromImports.bind(python);
   python.loadPackagesFromImports = async (source, ...rest) => {

@@ -224,6 +224,18 @@ def test_interrupted_lesson_continues_at_the_right_card(site: jupyterlite.Served
     interruptions.check_interruptions(page, seed, reload_ends_kernel=True)
 
 
+@pytest.mark.exhaustive
+def test_closed_lesson_frees_its_kernel_and_keeps_its_question_open(site: jupyterlite.ServedSite, page: Any) -> None:
+    page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
+    page.set_default_timeout(4 * MINUTE_MS)
+    for position, button in enumerate([interruptions.RUN, interruptions.KILL]):
+        interruptions.wait_for_stop(page, position)
+        page.locator(button).first.click()
+    interruptions.wait_for_stop(page, 2)
+    interruptions.close_and_reopen(page)
+    interruptions.wait_for_stop(page, 2)
+
+
 def test_external_requests_are_detected(site: jupyterlite.ServedSite, page: Any) -> None:
     """Verify that the other tests would detect an external request from the page or from a worker."""
     script = "fetch('http://localhost:9/{}').catch(() => 0)"
