@@ -109,6 +109,8 @@ def play(story: str) -> tuple[Session, Session]:
         ("split", "highest_score vip", "node2", "these are the scores in the partition with node1"),
         ("fail-fast", "downtime", "0", "took 0 s to detect the loss of node1"),
         ("promote", "promoted db", "node1", "node1 is in standby"),
+        ("promote", "promoted db", "nowhere", "nothing prevents its promotion on node2"),
+        ("promote", "role db node2", "Unpromoted", "nothing prevents its promotion on node2"),
         ("kill", "role httpd node1", "Promoted", "not a promotable clone"),
     ],
 )

@@ -296,7 +296,10 @@ class PlacementExplainer(Explainer):
 
         # Compare the promoted node with `node` or, if that is promoted itself, with another that runs the resource.
         unpromoted = [name for name in (node, *self.actual) if name not in promoted]
-        if not promoted or not unpromoted:
+        if not promoted:
+            return
+        if not unpromoted:
+            yield self._say("promoted.unrivaled", node=node)
             return
         winner = self._find_leaf(search, promoted[0])
         rival = search.cluster.node(unpromoted[0])
