@@ -186,8 +186,8 @@ class Walk:
             if not obstacles.has_warned(start):
                 outcome.problems.append(f"unexplained: {outcome.reset}")
         elif sample != own and not obstacles.can_solve(step, sample, start, len(start.history)):
-            # After an earlier warning, the card reports this as an obstacle.
-            kind = "blame" if obstacles.has_warned(start) else "sample"
+            # "blame" means that the card reports this as an obstacle.
+            kind = "blame" if obstacles.may_be_blocked(start, checkpoint) else "sample"
             outcome.problems.append(f"{kind}: the sample solution of {step.name} fails")
         outcome.problems += [f"blame: {step.name}: {warning}" for warning in result.warnings]
 

@@ -9,7 +9,8 @@ from typing import NamedTuple
 from hasim.core.cib import Cib
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.services.unitfile import list_boot_units
-from hasim.simulator.stack.status.cluster_status import get_current_cib, read_statuses
+from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import World
 
 
@@ -24,11 +25,10 @@ class _Setting(NamedTuple):
 def iter_reversals(before: World, after: World, tools: str) -> Iterator[tuple[str, str]]:
     """Yield (node, command) pairs that may each undo one change from `before` to `after`. The caller must test them."""
     old = get_current_cib(before)
-    new = get_current_cib(after)
-    node = next(iter(read_statuses(after)), None)  # Any node that reports a status can change the CIB.
-    if old and new and node:
-        for command in _reverse_cib(old, new, tools):
-            yield node, command
+    viewpoint = find_viewpoint(after)
+    if old and viewpoint:
+        for command in _reverse_cib(old, viewpoint.cib, tools):
+            yield viewpoint.node, command  # A node in another partition has a different CIB.
     for node in before.nodes:
         for command in _reverse_machine(before.machines[node], after.machines[node]):
             yield node, command

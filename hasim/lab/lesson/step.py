@@ -14,7 +14,7 @@ from hasim.course.activities.task import list_observations
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state
 from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
-from hasim.course.lessons.obstacles import can_solve, has_warned, list_blocking_warnings, record_warning
+from hasim.course.lessons.obstacles import can_solve, list_blocking_warnings, may_be_blocked, record_warning
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.live.changing_commands import is_changing_command
 from hasim.i18n import join_sentences, translate
@@ -221,7 +221,8 @@ class StepPanel:
         self._warnings: tuple[str, ...] = ()
         self._replacement_note = ""
         """What Show me has replaced, and why."""
-        self._obstacle = self._describe_obstacle(self._start) if has_warned(view.controller.session) else ""
+        needs_trial = may_be_blocked(view.controller.session, self._checkpoint)
+        self._obstacle = self._describe_obstacle(self._start) if needs_trial else ""
         """The warning that earlier changes are in the way of this step, if they are."""
         self.status: CardStatus = "open"
         self.card = TaskCard("step", view, view.controller.lang, step.table.get("node", node))

@@ -28,6 +28,7 @@ pytestmark = pytest.mark.slow
 LAST_CORE_LESSON = 11
 STORED = tomllib.loads((ROOT / "tests/course/harm/step_answers.toml").read_text(encoding="utf-8"))
 NOTICE = "hasim-checkpoint"
+BLOCKED = translate("warning.blocked", "en")
 EARLIER_WARNING = translate("warning.earlier", "en", warning="")
 
 
@@ -99,6 +100,7 @@ def follow_step(lesson: LessonKernel, panel: StepPanel, name: str) -> bool:
     if panel.status != "done":
         apply_answer(lesson, name, solution)
     if panel.status == "done":
+        assert BLOCKED not in opening_html, f"{name} is not blocked"
         return True
     assert EARLIER_WARNING in opening_html, f"{name} is a dead end"
     panel.card.click("checkpoint")
@@ -180,3 +182,28 @@ def test_blocked_step_repeats_only_the_warning_that_blocks_it() -> None:
         assert "httpd is enabled" in panel.card.html
         panel, _ = open_step(lesson, "banned-2")
         assert ("httpd is enabled" in panel.card.html, blocking in panel.card.html) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("change", "is_blocking"), [("crm resource ban web node2", True), ("crm resource move web node1", False)]
+)
+def test_change_in_another_partition_is_reported_only_where_it_blocks_a_step(change: str, is_blocking: bool) -> None:
+    """The change gets no warning, because it takes effect only when node2 returns with the newer CIB."""
+    cells = read_code_cells("en", "07-quorum")
+    ids = list(cells)
+    with open_kernel(cells) as lesson:
+        lesson.run("start", "pair")
+        open_step(lesson, "run-alone")
+        solution = load_step("quorum/run-alone").variant["solution"]
+        apply_answer(lesson, "quorum/run-alone", [{"at": "node2", "run": change}, solution])
+        for cell_id in ids[ids.index("run-alone") + 1 : ids.index("takeover")]:
+            if name := find_step(cells[cell_id]):
+                panel, _ = open_step(lesson, cell_id)
+                assert follow_step(lesson, panel, name)
+            else:
+                lesson.run(cell_id)
+        panel, _ = open_step(lesson, "takeover")
+        assert (BLOCKED in panel.card.html) == is_blocking
+        if is_blocking:
+            panel.card.click("checkpoint")
+        assert follow_step(lesson, panel, "quorum/takeover")
