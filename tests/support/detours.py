@@ -187,7 +187,7 @@ class Walk:
                 outcome.problems.append(f"unexplained: {outcome.reset}")
         elif sample != own and not obstacles.can_solve(step, sample, start, len(start.history)):
             # "blame" means that the card reports this as an obstacle.
-            kind = "blame" if obstacles.may_be_blocked(start, checkpoint) else "sample"
+            kind = "blame" if checkpoint or obstacles.has_warned(start) else "sample"
             outcome.problems.append(f"{kind}: the sample solution of {step.name} fails")
         outcome.problems += [f"blame: {step.name}: {warning}" for warning in result.warnings]
 

@@ -9,14 +9,12 @@ from typing import Any, Final, NamedTuple
 
 from hasim.course.activities.task import Task
 from hasim.course.goals.queries import list_inputs
-from hasim.course.lessons.checkpoints import summarize_configuration
 from hasim.course.lessons.continuation import rewind
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.course.solutions import is_wait
 from hasim.replay.files.autosave_journal import WARNED_KEY
 from hasim.replay.sandbox import hide_history, simulate
 from hasim.session import Session, SessionError
-from hasim.simulator.stack.world import World
 
 _MAX_BLOCKERS: Final = 2
 """The number of earlier changes that are taken back together while the learner waits."""
@@ -62,14 +60,6 @@ def record_warning(session: Session, step: Task, start: int, end: int) -> None:
 def has_warned(session: Session) -> bool:
     """Return whether a step has passed with a warning, so that later steps may be impossible on this cluster."""
     return bool(_read_warned_steps(session))
-
-
-def may_be_blocked(session: Session, checkpoint: World | None) -> bool:
-    """Return whether earlier work could be in the way of a step. `checkpoint` is the lesson's own cluster, if any."""
-    if has_warned(session):
-        return True
-    # Not every change gets a warning. For example, a node may have rejoined with a newer CIB.
-    return checkpoint is not None and summarize_configuration(session.world) != summarize_configuration(checkpoint)
 
 
 def list_blocking_warnings(

@@ -14,7 +14,7 @@ from hasim.course.activities.task import list_observations
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state
 from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
-from hasim.course.lessons.obstacles import can_solve, list_blocking_warnings, may_be_blocked, record_warning
+from hasim.course.lessons.obstacles import can_solve, has_warned, list_blocking_warnings, record_warning
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.live.changing_commands import is_changing_command
 from hasim.i18n import join_sentences, translate
@@ -221,9 +221,11 @@ class StepPanel:
         self._warnings: tuple[str, ...] = ()
         self._replacement_note = ""
         """What Show me has replaced, and why."""
-        needs_trial = may_be_blocked(view.controller.session, self._checkpoint)
-        self._obstacle = self._describe_obstacle(self._start) if needs_trial else ""
+        # A project has no checkpoint to offer, so it can only repeat a warning.
+        can_advise = checkpoint is not None or has_warned(view.controller.session)
+        self._obstacle = self._describe_obstacle(self._start) if can_advise else ""
         """The warning that earlier changes are in the way of this step, if they are."""
+        self._opened_blocked = bool(self._obstacle)
         self.status: CardStatus = "open"
         self.card = TaskCard("step", view, view.controller.lang, step.table.get("node", node))
 
@@ -345,6 +347,7 @@ class StepPanel:
     def _use_checkpoint(self) -> None:
         """Start the step from the lesson's own cluster, and keep the learner's as a branch."""
         self._obstacle = ""
+        self._opened_blocked = False
         self._set_watching(False)
         DOCK.activate(self._view)
         keep_experiment(self._controller)
@@ -408,6 +411,7 @@ class StepPanel:
                 reason.append(translate("step.replaced.kept", lang, name=branch))
             self._replacement_note = join_sentences(reason, lang)
             self._obstacle = ""
+            self._opened_blocked = False
             for data in self._solution:
                 _apply_input(data | metadata, self._controller)
         finally:
@@ -448,7 +452,7 @@ class StepPanel:
         self._hints = result.next_hints
         self._diagnosis = ""
         self._cancel_trial()
-        if self._obstacle and attempts and not result.done:  # The learner may have taken the change back.
+        if self._opened_blocked and not result.done:  # The learner may have taken the change back, or started over.
             self._obstacle = self._describe_obstacle(session)
         if self._has_undone_setup(since):
             self._feedback = ""

@@ -125,6 +125,8 @@ def test_blocked_step_repeats_the_warning_until_it_is_resolved(tmp_path: Path) -
         assert origin == "crm resource meta httpd set migration-threshold 2"
         apply_answer(lesson, find_step(cells["banned-2"]), cure)
         assert EARLIER_WARNING not in panel.card.html
+        panel.restart()
+        assert EARLIER_WARNING in panel.card.html
 
 
 @pytest.mark.parametrize(
@@ -184,26 +186,51 @@ def test_blocked_step_repeats_only_the_warning_that_blocks_it() -> None:
         assert ("httpd is enabled" in panel.card.html, blocking in panel.card.html) == (False, True)
 
 
+def hand_over_after(lesson: LessonKernel, change: str) -> None:
+    """Change node2 during a network partition, and power it off. The change takes effect when node2 returns."""
+    lesson.run("start", "pair")
+    open_step(lesson, "run-alone")
+    solution = load_step("quorum/run-alone").variant["solution"]
+    apply_answer(lesson, "quorum/run-alone", [{"at": "node2", "run": change}, solution])
+
+
+@pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize(
-    ("change", "is_blocking"), [("crm resource ban web node2", True), ("crm resource move web node1", False)]
+    ("change", "expected"),
+    [
+        ("crm resource ban web node2", ["takeover"]),
+        ("crm resource move web node1", []),
+        ("crm node standby node2", ["together"]),
+        ("crm resource stop web", ["together"]),
+        ("systemctl disable --now pacemaker corosync", ["together"]),
+    ],
 )
-def test_change_in_another_partition_is_reported_only_where_it_blocks_a_step(change: str, is_blocking: bool) -> None:
-    """The change gets no warning, because it takes effect only when node2 returns with the newer CIB."""
+def test_change_without_a_warning_is_reported_where_it_blocks_a_step(change: str, expected: list[str]) -> None:
     cells = read_code_cells("en", "07-quorum")
     ids = list(cells)
+    blocked = []
     with open_kernel(cells) as lesson:
-        lesson.run("start", "pair")
-        open_step(lesson, "run-alone")
-        solution = load_step("quorum/run-alone").variant["solution"]
-        apply_answer(lesson, "quorum/run-alone", [{"at": "node2", "run": change}, solution])
-        for cell_id in ids[ids.index("run-alone") + 1 : ids.index("takeover")]:
-            if name := find_step(cells[cell_id]):
-                panel, _ = open_step(lesson, cell_id)
-                assert follow_step(lesson, panel, name)
-            else:
+        hand_over_after(lesson, change)
+        for cell_id in ids[ids.index("together") : ids.index("takeover") + 1]:
+            name = find_step(cells[cell_id])
+            if not name:
                 lesson.run(cell_id)
-        panel, _ = open_step(lesson, "takeover")
-        assert (BLOCKED in panel.card.html) == is_blocking
-        if is_blocking:
-            panel.card.click("checkpoint")
-        assert follow_step(lesson, panel, "quorum/takeover")
+                continue
+            panel, _ = open_step(lesson, cell_id)
+            if BLOCKED in panel.card.html:
+                blocked.append(cell_id)
+                panel.card.click("checkpoint")
+            assert follow_step(lesson, panel, name)
+    assert blocked == expected
+
+
+def test_node_in_standby_is_not_said_to_need_power() -> None:
+    name, advice = "quorum/wait-for-all", "node2 needs power"
+    heal, power_on, _ = load_step(name).variant["solution"]
+    with open_kernel(read_code_cells("en", "07-quorum")) as lesson:
+        hand_over_after(lesson, "crm node standby node2")
+        panel, _ = open_step(lesson, "together")
+        apply_answer(lesson, name, [heal])
+        assert advice in panel.card.html
+        apply_answer(lesson, name, [power_on])
+        assert advice not in panel.card.html
