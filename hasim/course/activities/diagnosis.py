@@ -32,6 +32,7 @@ from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session, SessionError
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import World
 
 MAX_COMMANDS: Final = 4
@@ -227,7 +228,7 @@ class AttemptDiagnoser:
         if finding.causes and finding.subject in world.nodes:
             yield self._describe_node(finding, world)
         elif finding.causes:
-            yield from self._describe_resource(finding)
+            yield from self._describe_resource(finding, world)
 
     def _describe_fault(self, fault: Statement, finding: Explanation, world: World) -> Clue:
         """Return the clue for one statement of a finding, with a command that shows the fault if there is one.
@@ -252,7 +253,7 @@ class AttemptDiagnoser:
         shows_in_config = fault.role is MISTAKE and fault.key != "check.error.stranded"
         return Clue(text, text, self._show_config if shows_in_config else "crm_mon -1rf")
 
-    def _describe_resource(self, finding: Explanation) -> Iterator[Clue]:
+    def _describe_resource(self, finding: Explanation, world: World) -> Iterator[Clue]:
         """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
         # These statements say that the resource runs on other nodes than the cluster believes.
         stray_copies = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
@@ -262,9 +263,14 @@ class AttemptDiagnoser:
             cause_keys = [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
             # `cause` renders the finding as text, so first remove the parts that the clue leaves out.
             text = replace(finding, statements=stray_copies, reaction=None).cause
-            # The status does not show a copy that the cluster did not start.
-            command = "" if stray_copies else "crm_mon -1rf"
-            yield Clue((stray_copies, cause_keys), text, command)
+            if stray_copies:  # The status does not show a copy that the cluster did not start.
+                command = ""
+            elif finding.cause_keys & categories.CONSTRAINT_BAN:
+                command = self._show_config
+            else:
+                command = "crm_mon -1rf"
+            viewpoint = find_viewpoint(world)  # Another partition may have another configuration.
+            yield Clue((stray_copies, cause_keys), text, command, viewpoint.label if viewpoint else "")
         for cause in finding.causes:
             if cause.key in categories.CANNOT_START:
                 text = translate("summary.reason", self._lang, clause=cause.describe(self._lang))

@@ -99,6 +99,13 @@ def test_hint_names_the_cause_and_its_command_shows_it(slip: Slip) -> None:
         assert slip.evidence in output.stdout + output.stderr
 
 
+def test_command_that_shows_a_ban_runs_in_the_partition_that_has_it() -> None:
+    attempt = attempt_task("quorum/run-alone", {"at": "node2", "run": "crm resource ban web node2"})
+    advice = re.search(r"To see this, run `(.+)` on (\w+)\.$", attempt.check().hint)
+    assert advice
+    assert "cli-ban-web-on-node2" in attempt.session.run(advice[2], advice[1]).stdout
+
+
 def test_right_command_at_the_wrong_time_is_not_blamed_on_its_node() -> None:
     assert (
         "node1 and node2 are in standby"
