@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from hasim.core.cib import Cib
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.linux.filesystem import normalize_path
+from hasim.simulator.linux.packages.executables import NO_EFFECT_PROGRAMS
 from hasim.simulator.linux.programs import registry
 from hasim.simulator.linux.shell.builtins import UNSUPPORTED_BUILTINS
 from hasim.simulator.linux.shell.interpreter import BUILTINS
@@ -83,7 +84,9 @@ class NodeCompletionSource:
                 if not name.startswith(prefix) or not files.is_file(f"{folder}/{name}"):
                     continue
                 path = files.resolve(f"{folder}/{name}")
-                if files.read(path) or registry.lookup(path.rpartition("/")[2]):
+                program = path.rpartition("/")[2]
+                is_script = bool(files.read(path))
+                if is_script or (program not in NO_EFFECT_PROGRAMS and registry.lookup(program)):
                     yield name
 
     def iter_paths(self, word: str) -> Iterator[str]:

@@ -9,7 +9,7 @@ import pytest
 from hasim import Session
 from hasim.simulator.linux.accounts import check_password
 from hasim.simulator.linux.machine import PowerState
-from hasim.simulator.linux.packages.executables import NO_EFFECT_PROGRAMS
+from hasim.simulator.linux.packages.executables import NO_EFFECT_PATHS
 from hasim.simulator.stack import Simulation, World, settle
 from tests.support.machines import create_simulation, run_shell
 
@@ -87,7 +87,7 @@ def test_unsupported_or_invalid_command_prints_message(line: str, status: int, m
 
 def test_no_op_programs_print_notice() -> None:
     benches = [Simulation(Session("bare", os=os).world) for os in ("el9", "ubuntu", "sles15")]
-    for package, path in ((package, path) for package, paths in NO_EFFECT_PROGRAMS.items() for path in paths):
+    for package, path in ((package, path) for package, paths in NO_EFFECT_PATHS.items() for path in paths):
         name = path.rpartition("/")[2]
         result = run_shell(next(sim for sim in benches if package in sim.machines["node1"].packages), f"{name} -a x")
         assert (result.exit, result.stderr) == (0, f"hasim: {name} has no effect in this simulation\n")

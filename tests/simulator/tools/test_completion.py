@@ -92,3 +92,8 @@ def test_completed_commands_are_simulated(prefix: str, scene: NodeCompletionSour
         if re.search(rf"not simulated by hasim: ({subject}){re.escape(word)}$", error):
             refused.append(word)
     assert refused == []
+
+
+def test_programs_without_effect_are_not_completed(scene: NodeCompletionSource) -> None:
+    assert "has no effect" in Session("tutorial").run("node1", "lscpu").stderr
+    assert {"lsblk", "lscpu"}.intersection(texts("ls¦", scene)) == {"lsblk"}

@@ -11,11 +11,12 @@ POSTGRES_SETUP_PROGRAMS = {
 }
 """The setup script of each major version, such as postgresql96-setup and postgresql-15-setup."""
 
-NO_EFFECT_PROGRAMS: dict[str, list[str]] = load_toml("programs")["no_effect"]
-"""The names of installed programs that only print a no-effect notice, by package."""
+NO_EFFECT_PATHS: dict[str, list[str]] = load_toml("programs")["no_effect"]
+NO_EFFECT_PROGRAMS = [path.rpartition("/")[2] for paths in NO_EFFECT_PATHS.values() for path in paths]
+"""The names of installed programs that only print a no-effect notice."""
 
 BASE_PROGRAMS: dict[str, list[str]] = dict(load_toml("programs")["base"])
-BASE_PROGRAMS |= {name: BASE_PROGRAMS.get(name, []) + paths for name, paths in NO_EFFECT_PROGRAMS.items()}
+BASE_PROGRAMS |= {name: BASE_PROGRAMS.get(name, []) + paths for name, paths in NO_EFFECT_PATHS.items()}
 
 AGENTS: dict[str, list[str]] = load_toml("programs")["agents"]
 """The agents of the packages resource-agents, drbd-utils and pacemaker, by provider."""

@@ -9,5 +9,4 @@ from hasim.simulator.linux.programs.registry import register_module
 for _module, _names in load_toml("programs")["modules"].items():
     register_module(f"hasim.simulator.linux.programs.{_module}", _names)
 register_module("hasim.simulator.linux.programs.system.postgres", list(POSTGRES_SETUP_PROGRAMS.values()))
-for _paths in NO_EFFECT_PROGRAMS.values():
-    register_module("hasim.simulator.linux.programs.system.no_effect", [path.rpartition("/")[2] for path in _paths])
+register_module("hasim.simulator.linux.programs.system.no_effect", NO_EFFECT_PROGRAMS)

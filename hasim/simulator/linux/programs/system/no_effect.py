@@ -15,10 +15,8 @@ def _report(name: str, context: ProgramContext, arguments: list[str]) -> int:
     return context.report_no_effect(name)
 
 
-for _paths in NO_EFFECT_PROGRAMS.values():
-    for _path in _paths:
-        _name = _path.rpartition("/")[2]
-        program(_name)(partial(_report, _name))
+for _name in NO_EFFECT_PROGRAMS:
+    program(_name)(partial(_report, _name))
 
 
 @program("targetcli")
