@@ -139,7 +139,8 @@ def build_settings() -> dict[str, Any]:
     """Return the JupyterLite settings that load hasim with the kernel and install packages only from the lock file."""
     kernel = {"disablePyPIFallback": True, "loadPyodideOptions": {"packages": PRELOADED}}
     plugins = {"@jupyterlite/pyodide-kernel-extension:kernel": kernel}
-    data = {"appName": "hasim", "exposeAppInBrowser": True, "hasimAutorun": True, "litePluginSettings": plugins}
+    options = {"hasimAutorun": True, "hasimLite": True}
+    data = {"appName": "hasim", "exposeAppInBrowser": True, "litePluginSettings": plugins, **options}
     overrides = ROOT / "hasim" / "cli" / "settings" / "labconfig" / "default_setting_overrides.json"
     data["settingsOverrides"] = json.loads(overrides.read_text(encoding="utf-8"))
     return {"jupyter-lite-schema-version": 0, "jupyter-config-data": data}

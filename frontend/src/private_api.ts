@@ -2,7 +2,8 @@
 // None of these functions throws if its API is gone. tests/lab/test_compatibility.py checks the other modules.
 
 import type { Cell, CodeCell } from "@jupyterlab/cells";
-import type { NotebookPanel } from "@jupyterlab/notebook";
+import type { INotebookContent } from "@jupyterlab/nbformat";
+import type { INotebookModel, NotebookPanel } from "@jupyterlab/notebook";
 import type { IRenderMime } from "@jupyterlab/rendermime";
 import type { BoxLayout, Panel, Widget } from "@lumino/widgets";
 import type { Terminal as Xterm } from "@xterm/xterm";
@@ -83,6 +84,12 @@ export const isMissingModelError = (reason: unknown): boolean => String(reason).
 /** Whether a cell is running or queued. Before JupyterLab 4.3, only the prompt shows this. */
 export const isRunning = (cell: Cell): boolean => !!cell.inputArea?.promptNode?.textContent?.includes("*");
 
+/** Show that a cell is running or no longer is. Before JupyterLab 4.3, there is only the prompt. */
+export function setRunning(cell: CodeCell, value: boolean): void {
+  if ("executionState" in (cell.model as object)) cell.model.executionState = value ? "running" : "idle";
+  else cell.setPrompt(value ? "*" : String(cell.model.executionCount ?? ""));
+}
+
 /** Return the layout that holds a notebook's text, or null. JupyterLab has no place for a widget beside the text. */
 export function findContentLayout({ content, layout }: NotebookPanel): BoxLayout | null {
   const box = layout as Partial<BoxLayout> | null;
@@ -108,6 +115,16 @@ export function queueSaves(context: { save(): Promise<void> }, onRequest: () => 
     return queue;
   };
   if (!Reflect.set(context, "save", enqueue)) reportMissing("Context.save");
+}
+
+/** Change a notebook's content whenever it is loaded. Its outputs are rendered before any signal reports them. */
+export function filterLoadedContent(
+  model: Pick<INotebookModel, "fromJSON">,
+  filter: (content: INotebookContent) => INotebookContent,
+): void {
+  const load = model.fromJSON.bind(model);
+  const loadFiltered = (content: INotebookContent) => load(filter(content));
+  if (!Reflect.set(model, "fromJSON", loadFiltered)) reportMissing("NotebookModel.fromJSON");
 }
 
 /**

@@ -2,9 +2,9 @@
 
 const en = {
   paused: "The simulation is paused. Click or scroll to continue.",
-  stopped: "The simulation is not running. Restoring it runs the cells that opened the Board.",
+  stopped: "The simulation is not running. To continue, run the cells up to the one that opened the Board.",
   course: "Course index",
-  restore: "Restore the session",
+  showCell: "Show that cell",
   loading: "Loading the cluster…",
   slow: "The cluster is taking a long time to load. Reloading the page keeps your work.",
   failed: "Part of the Board could not be displayed. Reloading the page keeps your work.",
@@ -62,9 +62,9 @@ const en = {
 
 const ja: typeof en = {
   paused: "シミュレーションは一時停止中です。クリックまたはスクロールすると再開します。",
-  stopped: "シミュレーションは停止しています。復元すると、ボードを開いたセルが実行されます。",
+  stopped: "シミュレーションは停止しています。続けるには、ボードを開いたセルまでを実行してください。",
   course: "コースの目次",
-  restore: "セッションを復元",
+  showCell: "そのセルを表示",
   loading: "クラスタを読み込んでいます…",
   slow: "クラスタの読み込みに時間がかかっています。ページを再読み込みしても、作業内容は失われません。",
   failed: "ボードの一部を表示できませんでした。ページを再読み込みしても、作業内容は失われません。",

@@ -1,44 +1,18 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
-import { type CellProgress, canRunUnasked, classifyCode, findStop, isCardKind } from "../src/extension/cell_kinds";
+import { type CellProgress, classifyCode, findStop, rememberKind } from "../src/extension/cell_kinds";
 
-test("the allow-list accepts every cell of every built notebook as what its metadata says", () => {
-  const paths = ["en", "ja", "en-pcs", "ja-pcs"].flatMap((edition) =>
-    readdirSync(`../notebooks/${edition}`)
-      .filter((name) => name.endsWith(".ipynb"))
-      .map((name) => `../notebooks/${edition}/${name}`),
-  );
-  assert.ok(paths.length > 80);
-  for (const path of paths)
-    for (const { cell_type, source, metadata } of JSON.parse(readFileSync(path, "utf8")).cells) {
-      if (cell_type !== "code") continue;
-      const [code, { kind }] = [source.join(""), metadata.hasim];
-      assert.equal(classifyCode(code, metadata.hasim), kind, code);
-      assert.equal(canRunUnasked(code), isCardKind(kind), code);
-    }
-});
-
-test("metadata cannot turn code into a step", () => {
+test("the kernel's verdict replaces the kind in the metadata", () => {
+  assert.equal(classifyCode("import os", { kind: "step" }), "step");
+  rememberKind("import os", "python");
   assert.equal(classifyCode("import os", { kind: "step" }), "python");
-  assert.equal(classifyCode('your_turn("a")', { kind: "setup" }), "python");
+  rememberKind('your_turn("a")', "step");
+  assert.equal(classifyCode('your_turn("a")'), "step");
 });
 
-test("arbitrary code is neither hidden nor run", () => {
-  for (const source of [
-    'your_turn("a"); import os',
-    'your_turn("a")\nimport os',
-    "exercise(open('x'))",
-    'from hasim.lab import demo; exec("import os")',
-    "%%predict quorum\nimport os",
-    "%%predict {open('x')}\n%%on node1\nls",
-    "%%predict quorum\n%%on {open('x')}\nls",
-    '%%predict quorum\nsession.wait(open("x"))',
-    '%%predict quorum\nsession.save("x")',
-  ]) {
-    assert.ok(["python", "question"].includes(classifyCode(source)), source);
-    assert.ok(!canRunUnasked(source), source);
-  }
+test("a cell that the learner can edit has the kind of its present text", () => {
+  assert.equal(classifyCode("%%on node1\nls", { kind: "python" }), "shell");
+  assert.equal(classifyCode("session.plot()", { kind: "question" }), "python");
 });
 
 test("a lesson waits at the first unfinished card after the learner's position", () => {

@@ -2,14 +2,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { classifyCode } from "../src/extension/cell_kinds";
 import { buildSharedNotebook, readEdition } from "../src/extension/share_notebook";
+import type { CellMetadata } from "../src/generated/messages";
 
 const ENCODED = "hasim1.IxR8eLSipHXcTocEvzEw-AE.8_Fx9A";
 const build = (hasim: string) => buildSharedNotebook(new URLSearchParams({ hasim }), "id");
 
 test("a link becomes a set-up cell", () => {
-  const source = String(build(ENCODED)?.cells[1].source);
+  const cell = build(ENCODED)?.cells[1];
+  const source = String(cell?.source);
   assert.ok(source.includes(ENCODED));
-  assert.equal(classifyCode(source), "setup");
+  assert.equal(classifyCode(source, cell?.metadata.hasim as CellMetadata), "setup");
 });
 
 test("every truncation is rejected", () => {

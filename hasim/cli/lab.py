@@ -25,6 +25,7 @@ from hasim.cli.console import (
     report_write_errors,
 )
 from hasim.course.lessons import notebooks
+from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
 from hasim.course.lessons.notebooks import detect_system_language, get_learner_folder
 from hasim.course.lessons.shared_session import SHARED_FOLDER, format_session_cell
 from hasim.host_files import read_allowed_mode, read_bytes, restrict_mode, write_bytes, write_text
@@ -198,7 +199,7 @@ def _build_notebook(code: str) -> dict[str, Any]:
     cell: dict[str, Any] = {
         "cell_type": "code",
         "id": "board",
-        "metadata": {},
+        "metadata": {METADATA_KEY: CellMetadata(kind=classify_cell(code))},
         "source": code,
         "outputs": [],
         "execution_count": None,

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from hasim.lab.lesson.pre_post_test import short_test
     from hasim.lab.lesson.project import export_project
     from hasim.lab.lesson.step import your_turn
-    from hasim.lab.magics.shell import use
+    from hasim.lab.magics.registration import use
 
 __all__ = [
     "Board",
@@ -61,7 +61,7 @@ _MODULES = {
     "short_test": "hasim.lab.lesson.pre_post_test",
     "export_project": "hasim.lab.lesson.project",
     "your_turn": "hasim.lab.lesson.step",
-    "use": "hasim.lab.magics.shell",
+    "use": "hasim.lab.magics.registration",
 }
 # `hasim lab` starts without loading widgets or figures.
 __getattr__, __dir__ = defer_imports(__name__, _MODULES)
@@ -76,7 +76,7 @@ def load_ipython_extension(ipython: object) -> None:
         Ignored. The magics are registered with the running shell.
     """
     from hasim.lab.lesson.follower import register_cell_hook
-    from hasim.lab.magics.shell import register_magics
+    from hasim.lab.magics.registration import register_magics
 
     register_magics()
     register_cell_hook()

@@ -15,7 +15,7 @@ from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK, PLACEHOLDER_MIME_TYPE, BoardPlaceholder
 from hasim.lab.extensions import INSTALL_COMMAND
 from hasim.lab.inline_board import is_board_inline, move_board
-from hasim.lab.magics.shell import register_magics
+from hasim.lab.magics.registration import register_magics
 from hasim.lab.model.autosave import choose_autosave_path
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.lecture import ScriptRows

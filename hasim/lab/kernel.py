@@ -51,6 +51,9 @@ class CellBinder(Protocol):
     def show_deferral(self) -> bool:
         """Return whether the running card must wait for the learner to allow a reset. If so, display a notice."""
 
+    def leave_cell(self) -> None:
+        """Note that a cell, or the actions of a question, have ended."""
+
     def can_wait(self, question_id: str) -> bool:
         """Return whether the question of a cell can stay open while the current cell runs."""
 

@@ -16,6 +16,8 @@ from IPython.core.getipython import get_ipython
 from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
+from hasim.lab.import_path import ignore_local_matplotlibrc
+from hasim.lab.notebook import get_cell_text
 from hasim.lab.preload import preload_modules
 
 PLOT_LIBRARIES: Final = ("matplotlib", "networkx")
@@ -47,7 +49,7 @@ FONT_PACKAGE: Final = "matplotlib-fontja"
 DOWNLOAD_DELAY_SECONDS: Final = 2.0
 """The delay in seconds between a cell and the background download, so that the live view can load first."""
 EXTENSION_CALL_PREFIX: Final = "def _hasim_call():"
-"""The start of the code that the extension runs. It never waits, although its arguments may quote cells."""
+"""The start of the code with which the extension calls `hasim.lab.page`."""
 _PLOT_USE: Final = re.compile(r"\b(matplotlib|networkx|plotting)\b|\.(plot(_chain)?|\w+_graph|expected_downtime)\b")
 _TABLE_USE: Final = re.compile(
     r"\b(pandas|list_incidents)\b"
@@ -89,6 +91,7 @@ async def prepare_cell(source: str) -> None:
     """Wait for the packages that a cell uses. The site's ``start.mjs`` calls this before every cell."""
     if source.startswith(EXTENSION_CALL_PREFIX):
         return
+    source = get_cell_text(source)
     shell: Any = get_ipython()
     if _schedule_download not in shell.events.callbacks["post_run_cell"]:
         shell.events.register("post_run_cell", _schedule_download)
@@ -153,4 +156,5 @@ async def _load_packages(names: list[str]) -> None:
     # Pyodide reports a failed download to errorCallback and does not raise.
     await pyodide.loadPackage(ffi.to_js(names), messageCallback=console.debug, errorCallback=console.warn)
     if set(PLOT_LIBRARIES) & set(names):
+        ignore_local_matplotlibrc()
         await preload_modules(PLOT_MODULES)

@@ -17,6 +17,8 @@ from hasim.lab.autosave_folder import is_voila
 _ipython: Any = _display  # IPython.display is untyped.
 PREDICT_ENV_VAR = "HASIM_PREDICT"
 """The environment variable that, if set to ``off``, runs a lesson without waiting for the learner."""
+OPEN_CELL_PREFIX = "def _hasim_open_cell():"
+"""The start of the fixed code with which the page opens a cell. The cell's text is in the request's metadata."""
 DELIVERY_SECONDS = 0.02
 """Seconds that a message typically takes from the kernel to the screen."""
 
@@ -105,6 +107,13 @@ def wait_for_delivery() -> None:
 def get_request_metadata() -> Mapping[str, Any]:
     """Return what the front end has sent along with the running cell."""
     return get_parent_message().get("metadata") or {}
+
+
+def get_cell_text(code: str) -> str:
+    """Return the text of the cell for which the kernel is running `code`. It differs if the page opens the cell."""
+    if code.startswith(OPEN_CELL_PREFIX):
+        return str(get_request_metadata().get("hasim_text", ""))
+    return code
 
 
 def get_cell_id() -> str:

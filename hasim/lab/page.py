@@ -1,24 +1,31 @@
-"""The functions that the JupyterLab extension calls in the kernel. See ``frontend/src/extension/connection.ts``."""
+"""The functions that the JupyterLab extension calls in the kernel. See ``frontend/src/extension/connection.ts``.
 
+The page sends only two fixed pieces of code, which call `handle_call` and `open_cell`. Everything that comes from the
+notebook arrives as data, in the metadata of the request.
+"""
+
+import json
 import os
-from collections.abc import Iterator
-from importlib.machinery import all_suffixes
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Final, TypedDict
+from typing import Any, Final, TypedDict
 
 import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
 
+from hasim.course.lessons.cell_kinds import CellKind, classify_data_cell
+from hasim.course.lessons.cell_parser import SHELL_MAGICS, split_magic
 from hasim.course.lessons.notebooks import back_up_sources, list_installed_cells, merge_installed_lesson
-from hasim.course.lessons.shared_session import is_session_cell
 from hasim.course.lessons.updates import Notebook
-from hasim.lab import kernel
+from hasim.lab import import_path, kernel
 from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.dock import DOCK
+from hasim.lab.lesson.cell_opener import open_lesson_cell
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
-from hasim.lab.magics.predict import restore_outputs, run_pending_cell
-from hasim.lab.magics.shell import register_magics
-from hasim.lab.notebook import PAGE, send_to_page
+from hasim.lab.magics.predict import predict, restore_outputs, run_pending_cell
+from hasim.lab.magics.registration import register_magics
+from hasim.lab.magics.shell import run_shell_magic
+from hasim.lab.notebook import OPEN_CELL_PREFIX, PAGE, get_cell_text, get_request_metadata, send_to_page
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.static_copy import LIVE_WIDGETS
 
@@ -26,15 +33,36 @@ REPLY_TARGET: Final = "hasim.reply"
 
 
 class KernelReport(TypedDict):
-    """What the page may run without being asked, and what the kernel still has from an earlier page."""
+    """What the kernel can open without executing it, and what it still has from an earlier page."""
 
-    installed: list[str]
-    """The notebook's code cells that came with hasim."""
-    has_local_modules: bool
-    """Whether a cell could import code from the notebook's folder."""
+    kinds: list[CellKind | None]
+    """The kind of each code cell that the page has sent, or None for a cell that only the user can run."""
     has_boards: bool
     copies: dict[str, str]
     """The HTML of each static copy, by display ID."""
+
+
+def handle_call() -> None:
+    """Call the function that the request names, with the arguments that it has as JSON."""
+    shell: Any = get_ipython()
+    has_run_cells = shell.execution_count > 1
+    if not has_run_cells:  # Otherwise, the user's code may already depend on modules in the folder.
+        import_path.load_ipython_extension(shell)
+    name, arguments = json.loads(get_request_metadata()["hasim_call"])
+    _FUNCTIONS[name](*arguments)
+
+
+def open_cell() -> object:
+    """Do what the cell of the request would do, by reading its text as data. Return the value to display."""
+    text = get_cell_text(OPEN_CELL_PREFIX)
+    magic = split_magic(text)
+    if magic and magic.name == "predict":
+        predict(magic.line, magic.body)
+    elif magic and magic.name in SHELL_MAGICS:
+        run_shell_magic(magic)
+    else:
+        return open_lesson_cell(text)
+    return None
 
 
 def connect(saved_json: str, notebook_path: str = "", service: str = "", server_url: str = "") -> None:
@@ -69,6 +97,12 @@ def choose_board(key: str) -> None:
             DOCK.activate(view)
 
 
+def reopen_board(cell_id: str) -> None:
+    """Bring back the Board that a Python cell of the lesson has opened."""
+    if isinstance(kernel.CURRENT.lesson, LessonFollower):
+        kernel.CURRENT.lesson.reopen_board(cell_id)
+
+
 def follow_text(key: str) -> None:
     """Show the Board of the text in view.
 
@@ -100,15 +134,10 @@ def _walk(widget: widgets.DOMWidget) -> Iterator[widgets.Widget]:
         yield from _walk(child)
 
 
-def report_state(path: str, sources: list[str]) -> None:
+def report_state(texts: list[str]) -> None:
     """Reply with what the page needs in order to start or resume a notebook that has these code cells."""
-    installed = list_installed_cells(path)
-    # Any importable file, such as "x.py", or any symlink could make a trusted cell run other code.
-    suffixes = tuple(all_suffixes())
-    files = Path.cwd().rglob("*")
     report: KernelReport = {
-        "installed": [source for source in sources if source in installed or is_session_cell(source)],
-        "has_local_modules": any(file.name.lower().endswith(suffixes) or file.is_symlink() for file in files),
+        "kinds": [classify_data_cell(text) for text in texts],
         "has_boards": bool(kernel.VIEWS),
         "copies": {copy.display_id: copy.render() for copy in LIVE_WIDGETS.values()},
     }
@@ -116,8 +145,24 @@ def report_state(path: str, sources: list[str]) -> None:
 
 
 def report_history(path: str) -> None:
-    """Reply with the cells that this kernel has run, except those of the installed lesson."""
+    """Reply whether this kernel has run Python code that did not come with the installed lesson."""
     history = getattr(getattr(get_ipython(), "history_manager", None), "input_hist_raw", [])
     installed = {source.strip() for source in list_installed_cells(path)}
-    sources = {source.strip() for source in history} - installed - {""}
-    send_to_page(REPLY_TARGET, {"sources": sorted(sources)})
+    sources = {source.strip() for source in history if not source.startswith(OPEN_CELL_PREFIX)} - installed - {""}
+    send_to_page(REPLY_TARGET, {"has_own_code": not all(map(classify_data_cell, sources))})
+
+
+_FUNCTIONS: Final[dict[str, Callable[..., None]]] = {
+    function.__name__: function
+    for function in (
+        choose_board,
+        connect,
+        follow_text,
+        reopen_board,
+        report_history,
+        report_state,
+        resend_widgets,
+        skip_card,
+        update_lesson,
+    )
+}

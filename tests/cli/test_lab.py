@@ -17,7 +17,7 @@ from jupyter_client.manager import start_new_kernel
 
 from hasim.cli import lab, main
 from hasim.course.lessons import notebooks
-from hasim.course.lessons.shared_session import is_session_cell
+from hasim.course.lessons.cell_kinds import classify_data_cell
 from hasim.i18n import translate
 from hasim.importers import parse_config
 from hasim.lab import Board
@@ -87,8 +87,7 @@ def test_each_session_gets_its_own_notebook(opened: list[tuple[Path, str]], tmp_
     scenarios = []
     for folder, name in opened:
         [cell] = json.loads((folder / name).read_bytes())["cells"]
-        assert is_session_cell(cell["source"])
-        assert not is_session_cell(cell["source"] + "; exit()")
+        assert classify_data_cell(cell["source"]) == cell["metadata"]["hasim"]["kind"] == "setup"
         scenarios.append(Session.load((folder / name).with_name(cell["source"].split('"')[1])).replay.scenario)
     assert scenarios == ["bare", "tutorial", "two-servers"]
 
@@ -299,14 +298,16 @@ def test_occupied_port_is_reported(port: int) -> None:
 
 
 @pytest.mark.slow
-def test_only_own_cells_import_from_notebook_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_notebook_folder_supplies_only_the_modules_that_a_cell_imports(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     # pandas tries to import numexpr, which is optional.
     for name in ("ipykernel_launcher", "random", "hasim", "anywidget", "numexpr", "mine"):
         (tmp_path / f"{name}.py").write_text(f"open('{name}.imported', 'w').close()")
     monkeypatch.setenv("JUPYTER_PATH", str(lab.SETTINGS))
     manager, client = start_new_kernel(kernel_name="python3", cwd=str(tmp_path))
     try:
-        for code in ("from hasim.lab import Board; __import__('pandas')", "import mine"):
+        for code in ("from hasim.lab import Board", "import random, pandas", "import os, mine as module"):
             assert client.execute_interactive(code, timeout=60)["content"]["status"] == "ok"
     finally:
         client.stop_channels()

@@ -4,7 +4,7 @@ from random import Random
 from typing import Any
 
 from scripts import browser
-from tests.lab.lab_page import RESTORE_BUTTON
+from tests.lab.lab_page import SHOW_CELL_BUTTON
 
 RUN, KILL, ANSWER = ".hasim-stop .hasim-run", ".hasim-action-kill", ".hasim-stop .hasim-predict-choice"
 SHOW_ME = ".hasim-stop .hasim-step-show"
@@ -64,7 +64,7 @@ def wait_for_stop(page: Any, position: int) -> None:
     page.mouse.wheel(0, 10)
     page.wait_for_function(SCROLL_UNTIL_SHOWN, arg=RUN if button == RUN else OPEN_CARD)
     page.wait_for_function(browser.READY)
-    assert page.locator(f"{RESTORE_BUTTON}, .jp-Dialog, .hasim-deferral").count() == 0
+    assert page.locator(f"{SHOW_CELL_BUTTON}, .jp-Dialog, .hasim-deferral").count() == 0
 
 
 def check_interruptions(page: Any, seed: int, *, reload_ends_kernel: bool = False) -> None:

@@ -35,7 +35,7 @@ DISPLAYED_STATE = """() => {
 """JavaScript that returns the displayed title and time, whether all nodes are visible, and the playback state."""
 
 SHOWS_STATE = f"(wanted) => JSON.stringify(({DISPLAYED_STATE})()) === JSON.stringify(wanted)"
-RESTORE_BUTTON = ".hasim-restore"
+SHOW_CELL_BUTTON = ".hasim-show-cell"
 PAUSED_NOTICE = ".hasim-dock-bar:has-text('is paused')"
 RESTART = """async () => {
   await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart();
@@ -121,6 +121,14 @@ class LabPage:
     def wait_for_board(self) -> Any:
         """Wait until the Board's diagram is rendered."""
         return self.page.wait_for_selector(".hasim-diagram")
+
+    def resume_by_hand(self) -> None:
+        """Follow the notice of a Board that only the notebook's own code can bring back."""
+        self.page.click(SHOW_CELL_BUTTON)
+        self.page.wait_for_function(browser.READY)
+        self.page.keyboard.press("Control+Enter")
+        self.page.locator(".hasim-dock:not(.hasim-disconnected) .hasim-autosave").get_by_text("Resume").click()
+        self.page.wait_for_function(browser.READY)
 
     def wait_for_text(self, place: str, text: str) -> None:
         """Wait until the first element that matches the selector contains the text."""

@@ -109,9 +109,7 @@ def test_failed_font_download_shows_message_instead_of_traceback(
 
 
 def test_call_from_extension_does_not_wait_for_download(lite: SimpleNamespace) -> None:
-    script = (ROOT / "frontend" / "src" / "extension" / "connection.ts").read_text(encoding="utf-8")
-    call = script.partition("function formatCall")[2].split("`")[1]
-    asyncio.run(libraries.prepare_cell(call + "session.plot"))
+    asyncio.run(libraries.prepare_cell(libraries.EXTENSION_CALL_PREFIX + "session.plot"))
     assert lite.requested == []
 
 

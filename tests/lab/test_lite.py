@@ -17,7 +17,7 @@ from hasim.i18n import translate
 from hasim.lab.libraries import LIBRARIES, PLOT_LIBRARIES, list_required_packages
 from scripts import browser, jupyterlite
 from tests import support
-from tests.lab import interruptions
+from tests.lab import interruptions, untrusted
 from tests.lab.lab_page import PAUSED_NOTICE, RESTART
 from tests.lab.lesson_update import check_update_keeps_work
 from tests.lab.terminal_pane import check_command_and_edit
@@ -41,6 +41,14 @@ RUN_CELLS_ABOVE = """async (end) => {
   ]);
 }"""
 SAVE = "() => window.jupyterapp.commands.execute('docmanager:save')"
+WRITE_FOLDER = """async ([folder, files]) => {
+  const { contents } = window.jupyterapp.serviceManager;
+  await contents.rename((await contents.newUntitled({type: 'directory'})).path, folder);
+  for (const [name, text] of Object.entries(files)) {
+    const notebook = name.endsWith('.ipynb') && {type: 'notebook', format: 'json', content: JSON.parse(text)};
+    await contents.save(`${folder}/${name}`, notebook || {type: 'file', format: 'text', content: text});
+  }
+}"""
 STATUS = "from hasim.lab import libraries; libraries.get_plot_status('en')"
 MINUTE_MS = 60_000
 FAILED = "[data-node=node1] [data-key=httpd] .hasim-resource-note:has-text('1')"
@@ -234,6 +242,19 @@ def test_closed_lesson_frees_its_kernel_and_keeps_its_question_open(site: jupyte
     interruptions.wait_for_stop(page, 2)
     interruptions.close_and_reopen(page)
     interruptions.wait_for_stop(page, 2)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("name", untrusted.FOLDERS)
+def test_untrusted_notebook_runs_nothing(site: jupyterlite.ServedSite, page: Any, name: str) -> None:
+    page.goto(f"{site.address}/lab/index.html")
+    page.set_default_timeout(4 * MINUTE_MS)
+    page.wait_for_selector(".jp-Launcher")
+    page.evaluate(WRITE_FOLDER, [name, untrusted.FOLDERS[name]()])
+    page.goto(f"{site.address}/lab/index.html?path={name}/x.ipynb")
+    if name == "course":
+        page.wait_for_selector(interruptions.LIVE_BOARD)
+    untrusted.check_nothing_runs(page, name)
 
 
 def test_external_requests_are_detected(site: jupyterlite.ServedSite, page: Any) -> None:

@@ -1,27 +1,30 @@
-// Runs the set-up cell of an installed lesson when it opens, so that the cluster appears without a key press.
-// The course index runs whenever it comes to the front, because the progress that it shows would be out of date.
+// Opens the set-up cell of a new lesson, so that the cluster appears without a key press.
+// The course index is refreshed whenever it comes to the front, because the progress that it shows would be out of date.
 // Enabled by the page option `hasimAutorun`, which `hasim lab`, Binder and the JupyterLite site set.
-// The notebook of a share link runs without that option.
+// The notebook of a share link starts without that option.
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import { PageConfig } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { isRunning } from "../private_api";
-import type { Connection } from "./connection";
 import type { LessonFlow } from "./lesson_flow";
-import { isCodeCell, listOutputs, waitUntilInFront } from "./notebooks";
+import { isBuiltLesson, isCodeCell, listOutputs, waitUntilInFront } from "./notebooks";
 import { RECORD_KEY } from "./record";
+import type { Resumer } from "./resume";
 import { isFromLink } from "./share_link";
 
-/** After `ready`, ask the kernel whether the notebook is an unmodified lesson, and if so, run its first code cell. */
+/** Whether `hasim lab`, Binder or the JupyterLite site serves the page, and not a Jupyter with other uses. */
+export const isCourseServer = (): boolean => PageConfig.getOption("hasimAutorun") === "true";
+
+/** After `ready`, open the first code cell of a page of the course, unless it has code that only the user may run. */
 export async function attachAutorun(
   app: JupyterFrontEnd,
   panel: NotebookPanel,
-  connection: Connection,
+  resumer: Resumer,
   flow: LessonFlow,
   ready: Promise<void>,
 ): Promise<void> {
-  if (PageConfig.getOption("hasimAutorun") !== "true" && !isFromLink(panel.context.path)) return;
+  if (!isCourseServer() && !isFromLink(panel.context.path)) return;
   const { content: notebook, context } = panel;
   const listSources = () => [...context.model.cells].filter(isCodeCell).map((cell) => cell.sharedModel.getSource());
   const isIndex = () => listSources()[0]?.endsWith("; show_progress()");
@@ -29,12 +32,11 @@ export async function attachAutorun(
   const shouldRun = () => !panel.isDisposed && (isIndex() || isUntouched()) && !notebook.widgets.some(isRunning);
 
   async function run(): Promise<void> {
-    if (!shouldRun()) return;
-    const sources = listSources();
-    const report = await connection.request("report_state", context.path, sources);
-    if (!report || report.has_local_modules || report.installed.length < sources.length) return;
+    if (!shouldRun() || !(flow.isLesson || isBuiltLesson(panel))) return;
+    const report = await resumer.requestReport();
+    if (!report?.kinds[0]) return;
     await waitUntilInFront(app, panel); // no other notebook may take the focus
-    if (shouldRun() && listSources()[0] === sources[0]) await flow.start();
+    if (shouldRun()) await flow.start();
   }
 
   await Promise.all([ready, panel.sessionContext.ready, panel.revealed]);

@@ -138,9 +138,7 @@ class Backup {
     }
     if (listExtraCells(current, notebook).length) await this.saveBeside(current, context.path, "-original");
     this.model.fromJSON(notebook);
-    // Opening a file must not run its code. After a restart, the lesson resumes at the learner's next action.
-    const hasOwnCode = listExtraCells(notebook, current).some((cell) => cell.cell_type === "code");
-    await (hasOwnCode ? sessionContext.restartKernel() : this.restore());
+    await this.restore();
     content.activeCellIndex = notebook.cells.findLastIndex(({ outputs }) => Array.isArray(outputs) && outputs.length);
     this.panel.activate();
     content.scrollToItem(content.activeCellIndex, "center").catch(() => {}); // rejected if another scroll replaces it

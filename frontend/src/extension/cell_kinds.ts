@@ -1,46 +1,26 @@
-// The kinds of a lesson's cells. The build stores them in the metadata, which is untrusted. Because the page hides some
-// cells and runs others without a key press, the source must also be on the allow-list here, with literal arguments.
+// The kinds of a lesson's cells. A kind decides how a cell is shown, and never permits its code to run: the page hands
+// every cell that it hides or opens to the kernel as data. See `hasim.course.lessons.cell_kinds`.
 
 import type { CellMetadata } from "../generated/messages";
 
 export type CellKind = "text" | CellMetadata["kind"];
 
-const PATTERNS: [CellKind, RegExp][] = [
-  [
-    "setup",
-    /^from hasim\.lab import [\w, ]+(; (session, board = start_lesson|show_progress|practice|on_call|short_test|open_playground|demo)\([\w"=, -]*\))?$/,
-  ],
-  ["setup", /^from hasim\.lab import open_playground; open_playground\(session="[\p{L}\p{N}_.-]+"\)$/u],
-  ["step", /^your_turn\("[\w/-]+"\)$/],
-  ["exercise", /^((exercise|incident)\("[\w/-]+"(, \w+=\w+)*\)|on_call\(\))$/],
-  ["question", /^%%predict /],
-  ["shell", /^%%(on|write) /],
-];
-const SIMULATED_QUESTION =
-  /^%%predict [\w .-]+(\n%%(on|write) [\w ./-]+\n.*|(\n(board|session)\.(fault|wait|settle|kill|power)\([\w"=, ./[\]-]*\);?)+)$/s;
+/** The kernel's verdict on each text that it has seen. */
+const reportedKinds = new Map<string, CellKind>();
 
-/** Return the kind of a code cell. It is plain Python if its metadata, which a handwritten cell lacks, disagrees. */
+/** Whether a lesson shows a button in place of the code of such a cell. */
+export const isHiddenKind = (kind?: CellKind): boolean => kind === "setup" || kind === "step" || kind === "exercise";
+
+export function rememberKind(source: string, kind: CellKind): void {
+  reportedKinds.set(source, kind);
+}
+
+/** Return the kind of a code cell. Until the kernel has seen its text, the metadata of the build stands in. */
 export function classifyCode(source: string, metadata?: Partial<CellMetadata>): CellKind {
-  const kind = PATTERNS.find(([, pattern]) => pattern.test(source.trimEnd()))?.[0] ?? "python";
-  return (metadata?.kind ?? kind) === kind ? kind : "python";
-}
-
-/** Whether a cell is a step, or a question whose code affects only the simulation. */
-export function canRunUnasked(source: string): boolean {
-  return classifyCode(source) === "step" || SIMULATED_QUESTION.test(source.trimEnd());
-}
-
-/** Whether a cell only defines the names that the exercises below it use. */
-export function definesOnlyNames(source: string): boolean {
-  return /^from hasim\.lab import [\w, ]+(; NUMBER = \d+)?$/.test(source.trimEnd());
-}
-
-/** Whether a cell contains no Python of its own, so that it can affect only the simulation. */
-export function isSimulationOnly(source: string): boolean {
-  const kind = classifyCode(source);
-  if (kind === "shell") return /^%%(on|write) [\w ./-]+\n/.test(source); // IPython can evaluate a magic's arguments
-  if (kind === "question") return canRunUnasked(source);
-  return kind !== "python" || definesOnlyNames(source);
+  if (source.startsWith("%%predict ")) return "question";
+  if (/^%%(on|write) /.test(source)) return "shell";
+  const declared = metadata?.kind;
+  return reportedKinds.get(source) ?? (declared && isHiddenKind(declared) ? declared : "python");
 }
 
 export interface CellProgress {

@@ -9,10 +9,10 @@ import { MessageLoop } from "@lumino/messaging";
 import { isRunning } from "../private_api";
 import { flushBackup } from "./backup";
 import { hasWork } from "./backup_content";
-import { isSimulationOnly } from "./cell_kinds";
 import type { Connection } from "./connection";
+import { readProgress } from "./lesson_flow";
 import { canAutosave } from "./notebook_state";
-import { getSource, isBuiltLesson, isCodeCell } from "./notebooks";
+import { isBuiltLesson, isCodeCell } from "./notebooks";
 import { markInterrupted } from "./unsaved_work";
 
 const OPEN_LINK_COMMAND = "rendermime:handle-local-link";
@@ -28,10 +28,11 @@ const isEditingFile = (panel: NotebookPanel) => !!panel.node.querySelector(".has
 /** Whether the kernel has run Python code that did not come with the lesson. */
 async function hasRunOwnCode({ content: notebook, context }: NotebookPanel, connection: Connection): Promise<boolean> {
   const hasRun = (cell: Cell) => isRunning(cell) || (isCodeCell(cell.model) && cell.model.executionCount);
-  const estimate = { sources: notebook.widgets.filter(hasRun).map(getSource) }; // for a kernel that is busy
+  const isPython = (cell: Cell) => readProgress(cell).kind === "python";
+  const estimate = { has_own_code: notebook.widgets.filter(hasRun).some(isPython) }; // for a kernel that is busy
   const timeout = sleep(REPLY_TIMEOUT_MS).then(() => estimate);
   const history = await Promise.race([connection.request("report_history", context.path), timeout]);
-  return !(history ?? estimate).sources.every(isSimulationOnly);
+  return (history ?? estimate).has_own_code;
 }
 
 async function saveWork(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): Promise<void> {

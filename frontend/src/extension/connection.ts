@@ -1,5 +1,6 @@
 // The link between a notebook and hasim in its kernel. The same handshake, `hasim.lab.page.connect`, follows every kernel
 // start, page load and interruption, and the kernel answers it with its complete state.
+// This module has all the code that the page asks the kernel to execute. Anything else is data in a request's metadata.
 
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import type { Contents, Kernel, KernelMessage } from "@jupyterlab/services";
@@ -13,11 +14,14 @@ import type { LessonUpdate } from "./updates";
 /** `offline` means that the server or the kernel cannot be reached, and `stopped` that the notebook has no kernel. */
 export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped";
 
+/** The functions of `hasim.lab.page` that do not reply. */
+type Command = "connect" | "choose_board" | "follow_text" | "reopen_board" | "resend_widgets" | "skip_card";
+
 /** The functions of `hasim.lab.page` that reply, and their replies. */
 interface Replies {
   report_state: KernelReport;
   update_lesson: LessonUpdate;
-  report_history: { sources: string[] };
+  report_history: { has_own_code: boolean };
 }
 
 const REPLY_TARGET = "hasim.reply";
@@ -25,24 +29,25 @@ const PROBE_INTERVAL_MS = 2000;
 const KERNEL_POLL_MS = 100;
 const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
 
-/**
- * Return the code that calls a function of `hasim.lab.page` without importing anything from the notebook's folder.
- * A JSON string is also a Python string literal, so the arguments cannot inject code.
- */
-function formatCall(name: string, args: unknown[]): string {
-  return `def _hasim_call():
+/** Return the code that calls a function of `hasim.lab.page` without importing anything from the notebook's folder. */
+function formatCode(wrapper: string, target: string, onImportError: "return" | "raise"): string {
+  return `def ${wrapper}():
     import sys
     path = sys.path
     sys.path = [entry for entry in path if entry not in ("", ".")]
     try:
-        import json, hasim.lab.page
-        hasim.lab.page.${name}(*json.loads(${JSON.stringify(JSON.stringify(args))}))
+        from hasim.lab import page
     except ImportError:
-        pass
+        ${onImportError}
     finally:
         sys.path = path
-globals().pop("_hasim_call")()`;
+    return page.${target}()
+globals().pop("${wrapper}")()`;
 }
+
+const CALL_CODE = formatCode("_hasim_call", "handle_call", "return");
+/** The code that stands in for a cell's own. The kernel reads the cell's text from `hasim_text`, and parses it. */
+export const OPEN_CELL_CODE = formatCode("_hasim_open_cell", "open_cell", "raise");
 
 export class Connection {
   status: ConnectionStatus = "connecting";
@@ -111,7 +116,7 @@ export class Connection {
   }
 
   /** Call a function of `hasim.lab.page`, in order with the notebook's cells. */
-  call(name: "connect" | "choose_board" | "follow_text" | "resend_widgets" | "skip_card", ...args: unknown[]): void {
+  call(name: Command, ...args: unknown[]): void {
     this.send(name, args)?.done.catch(() => {}); // the kernel may end before it answers
   }
 
@@ -129,8 +134,8 @@ export class Connection {
   }
 
   private send(name: string, args: unknown[]) {
-    const request = { code: formatCall(name, args), silent: true, store_history: false, stop_on_error: false };
-    return this.kernel?.requestExecute(request);
+    const request = { code: CALL_CODE, silent: true, store_history: false, stop_on_error: false };
+    return this.kernel?.requestExecute(request, true, { hasim_call: JSON.stringify([name, args]) });
   }
 
   /** Pass the notebook's record and location to the kernel, and request its state. */

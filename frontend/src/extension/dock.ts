@@ -151,7 +151,7 @@ export class Dock {
     if (this.hasEnded) {
       const { resumer } = this;
       if (resumer.status !== "manual") return [createNotice(texts[resumer.status])];
-      const button = createButton("hasim-restore", texts.restore, () => resumer.restore());
+      const button = createButton("hasim-show-cell", texts.showCell, () => resumer.showBoardCell());
       return [createNotice(texts.stopped, button)];
     }
     if (status === "loading") return [createNotice(texts.loading)];

@@ -1,13 +1,13 @@
 // The entry point of the JupyterLab extension.
 
 import type { JupyterFrontEnd, JupyterFrontEndPlugin } from "@jupyterlab/application";
-import { PathExt } from "@jupyterlab/coreutils";
+import { PageConfig, PathExt } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createNotice } from "../dom";
 import { disconnectWidgets, findContentLayout, missingApiEvents, missingApis } from "../private_api";
 import { TEXTS } from "../texts";
-import { attachAutorun } from "./autorun";
+import { attachAutorun, isCourseServer } from "./autorun";
 import { attachBackup } from "./backup";
 import { attachClosing, attachTextPage } from "./closing";
 import { Connection } from "./connection";
@@ -23,6 +23,7 @@ import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { removePreviews } from "./previews";
 import { attachRecord } from "./record";
 import { Resumer } from "./resume";
+import { distrustSavedOutputs, removeScriptedWidgets } from "./saved_scripts";
 import { shareLinkPlugin } from "./share_link";
 import { attachUnsavedWork } from "./unsaved_work";
 import { LessonUpdater } from "./updates";
@@ -31,7 +32,6 @@ import { widgetsPlugin } from "./widgets";
 
 /** Resolve once a cell uses hasim, or shows a Board that an imported module has created. */
 async function waitForHasim({ content: notebook, context }: NotebookPanel): Promise<void> {
-  await context.ready;
   await new Promise<void>((resolve) => {
     const check = () => {
       const edited = notebook.mode === "edit" ? notebook.activeCell?.model : undefined;
@@ -61,11 +61,15 @@ function attachCompatibilityNotice(panel: NotebookPanel): void {
 }
 
 async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promise<void> {
+  if (PageConfig.getOption("hasimLite") === "true") distrustSavedOutputs(panel.context.model);
   const layout = findContentLayout(panel);
   if (layout) registerPlaceholder(panel.content.rendermime); // before the first rendering of the cells
   void attachTextPage(app, panel);
+  await panel.context.ready;
+  if (isCourseServer()) removeScriptedWidgets(panel.context.model); // a submission need not look like a lesson
   await waitForHasim(panel);
   if (panel.isDisposed) return;
+  removeScriptedWidgets(panel.context.model);
   removePreviews(panel.context.model);
   attachCompatibilityNotice(panel);
   if (!layout) return; // the kernel then shows the Board below a cell, as in a page without the extension
@@ -78,7 +82,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   const resumer = new Resumer(app, panel, connection, flow);
   new Dock(panel, new DockPanel(app, panel, layout), connection, resumer);
   attachRecord(panel.context.model, connection);
-  attachNotebookState(app, panel, connection, () => flow.findSavedStop());
+  attachNotebookState(app, panel, connection, flow);
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
   attachClosing(app, panel, connection);
@@ -87,7 +91,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   connection.open();
   await panel.sessionContext.ready; // JupyterLite starts no kernel if a folder is read while it creates its storage
   if (isBuiltLesson(panel)) linkCourse(app, PathExt.dirname(panel.context.path)).catch(console.warn);
-  await attachAutorun(app, panel, connection, flow, resumer.open(ready, updater.updateNotebook()));
+  await attachAutorun(app, panel, resumer, flow, resumer.open(ready, updater.updateNotebook()));
 }
 
 const notebookPlugin: JupyterFrontEndPlugin<void> = {

@@ -3,29 +3,23 @@
 
 import type { Cell, CodeCell, ICodeCellModel } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
+import type { OutputArea } from "@jupyterlab/outputarea";
 import { createBox, createButton, createText } from "../dom";
-import { isRunning } from "../private_api";
+import { isRunning, setRunning } from "../private_api";
 import { TEXTS } from "../texts";
-import {
-  type CellProgress,
-  canRunUnasked,
-  classifyCode,
-  definesOnlyNames,
-  findStop,
-  isCardKind,
-  isPlainCode,
-} from "./cell_kinds";
-import type { Connection } from "./connection";
+import { type CellKind, type CellProgress, classifyCode, findStop, isCardKind, isPlainCode } from "./cell_kinds";
+import { type Connection, OPEN_CELL_CODE } from "./connection";
 import { getLanguage, getSource, isCodeCell } from "./notebooks";
 
 const SKIPPED_KEY = "hasim_skipped";
 const TITLE_KEY = "hasim_title";
 const ADDED_CELL_ID = /^[0-9a-f]{8}-[0-9a-f-]{27}$/; // Jupyter gives a new cell a UUID
+const IMPORTS_ONLY = /^from hasim\.lab import [^(\n]*$/; // and perhaps the number of an exam
 const ANIMATION_POLL_MS = 150;
 const PREVIEW_HEIGHT_PX = 120; // of what follows a finished cell, which shows that the lesson goes on
 const SCROLL_MARGIN_PX = 4;
 
-/** Why the page runs a cell. The kernel reads this with `hasim.lab.notebook.get_request_metadata`. */
+/** Why the page opens a cell. The kernel reads this with `hasim.lab.notebook.get_request_metadata`. */
 type RequestMetadata = {
   /** The cell must not reset a cluster that is in use. */
   hasim_unrequested?: boolean;
@@ -105,9 +99,14 @@ export class LessonFlow {
   findSavedStop(): string | undefined {
     if (this.panel.isDisposed || this.hasUserActed) return;
     this.update();
+    return this.findCurrent()?.model.id;
+  }
+
+  /** Return the cell at which a lesson that has begun waits, or else its last open exercise. */
+  findCurrent(): Cell | undefined {
     const hasBegun = this.cells.map(readProgress).some(({ kind, state }) => kind !== "setup" && state !== "new");
     const current = this.stop ?? this.cells.findLast((cell) => readProgress(cell).state === "open"); // an exercise
-    return this.isLesson && hasBegun ? current?.model.id : undefined;
+    return this.isLesson && hasBegun ? current : undefined;
   }
 
   private get cells(): readonly Cell[] {
@@ -126,24 +125,24 @@ export class LessonFlow {
     cell.node.focus({ preventScroll: true });
   }
 
-  /** Run a cell at the learner's request. */
-  async run(cell: Cell): Promise<void> {
+  /** Run a cell at the learner's request. Its code is executed only if they have seen it as a Python cell. */
+  async run(cell: Cell, shownKind: CellKind): Promise<void> {
     this.select(cell);
     this.keepInView(cell);
     await this.wake();
     const first = this.cells.find(({ model }) => isCodeCell(model));
-    if (first && first !== cell && definesOnlyNames(getSource(first))) await this.execute(first);
-    await this.execute(cell);
+    if (first && first !== cell && IMPORTS_ONLY.test(getSource(first))) await this.open(first);
+    await (shownKind === "python" ? this.execute(cell) : this.open(cell));
     // Otherwise Shift+Enter would run the commands a second time.
     const next = this.cells[this.cells.indexOf(cell) + 1];
     if (next && cell === this.panel.content.activeCell && readProgress(cell).state === "finished") this.select(next);
   }
 
-  /** Run the set-up cell and select the next one. The page stays at its title, however long the introduction is. */
+  /** Open the set-up cell and select the next one. The page stays at its title, however long the introduction is. */
   async start(): Promise<void> {
     const index = this.cells.findIndex(({ model }) => isCodeCell(model));
     this.select(this.cells[index + 1] ?? this.cells[index]);
-    await this.execute(this.cells[index]);
+    await this.open(this.cells[index]);
   }
 
   /** Let the next card open without waiting for a click or a key, because the learner has returned to the lesson. */
@@ -185,21 +184,45 @@ export class LessonFlow {
       this.keepInView(this.stop); // a click or a command on the Board can add a verdict to the open card
   }
 
-  private isOnScreen(cell: Cell): boolean {
+  isOnScreen(cell: Cell): boolean {
     const [box, viewport] = [cell.node, this.panel.content.outerNode].map((node) => node.getBoundingClientRect());
     return box.height > 0 && box.top <= viewport.bottom && box.bottom >= viewport.top;
   }
 
-  /** Unlike Jupyter's command, this neither scrolls nor moves the focus. */
-  async execute(cell: Cell, metadata: RequestMetadata = {}): Promise<void> {
-    if (cell.isDisposed) return;
+  /** Let the kernel show what a cell names, such as a task. The cell's text travels as data, and is not executed. */
+  open(cell: Cell, metadata: RequestMetadata = {}): Promise<void> {
+    return this.submit(cell, async (codeCell) => {
+      const { model, outputArea } = codeCell;
+      model.clearExecution();
+      codeCell.outputHidden = false;
+      model.trusted = true; // all of its outputs now come from this kernel
+      setRunning(codeCell, true);
+      const data = { ...metadata, cellId: model.id, hasim_text: getSource(cell) };
+      const area = outputArea.constructor as typeof OutputArea;
+      const reply = area.execute(OPEN_CELL_CODE, outputArea, this.panel.sessionContext, data);
+      const { future } = outputArea;
+      try {
+        model.executionCount = (await reply)?.content.execution_count ?? null;
+      } finally {
+        if (!cell.isDisposed && outputArea.future === future) setRunning(codeCell, false);
+      }
+    });
+  }
+
+  /** Execute the code of a cell. Unlike Jupyter's command, this neither scrolls nor moves the focus. */
+  private execute(cell: Cell): Promise<void> {
     const { sessionContext } = this.panel;
+    return this.submit(cell, (codeCell) => (cell.constructor as typeof CodeCell).execute(codeCell, sessionContext));
+  }
+
+  private async submit(cell: Cell, send: (cell: CodeCell) => Promise<unknown>): Promise<void> {
+    if (cell.isDisposed) return;
     try {
-      if (this.connection.status === "connecting") await sessionContext.ready;
+      if (this.connection.status === "connecting") await this.panel.sessionContext.ready;
       await this.connection.ensureKernel();
       if (isRunning(cell)) return;
       cell.model.deleteMetadata(SKIPPED_KEY);
-      await (cell.constructor as typeof CodeCell).execute(cell as CodeCell, sessionContext, metadata);
+      await send(cell as CodeCell);
     } catch (error) {
       console.warn(error); // the cell was run again, or the kernel has ended, which the dock reports
     }
@@ -270,7 +293,7 @@ export class LessonFlow {
       panel.hasClass("hasim-connected") &&
       this.connection.kernel?.status === "idle" &&
       progress[previous]?.state === "finished";
-    if (!isReady || !this.hasUserActed || this.opened.has(cell) || !canRunUnasked(getSource(cell))) return;
+    if (!isReady || !this.hasUserActed || this.opened.has(cell)) return;
     // The learner has gone back to an earlier cell. Opening this card would replace its cluster and close its question.
     const isInUse = (other: Cell, position: number) =>
       progress[position].kind !== "exercise" && progress[position].state === "open" && isLive(other);
@@ -280,7 +303,7 @@ export class LessonFlow {
     if (!this.isOnScreen(cell)) return;
     this.opened.add(cell);
     this.keepInView(cell, cells[previous]);
-    void this.execute(cell, { hasim_unrequested: true });
+    void this.open(cell, { hasim_unrequested: true });
   }
 
   /** Mark a cell for the style sheet, and give a code cell its buttons. */
@@ -292,6 +315,7 @@ export class LessonFlow {
     if (dataset.hasimCell === kind && dataset.hasimState === shownState) return;
     Object.assign(dataset, { hasimCell: kind, hasimState: shownState });
     if (kind === "text") return void this.controls.get(cell)?.replaceChildren();
+    cell.inputHidden = false; // a notebook could otherwise collapse the code beside a Run button
     const texts = TEXTS[getLanguage(this.panel)];
     const controls = this.controls.get(cell) ?? this.addControls(cell);
     let label = texts.run[kind];
@@ -302,7 +326,7 @@ export class LessonFlow {
     const run = createButton(
       "hasim-run",
       isResumable ? (hasCard(cell, "deferred") ? texts.reset : texts.resume) : String(title || label),
-      () => void this.run(cell),
+      () => void this.run(cell, kind),
     );
     run.title = "Shift+Enter";
     controls.replaceChildren(run);
@@ -311,7 +335,7 @@ export class LessonFlow {
         createBox(
           "hasim-continues",
           createText("", state === "new" ? texts.runAbove : texts.continues[kind]),
-          createButton("hasim-skip", texts.skip, () => (state === "new" ? this.run(cell) : this.skip(cell))),
+          createButton("hasim-skip", texts.skip, () => (state === "new" ? this.run(cell, kind) : this.skip(cell))),
         ),
       );
     else if (isPlainCode(kind) && state === "new")

@@ -5,6 +5,7 @@ import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { isRunning } from "../private_api";
+import { isHiddenKind } from "./cell_kinds";
 import { isLive, isOriginal, type LessonFlow, readProgress } from "./lesson_flow";
 import { createCloseSignal } from "./notebooks";
 
@@ -15,6 +16,7 @@ const TERMINAL_INPUT = ".hasim-terminal-input";
 export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flow: LessonFlow): void {
   const notebook = panel.content;
   const isInFront = () => app.shell.currentWidget === panel && !panel.node.closest("[inert]");
+  const isHidden = (cell: Cell) => flow.isLesson && isOriginal(cell) && isHiddenKind(readProgress(cell).kind);
   const consume = (event: Event) => {
     event.preventDefault();
     event.stopImmediatePropagation();
@@ -42,9 +44,9 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     const isShown = isCard
       ? state === "finished" || isLive(cell)
       : kind === "setup" && panel.hasClass("hasim-connected");
-    if (isCard && (state === "new" || isEditing)) void flow.run(cell);
+    if (isCard && (state === "new" || isEditing)) void flow.run(cell, kind);
     else if (isCard && (cell === flow.stop || isRunning(cell))) {
-      if (cell.node.querySelector(".hasim-live.jupyter-widgets-disconnected")) void flow.run(cell);
+      if (cell.node.querySelector(".hasim-live.jupyter-widgets-disconnected")) void flow.run(cell, kind);
       else highlight(cell);
     } else if (kind === "text" && flow.isLesson && isOriginal(cell) && next && next === flow.stop && !isEditing) {
       highlight(next); // Jupyter would not follow the card as it grows
@@ -53,7 +55,9 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     } else if (isShown && next && !isEditing) {
       flow.select(next);
       flow.keepInView(next);
-      if (next.model.type === "code") proceed(next, false);
+      if (!["text", "python"].includes(readProgress(next).kind)) proceed(next, false); // Python needs its own key press
+    } else if (isHidden(cell)) {
+      void flow.run(cell, kind);
     } else {
       flow.select(cell);
       void app.commands.execute(RUN_COMMAND);
@@ -68,13 +72,20 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     if (!cell || !hasCards || notebook.selectedCells.length > 1) return;
     if (target.closest(TEXT_INPUT) && !isEditing && !target.matches(TERMINAL_INPUT)) return;
     consume(event);
-    if (event.type !== "mousedown") void flow.wake().then(() => cell.isDisposed || proceed(cell, isEditing));
+    if (event.type === "mousedown") return;
+    const wasHidden = isHidden(cell);
+    void flow.wake().then(() => {
+      // The kernel may have found code in a cell that the learner saw as a button.
+      if (!cell.isDisposed && (isHidden(cell) || !wasHidden)) proceed(cell, isEditing);
+    });
   }
 
   function onKey(event: KeyboardEvent, target: Element): void {
-    if (event.ctrlKey || event.altKey || event.metaKey) return;
-    if (event.key === "Enter" && event.shiftKey) return void onRun(event, target);
     const cell = notebook.activeCell;
+    const hasModifier = event.ctrlKey || event.altKey || event.metaKey;
+    const isRunKey = event.key === "Enter" && (hasModifier ? !!cell && isHidden(cell) : event.shiftKey);
+    if (isRunKey) return void onRun(event, target);
+    if (hasModifier) return;
     if (!flow.isLesson || !cell || !isOriginal(cell) || !notebook.node.contains(target) || target.closest(TEXT_INPUT))
       return;
     const isEditable = ["shell", "python", "question"].includes(readProgress(cell).kind) && target === cell.node;

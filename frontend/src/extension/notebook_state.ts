@@ -7,6 +7,7 @@ import type { Notebook, NotebookPanel } from "@jupyterlab/notebook";
 import type { KernelMessage } from "@jupyterlab/services";
 import { queueSaves } from "../private_api";
 import type { Connection } from "./connection";
+import type { LessonFlow } from "./lesson_flow";
 import { createCloseSignal, listOutputs } from "./notebooks";
 import { RECORD_KEY } from "./record";
 
@@ -17,7 +18,11 @@ interface ScrollPosition {
 }
 
 const SAVE_DELAY_MS = 500; // after the last change to a cell
+const MARGIN_PX = 4;
 const USER_EVENTS = ["wheel", "touchstart", "pointerdown", "keydown"];
+
+/** The function that ends the current `holdCell` of each notebook. */
+const releaseHolds = new WeakMap<NotebookPanel, () => void>();
 
 const getOffset = (notebook: Notebook, cell: Cell) =>
   cell.node.getBoundingClientRect().top - notebook.outerNode.getBoundingClientRect().top;
@@ -90,18 +95,19 @@ function getPosition(notebook: Notebook): ScrollPosition {
   return { active, first: first?.model.id ?? active, offset: first ? getOffset(notebook, first) : 0 };
 }
 
-/** Scroll to a position and hold it while outputs and the dock change the layout, until the user acts or the active cell changes. */
-function restorePosition(panel: NotebookPanel, { active, first, offset }: ScrollPosition): void {
+/**
+ * Hold a cell at a distance from the top of the viewport while outputs and the dock change the layout,
+ * until the user acts or the active cell changes.
+ */
+function holdCell(panel: NotebookPanel, findCell: () => Cell | undefined, getTarget: (cell: Cell) => number): void {
   const notebook = panel.content;
-  const findIndex = (id?: string) => notebook.widgets.findIndex((cell) => cell.model.id === id);
-  const anchor = notebook.widgets[findIndex(first)];
-  if (!anchor) return;
-  if (findIndex(active) >= 0) notebook.activeCellIndex = findIndex(active);
   const scroller = notebook.outerNode;
   const align = () => {
-    if (anchor.isDisposed || !notebook.isVisible) return;
-    if (!anchor.node.offsetHeight) return void notebook.scrollToItem(findIndex(first), "start").catch(() => {}); // not rendered yet
-    const distance = getOffset(notebook, anchor) - offset;
+    const cell = notebook.isVisible && findCell();
+    if (!cell || cell.isDisposed) return;
+    const isRendered = cell.node.offsetHeight > 0;
+    if (!isRendered) return void notebook.scrollToItem(notebook.widgets.indexOf(cell), "start").catch(() => {});
+    const distance = getOffset(notebook, cell) - getTarget(cell);
     if (Math.abs(distance) >= 1) scroller.scrollTop += distance;
   };
   const observer = new ResizeObserver(align);
@@ -110,6 +116,8 @@ function restorePosition(panel: NotebookPanel, { active, first, offset }: Scroll
     scroller.removeEventListener("scroll", align);
     for (const type of USER_EVENTS) window.removeEventListener(type, release, true);
   };
+  releaseHolds.get(panel)?.();
+  releaseHolds.set(panel, release);
   for (const element of [scroller, ...notebook.widgets.map((cell) => cell.node)]) observer.observe(element);
   scroller.addEventListener("scroll", align, { passive: true });
   for (const type of USER_EVENTS) window.addEventListener(type, release, { capture: true, passive: true });
@@ -117,30 +125,60 @@ function restorePosition(panel: NotebookPanel, { active, first, offset }: Scroll
   panel.disposed.connect(release);
 }
 
-/** Restore the position from before a reload, or else show the cell whose ID `findStart` returns. */
-async function keepPosition(panel: NotebookPanel, findStart: () => string | undefined): Promise<void> {
+/** Hold a cell a third of the way down the viewport, or as much higher as it takes to show its end. */
+function holdInView(panel: NotebookPanel, findCell: () => Cell | undefined): void {
+  holdCell(panel, findCell, ({ node }) => {
+    const { clientHeight } = panel.content.outerNode;
+    const room = clientHeight - node.offsetHeight - MARGIN_PX;
+    return Math.max(MARGIN_PX, Math.min(clientHeight / 3, room));
+  });
+}
+
+const findById = (notebook: Notebook, id?: string) => notebook.widgets.find((cell) => cell.model.id === id);
+
+function activate(notebook: Notebook, cell: Cell | undefined): void {
+  if (cell) notebook.activeCellIndex = notebook.widgets.indexOf(cell);
+}
+
+/** Show the cell at which a lesson waits. In any other notebook, restore the position from before a reload. */
+async function keepPosition(panel: NotebookPanel, flow: LessonFlow): Promise<void> {
   await panel.revealed;
+  const notebook = panel.content;
+  const stop = findById(notebook, flow.findSavedStop());
+  if (stop) {
+    activate(notebook, stop);
+    holdInView(panel, () => flow.findCurrent()); // the lesson moves on if it completes an interrupted answer
+  }
   const getKey = () => `hasim:position:${panel.context.path}`;
-  const position = sessionStorage.getItem(getKey());
+  const saved: ScrollPosition | null = JSON.parse(sessionStorage.getItem(getKey()) ?? "null");
   sessionStorage.removeItem(getKey());
-  const store = () => sessionStorage.setItem(getKey(), JSON.stringify(getPosition(panel.content)));
+  const store = () => sessionStorage.setItem(getKey(), JSON.stringify(getPosition(notebook)));
   window.addEventListener("pagehide", store, { signal: createCloseSignal(panel) });
-  if (position) return restorePosition(panel, JSON.parse(position));
-  showCell(panel, findStart());
+  if (stop || !saved) return;
+  activate(notebook, findById(notebook, saved.active));
+  const findFirst = () => findById(notebook, saved.first);
+  holdCell(panel, findFirst, () => saved.offset);
 }
 
 /** Select a cell, and hold it in view until the user acts. */
 export function showCell(panel: NotebookPanel, id: string | undefined): void {
-  if (id) restorePosition(panel, { active: id, first: id, offset: panel.content.outerNode.clientHeight / 3 });
+  const cell = findById(panel.content, id);
+  activate(panel.content, cell);
+  if (cell) holdInView(panel, () => cell);
 }
 
 export function attachNotebookState(
   app: JupyterFrontEnd,
   panel: NotebookPanel,
   connection: Connection,
-  findStart: () => string | undefined,
+  flow: LessonFlow,
 ): void {
   saveOnChange(app, panel, connection);
   followDisplayUpdates(panel);
-  keepPosition(panel, findStart).catch(console.warn); // the browser may block its storage
+  keepPosition(panel, flow).catch(console.warn); // the browser may block its storage
+  // Without a kernel, the cards above are replaced by their saved copies, whose heights differ.
+  connection.kernelEnded.connect(() => {
+    const current = flow.findCurrent();
+    if (current && flow.isOnScreen(current)) holdInView(panel, () => flow.findCurrent());
+  });
 }

@@ -1,14 +1,16 @@
 // Brings a lesson back to where the learner left it: when it opens, and at the first action after its kernel has ended.
 // Starting a kernel any sooner would keep the server from freeing the idle ones.
+// No cell is executed. The kernel rebuilds the Board and the open card from the record and from what the cells name.
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Signal } from "@lumino/signaling";
 import type { KernelReport } from "../generated/messages";
-import { classifyCode, definesOnlyNames, isCardKind, isSimulationOnly } from "./cell_kinds";
+import { isCardKind, rememberKind } from "./cell_kinds";
 import type { Connection } from "./connection";
-import { isOriginal, type LessonFlow, readProgress } from "./lesson_flow";
+import { type LessonFlow, readProgress } from "./lesson_flow";
+import { showCell } from "./notebook_state";
 import { getSource, isBuiltLesson, isCodeCell, listOutputs, waitUntilInFront } from "./notebooks";
 import { listPlaceholders } from "./placeholder";
 import { RECORD_KEY } from "./record";
@@ -17,7 +19,7 @@ import { INTERRUPTED_KEY, type Interruption } from "./unsaved_work";
 const ACTION_EVENTS = ["pointerdown", "keydown", "wheel"];
 
 export class Resumer {
-  /** What happens without a simulation. It is `manual` if restoring one would run code that needs the user's consent. */
+  /** What happens without a simulation. It is `manual` if only the user's own code can restore one. */
   status: "loading" | "paused" | "manual";
   readonly statusChanged = new Signal<this, void>(this);
   /** The cells that created the Boards of the last kernel, with that of the front Board last. */
@@ -56,17 +58,31 @@ export class Resumer {
     await this.enqueue(() => this.resume(isUpdated));
   }
 
-  /** Replace the simulation with the saved one at the user's request, even if that runs their own cells. */
+  /** Replace the simulation with the one in the notebook's record. */
   restore(): Promise<void> {
     return this.enqueue(async () => {
       await this.connection.ensureKernel();
       this.connection.sendHandshake();
-      const cells = this.listBoardCells();
-      if (!cells.length) await this.app.commands.execute("notebook:run-all-above");
-      for (const cell of cells) await this.flow.execute(cell, { hasim_resuming: true });
-      await this.reopenCard(isHarmless, {});
-      return true;
+      const hasResumed = this.isCoursePage && (await this.rebuild(true));
+      if (!hasResumed) await this.panel.sessionContext.restartKernel(); // its Boards show other work
+      return hasResumed;
     });
+  }
+
+  /** Select the cell that opened the front Board, which the user has to run. */
+  showBoardCell(): void {
+    showCell(this.panel, (this.listBoardCells().at(-1) ?? this.cells[0])?.model.id);
+    this.panel.content.activate();
+  }
+
+  /** Ask the kernel for its state and for the kinds of the cells. From then on, no Python code is hidden. */
+  async requestReport(): Promise<KernelReport | undefined> {
+    const sources = this.cells.map(getSource);
+    const report = await this.connection.request("report_state", sources);
+    if (!report || this.panel.isDisposed) return;
+    for (const [index, source] of sources.entries()) rememberKind(source, report.kinds[index] ?? "python");
+    this.flow.update();
+    return report;
   }
 
   /** Resume if the kernel has ended. Resolves when the notebook is ready to run a cell. */
@@ -75,7 +91,7 @@ export class Resumer {
     return canResume ? this.enqueue(() => this.resume()) : this.pending;
   }
 
-  /** Run an attempt after the previous one. An attempt returns false if it needs the user's consent. */
+  /** Run an attempt after the previous one. An attempt returns false if the user must run a cell. */
   private enqueue(attempt: () => Promise<boolean>): Promise<void> {
     this.isDue = false;
     this.setStatus("loading");
@@ -93,23 +109,33 @@ export class Resumer {
   }
 
   private async resume(isUpdated = false): Promise<boolean> {
-    const { panel, connection, flow } = this;
-    if (panel.isDisposed || !this.isCoursePage || !this.hasBegun()) return true;
-    await connection.ensureKernel();
-    const report = await connection.request("report_state", panel.context.path, this.cells.map(getSource));
-    if (!report || panel.isDisposed) return true; // the kernel has ended again
-    this.updateCopies(report.copies);
-    const canRun = (cell: Cell) =>
-      report.installed.includes(getSource(cell)) || (cell.model.trusted && isHarmless(cell));
-    if (isUpdated) Object.assign(report, { has_boards: false, copies: {} }); // the kernel's are of the old version
-    if (!report.has_boards) {
-      const cells = this.listBoardCells();
-      if (report.has_local_modules || !cells.length || !canRun(cells[0])) return false;
-      for (const cell of cells.filter(canRun)) await flow.execute(cell, { hasim_resuming: true });
-      if (cells.some(hasFailed)) return false;
+    if (this.panel.isDisposed || !this.isCoursePage) return true;
+    if (!this.hasBegun()) {
+      await this.requestReport();
+      return true;
     }
-    const repeated = await this.repeatInterrupted(canRun);
-    await this.reopenCard((cell) => cell !== repeated && canRun(cell), report.copies);
+    await this.connection.ensureKernel();
+    return this.rebuild(isUpdated);
+  }
+
+  /** Bring back the Boards, unless the kernel has them and they are up to date, and then the open card. */
+  private async rebuild(isKernelOutdated: boolean): Promise<boolean> {
+    const { cells, connection, flow } = this;
+    const report = await this.requestReport();
+    if (!report) return true; // the kernel has ended again
+    this.updateCopies(report.copies);
+    const isData = (cell: Cell) => !!report.kinds[cells.indexOf(cell)];
+    if (isKernelOutdated || !report.has_boards) {
+      const boardCells = this.listBoardCells();
+      if (!boardCells.length || !isData(boardCells[0])) return false;
+      for (const cell of boardCells) {
+        if (isData(cell)) await flow.open(cell, { hasim_resuming: true });
+        else connection.call("reopen_board", cell.model.id);
+      }
+      if (boardCells.filter(isData).some(hasFailed)) return false;
+    }
+    const repeated = await this.repeatInterrupted(isData);
+    await this.reopenCard((cell) => cell !== repeated && isData(cell), isKernelOutdated ? {} : report.copies);
     return true;
   }
 
@@ -126,9 +152,7 @@ export class Resumer {
     const { cells } = this;
     const ids = [...listPlaceholders(this.panel.context.model).map(({ cell }) => cell), ...this.boardCellIds];
     const origins = ids.flatMap((id) => cells.filter(({ model }) => model.id === id));
-    const source = cells.length ? getSource(cells[0]) : "";
-    const hasSetup = classifyCode(source) === "setup" || definesOnlyNames(source);
-    const first = hasSetup ? cells[0] : cells.find((cell) => origins.includes(cell));
+    const first = this.flow.isLesson ? cells[0] : cells.find((cell) => origins.includes(cell));
     return cells.filter((cell) => cell === first || cell === origins.at(-1));
   }
 
@@ -142,7 +166,7 @@ export class Resumer {
   }
 
   /** Repeat the learner's last click on a cell if its result never reached the notebook, and return that cell. */
-  private async repeatInterrupted(canRun: (cell: Cell) => boolean): Promise<Cell | undefined> {
+  private async repeatInterrupted(canOpen: (cell: Cell) => boolean): Promise<Cell | undefined> {
     if (this.panel.isDisposed) return;
     const marked = this.cells.filter(({ model }) => model.getMetadata(INTERRUPTED_KEY));
     const cell = marked.at(-1);
@@ -151,28 +175,26 @@ export class Resumer {
     for (const { model } of marked) model.deleteMetadata(INTERRUPTED_KEY);
     const { kind, state } = readProgress(cell);
     const isUnfinished = answer ? state === "open" : !cell.model.executionCount;
-    if (!isUnfinished || !canRun(cell)) return;
-    if (answer) await this.flow.execute(cell, { hasim_answer: answer });
-    else await this.flow.execute(cell, { hasim_unrequested: isCardKind(kind), hasim_resuming: kind === "setup" });
+    if (!isUnfinished || !canOpen(cell)) return;
+    if (answer) await this.flow.open(cell, { hasim_answer: answer });
+    else await this.flow.open(cell, { hasim_unrequested: isCardKind(kind), hasim_resuming: kind === "setup" });
     return cell;
   }
 
   /** Open the card at which the lesson waits, unless the kernel still has it. */
-  private async reopenCard(canRun: (cell: Cell) => boolean, copies: KernelReport["copies"]): Promise<void> {
+  private async reopenCard(canOpen: (cell: Cell) => boolean, copies: KernelReport["copies"]): Promise<void> {
     const { flow, panel } = this;
     if (panel.isDisposed) return;
     flow.allowOpening();
     const { stop } = flow;
-    if (!flow.isLesson || !stop || readProgress(stop).state !== "open" || !canRun(stop)) return;
+    if (!flow.isLesson || !stop || readProgress(stop).state !== "open" || !canOpen(stop)) return;
     const isInKernel = listOutputs(panel.context.model).some(
       ({ cell, output }) => cell === stop.model && String(output.metadata.hasim_display_id) in copies,
     );
-    if (!isInKernel) await flow.execute(stop, { hasim_unrequested: true });
+    if (isInKernel) return;
+    if (flow.isOnScreen(stop)) flow.keepInView(stop); // the live card is taller than its saved copy
+    await flow.open(stop, { hasim_unrequested: true });
   }
-}
-
-function isHarmless(cell: Cell): boolean {
-  return isOriginal(cell) && isSimulationOnly(getSource(cell));
 }
 
 function hasFailed({ model }: Cell): boolean {

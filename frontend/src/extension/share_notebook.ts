@@ -22,7 +22,14 @@ export function buildSharedNotebook(query: URLSearchParams, cellId: string): INo
   return {
     cells: [
       { cell_type: "markdown", id: "title", metadata: {}, source: TEXTS[language].link.introduction },
-      { cell_type: "code", id: cellId, metadata: {}, source, outputs: [], execution_count: null },
+      {
+        cell_type: "code",
+        id: cellId,
+        metadata: { hasim: { kind: "setup" } },
+        source,
+        outputs: [],
+        execution_count: null,
+      },
     ],
     metadata: {
       hasim: { kind: "page", language },

@@ -255,8 +255,7 @@ export interface InventoryData {
 }
 
 export interface KernelReport {
-  installed: string[];
-  has_local_modules: boolean;
+  kinds: ("setup" | "step" | "question" | "exercise" | "shell" | "python" | null)[];
   has_boards: boolean;
   copies: Record<string, string>;
 }

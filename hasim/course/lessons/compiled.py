@@ -146,7 +146,7 @@ class Lesson:
         return read_text(str(self.get_checkpoints_path(self.tools[0])))
 
     def format_setup_cell(self, edition: Edition, functions: Iterable[str]) -> str:
-        """Return the cell that imports `functions` and starts the lesson, in the form that the front end recognizes."""
+        """Return the cell that imports `functions` and starts the lesson."""
         if not self.setups:
             return f"from hasim.lab import {', '.join(sorted(functions))}"
         # An instructor's lesson, which has a folder, is started by name. A built-in one is started by number.

@@ -1,6 +1,5 @@
 """The URL of a shared session, and the cell that opens it. See also ``frontend/src/extension/share_link.ts``."""
 
-import re
 from typing import Final
 from urllib.parse import urlencode
 
@@ -10,8 +9,6 @@ from hasim.replay.files.share_link import MAX_CHARACTERS, LinkError
 SHARED_FOLDER: Final = "hasim-shared"
 MAX_REDIRECTED_CHARACTERS: Final = 2_000
 """The limit for Binder and hubs, where a URL may have to fit in a proxy's header buffer or in a login cookie."""
-
-_CELL_PATTERN: Final = re.compile(r'from hasim\.lab import open_playground; open_playground\(session="[\w.-]+"\)')
 
 
 def build_session_url(service: str, base_url: str, encoded: str, edition: Edition) -> str:
@@ -36,8 +33,3 @@ def build_session_url(service: str, base_url: str, encoded: str, edition: Editio
 def format_session_cell(file_name: str) -> str:
     """Return the cell that opens a session file in the notebook's folder. The name must not need escaping."""
     return f'from hasim.lab import open_playground; open_playground(session="{file_name}")'
-
-
-def is_session_cell(source: str) -> bool:
-    """Return whether a cell does nothing but open a link, or a session file in the notebook's folder."""
-    return _CELL_PATTERN.fullmatch(source) is not None

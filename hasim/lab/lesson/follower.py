@@ -38,11 +38,13 @@ from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
+from hasim.lab.lesson.cell_opener import open_lesson_cell
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import (
     CELL,
     display_output,
     get_cell_id,
+    get_cell_text,
     get_namespace,
     impersonate_cell,
     is_unattended,
@@ -180,8 +182,7 @@ class LessonFollower:
     def _move_to_cell(self, index: int) -> None:
         """Make a cell the lesson's current one, with its names and its cluster."""
         self.last_index = index
-        if self.lesson.folder is None:  # Never run code from a file that came with a notebook.
-            self.define_names(index)
+        self.define_names(index)
         self._select_cluster(index)
 
     def _prepare_cluster(self, index: int) -> bool:
@@ -363,10 +364,18 @@ class LessonFollower:
         return matches[0] if len(matches) == 1 else None
 
     def _select_cluster(self, index: int) -> None:
-        """Make the Board of a cell the active one, and create it if the cell that opens it was skipped."""
-        if not self._cells[index].uses_lesson_cluster:
-            return
-        opening = self._find_opening_cell(index)
+        """Make the Board of a cell the active one."""
+        if self._cells[index].uses_lesson_cluster:
+            self._activate_board(self._find_opening_cell(index))
+
+    def reopen_board(self, cell_id: str) -> None:
+        """Show the Board that a cell of the lesson opens, if any, from its recording and without its code."""
+        for index, cell in enumerate(self._cells):
+            if cell.id == cell_id and cell.header:
+                self._activate_board(index)
+
+    def _activate_board(self, opening: int) -> None:
+        """Activate the Board that the cell at `opening` opens, and create it if that cell has not run."""
         if opening not in self._boards:
             cell = self._cells[opening]
             # The Board must use the autosave file of the skipped cell.
@@ -483,7 +492,9 @@ class LessonFollower:
         self._notice = box, static_copy
 
     def define_names(self, index: int) -> None:
-        """Run the skipped cells that define variables for a cell, if they change no cluster."""
+        """Run the skipped cells of a built-in lesson that define variables for a cell, if they change no cluster."""
+        if self.lesson.folder is not None:  # Its recording came with the notebook, and not with hasim.
+            return
         namespace = get_namespace()
         defined, used = _list_names(self._cells[index].source)
         for earlier in reversed(range(index)):
@@ -494,7 +505,8 @@ class LessonFollower:
             provided, _ = _list_names(cell.source)
             if missing & provided:
                 self.define_names(earlier)  # That cell may depend on skipped cells too.
-                _run_quietly(cell)
+                with impersonate_cell(cell.id), capture_output():
+                    exec(cell.source, namespace)
 
     def schedule_checkpoints(self, delay_seconds: float = IDLE_DELAY_SECONDS) -> None:
         """Compute the remaining checkpoints while the kernel is idle, so that skipping ahead is fast."""
@@ -548,16 +560,17 @@ def _on_cell_start(info: Any) -> None:
     """Before a cell runs, finish any unanswered prediction and let the lesson prepare the cell's cluster."""
     if not info.store_history:  # A magic or an extension runs this code, and not the learner.
         return
-    if DOCK.resuming and classify_cell(info.raw_cell) == "setup":
+    source = get_cell_text(info.raw_cell)
+    if DOCK.resuming and classify_cell(source) == "setup":
         kernel.CURRENT.lesson = None  # The page will reopen the open step, so it must not count as skipped.
     # No prediction can be open unless the module has been imported.
     if predict := sys.modules.get("hasim.lab.magics.predict"):
         predict.run_pending_cell(info)  # An unanswered prediction comes before this cell.
     with RENDER_LOCK:
         if kernel.CURRENT.session is None:  # The set-up cell has not run in this kernel.
-            _resume_lesson(info.raw_cell)
+            _resume_lesson(source)
         if isinstance(kernel.CURRENT.lesson, LessonFollower):
-            kernel.CURRENT.lesson.enter_cell(info.raw_cell)
+            kernel.CURRENT.lesson.enter_cell(source)
 
 
 def _on_cell_end(_: object) -> None:
@@ -567,7 +580,7 @@ def _on_cell_end(_: object) -> None:
 
 
 def _resume_lesson(source: str) -> None:
-    """Run the set-up cell of the lesson that the running cell belongs to, if there is one."""
+    """Open the set-up cell of the lesson that the running cell belongs to, if there is one."""
     if not (cell_id := get_cell_id()):
         return
     key = cell_id, source.strip()
@@ -577,10 +590,10 @@ def _resume_lesson(source: str) -> None:
     # Several lessons can contain the same cell, in which case the notebook's file name decides.
     notebook = Path(os.environ.get("JPY_SESSION_NAME", "")).stem
     if notebook in setup_cells:
-        _run_quietly(setup_cells[notebook])
+        _open_quietly(setup_cells[notebook])
     elif len(setup_cells) == 1:
         (only_cell,) = setup_cells.values()
-        _run_quietly(only_cell)
+        _open_quietly(only_cell)
 
 
 def _find_own_setup_cells(key: tuple[str, str]) -> Iterator[tuple[str, RecordedCell]]:
@@ -590,7 +603,7 @@ def _find_own_setup_cells(key: tuple[str, str]) -> Iterator[tuple[str, RecordedC
             for edition in lesson.editions:
                 setup, *cells = parse_cells(read_text(str(lesson.get_checkpoints_path(edition.tools))))
                 if any((cell.id, cell.source.strip()) == key for cell in cells):
-                    source = lesson.format_setup_cell(edition, CELL_FUNCTIONS)  # The recorded code is untrusted.
+                    source = lesson.format_setup_cell(edition, CELL_FUNCTIONS)  # The recording lacks the edition.
                     yield lesson.get_notebook_name(edition), RecordedCell(setup.id, source)
 
 
@@ -607,9 +620,9 @@ def _index_builtin_cells(tools: str) -> dict[tuple[str, str], dict[str, Recorded
     return index
 
 
-def _run_quietly(cell: RecordedCell) -> None:
+def _open_quietly(cell: RecordedCell) -> None:
     with impersonate_cell(cell.id), capture_output():
-        exec(cell.source, get_namespace())
+        open_lesson_cell(cell.source)
 
 
 def _list_names(source: str) -> tuple[set[str], set[str]]:

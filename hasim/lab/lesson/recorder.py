@@ -26,7 +26,7 @@ from hasim.course.lessons.registry import isolate_registry, register_activities
 from hasim.course.lessons.setup_errors import list_causes
 from hasim.lab import kernel
 from hasim.lab.lesson.course import open_lesson
-from hasim.lab.magics.predict import check_names, parse_question
+from hasim.lab.magics.predict import check_actions, check_names, parse_question
 from hasim.session import Session, SessionError, VerbError
 
 
@@ -107,6 +107,7 @@ def _run_cell(shell: Any, source: str, session: Session) -> None:
     if question := re.match(r"\s*%%predict(.*)\n", source):
         source = source[question.end() :]
         try:
+            check_actions(source, session.lang)
             check_names(parse_question(question[1], session.lang), session, source)
         except (ValueError, UsageError) as error:
             raise TableError((), str(error).replace("%%predict", ":predict:"), question[0].strip()) from error

@@ -19,6 +19,7 @@ from IPython.utils.io import Tee
 from hasim.core.errors import UnknownNameError, check_name
 from hasim.course.errors import TableError
 from hasim.course.learner.record import PREDICTION_PREFIX
+from hasim.course.lessons.cell_parser import ACTIONS, CellSyntaxError, Magic, parse_actions
 from hasim.course.lessons.continuation import Credit
 from hasim.course.questions import quiz
 from hasim.course.questions.feedback import explain_answer
@@ -31,10 +32,13 @@ from hasim.lab.autosave_folder import hash_text
 from hasim.lab.card_progress import CardProgress
 from hasim.lab.dock import DOCK
 from hasim.lab.magics.cell_output import mirror_results
+from hasim.lab.magics.shell import post_run_cell, pre_run_cell, run_shell_magic
+from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import (
     CELL,
     display_output,
     get_cell_id,
+    get_namespace,
     get_request_metadata,
     is_batch_run,
     is_unattended,
@@ -87,12 +91,14 @@ def predict(line: str, cell: str) -> None:
         * ``restarted``: the primitives that are stopped or restarted while the cell runs, except fence devices.
         * ``downtime [RESOURCE]``: the total downtime of a resource or, by default, of the website for its client.
     cell : str
-        Python code, or another cell magic such as ``%%on node1``.
+        ``%%on`` or ``%%write`` with its lines, or calls with literal arguments on a Board or a session, such as
+        ``board.power("node1", on=False)``. It cannot be other Python code, because it may run without being asked.
 
     Raises
     ------
     IPython.core.error.UsageError
-        If the question is invalid, or if it names a resource or node that neither exists nor appears in the cell.
+        If the question is invalid, if it names a resource or node that neither exists nor appears in the cell, or if
+        the cell contains other Python code.
 
     Examples
     --------
@@ -106,6 +112,7 @@ def predict(line: str, cell: str) -> None:
     IPython.core.error.UsageError: ...%%predict where RESOURCE | fail-count RESOURCE NODE | online NODE | ...
     """
     question = parse_question(line, kernel.get_session().lang)
+    check_actions(cell, kernel.get_session().lang)
     run_pending_cell(line)
     check_names(question, kernel.get_session(), cell)
     events = getattr(get_ipython(), "events", None)
@@ -138,7 +145,7 @@ def run_pending_cell(next_cell: object = None) -> None:
     due = list(_pending)
     if next_cell and lesson:
         due = [prompt for prompt in due if not lesson.can_wait(prompt.cell_id)]
-    for prompt in due:  # Running a prompt's cell calls this function again.
+    for prompt in due:
         prompt.stop_watching()
     if DOCK.resuming:  # The page will ask the question again.
         return
@@ -168,10 +175,43 @@ def _copy_streams() -> Iterator[StringIO]:
 
 
 def _run(cell: str) -> None:
+    """Apply the actions of a prediction, and show their result or their error as that of a cell."""
     shell: Any = get_ipython()
     in_cell = CELL.is_running
-    shell.run_cell(cell, store_history=False)
-    CELL.is_running = in_cell
+    pre_run_cell()
+    try:
+        apply_actions(cell)
+    except UsageError as error:
+        shell.show_usage_error(error)
+    except Exception:
+        shell.showtraceback()
+    finally:
+        post_run_cell()
+        if kernel.CURRENT.lesson:
+            kernel.CURRENT.lesson.leave_cell()
+        CELL.is_running = in_cell
+
+
+def apply_actions(cell: str) -> None:
+    """Apply the simulated commands or the calls of a prediction, whose text `check_actions` has accepted."""
+    actions = parse_actions(cell)
+    if isinstance(actions, Magic):
+        run_shell_magic(actions)
+        return
+    for call in actions:
+        target = get_namespace().get(call.target)
+        is_board = isinstance(getattr(target, "controller", None), BoardController)
+        if not (is_board or isinstance(target, Session)):
+            raise UsageError(translate("lesson.no_variable", kernel.get_session().lang, name=call.target))
+        getattr(target, call.function)(*call.arguments, **call.keywords)
+
+
+def check_actions(cell: str, lang: str) -> None:
+    """Raise UsageError if the text below a question is Python code, and not a list of actions."""
+    try:
+        parse_actions(cell)
+    except CellSyntaxError as error:
+        raise UsageError(translate("predict.not_action", lang, line=error, names=", ".join(ACTIONS))) from None
 
 
 def parse_question(line: str, lang: str) -> ClusterQuestion:

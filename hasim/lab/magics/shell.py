@@ -5,14 +5,15 @@ from typing import Any
 from unicodedata import normalize
 
 from IPython.core.error import UsageError
-from IPython.core.getipython import get_ipython
+from IPython.core.magic import no_var_expand
 
+from hasim.course.lessons.cell_parser import Magic
 from hasim.i18n import translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab import kernel
-from hasim.lab.magics import cell_output, completion
+from hasim.lab.magics import cell_output
 from hasim.lab.model.user_actions import StepOutcome
-from hasim.lab.notebook import CELL, display_output
+from hasim.lab.notebook import CELL, display_output, get_cell_text
 from hasim.lab.widgets.card import render_credit
 from hasim.plotting.rendering import RENDER_LOCK
 from hasim.replay.terminal.shell_input import format_prompt, split_commands
@@ -21,47 +22,6 @@ from hasim.simulator.linux.programs.registry import lookup
 
 ON_USAGE = "%%on NODE ..."
 WRITE_USAGE = "%%write NODE ... /PATH"
-
-
-def use(session: Session) -> None:
-    """Make the cell magics use a session that has no Board.
-
-    Creating a `Board` does this for its own session.
-
-    Parameters
-    ----------
-    session : Session
-        The session on whose nodes ``%%on`` and ``%%write`` operate.
-
-    Examples
-    --------
-    >>> from hasim import Session
-    >>> from hasim.lab import use
-    >>> use(Session("tutorial"))
-    """
-    kernel.CURRENT.session = session
-    kernel.CURRENT.view = None
-    register_magics()
-
-
-def register_magics() -> None:
-    """Register the magics and the cell hooks with the running IPython shell, if any."""
-    shell: Any = get_ipython()
-    if shell is not None:
-        shell.register_magic_function(on, "cell", "on")
-        shell.register_magic_function(write, "cell", "write")
-        shell.register_magic_function(predict, "cell", "predict")
-        if post_run_cell not in shell.events.callbacks["post_run_cell"]:
-            shell.events.register("pre_run_cell", pre_run_cell)
-            shell.events.register("post_run_cell", post_run_cell)
-        completion.register_completer()
-
-
-def predict(line: str, cell: str) -> None:
-    """Ask what the cell will do, and run it once an answer is chosen; see `hasim.lab.magics.predict`."""
-    from hasim.lab.magics.predict import predict as run_prediction
-
-    run_prediction(line, cell)
 
 
 def pre_run_cell(_: object = None) -> None:
@@ -74,7 +34,7 @@ def post_run_cell(result: Any = None) -> None:
     """Refresh the Boards whose session the cell changed, and display the result."""
     try:
         kernel.refresh_stale_boards()
-        cell_output.display_results(result.info.raw_cell if result and result.info else "")
+        cell_output.display_results(get_cell_text(result.info.raw_cell) if result and result.info else "")
         if result is not None:
             _suggest_on_magic(result)
     finally:
@@ -97,6 +57,7 @@ def _suggest_on_magic(result: Any) -> None:
         print(translate("magic.shell_command", session.lang, usage=f"%%on {session.nodes[0]}"))
 
 
+@no_var_expand  # IPython would evaluate any "{...}" in the first line.
 def on(line: str, cell: str) -> None:
     """Run shell commands on simulated nodes and print their output (``%%on``).
 
@@ -139,6 +100,12 @@ def on(line: str, cell: str) -> None:
         _settle_and_refresh()
 
 
+def run_shell_magic(magic: Magic) -> None:
+    """Run ``%%on`` or ``%%write`` without IPython."""
+    function = on if magic.name == "on" else write
+    function(magic.line, magic.body)
+
+
 def _run_and_print(session: Session, node: str, command: str) -> None:
     """Run a command on a node, and print it with its prompt and its output."""
     prompt = format_prompt(session.world, node)
@@ -151,6 +118,7 @@ def _run_and_print(session: Session, node: str, command: str) -> None:
     print(f"{prompt}{command}\n{output}", end="")
 
 
+@no_var_expand
 def write(line: str, cell: str) -> None:
     """Save the cell as a file on simulated nodes (``%%write``).
 

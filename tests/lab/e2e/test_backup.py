@@ -14,7 +14,8 @@ import pytest
 
 from hasim.i18n import translate
 from scripts import browser
-from tests.lab.lab_page import PAUSED_NOTICE, RESTORE_BUTTON, LabPage
+from tests.lab.interruptions import LIVE_BOARD
+from tests.lab.lab_page import SHOW_CELL_BUTTON, LabPage
 from tests.support.lesson_runner import NOTEBOOKS
 
 pytestmark = pytest.mark.browser
@@ -177,13 +178,12 @@ def test_file_neither_runs_code_nor_replaces_work(lab_page: LabPage, tmp_path: P
     file.write_text(json.dumps(notebook), encoding="utf-8")
     choose_file(page.locator(OPEN_BUTTON), file)
     page.get_by_text("Forged output").wait_for()
-    page.click(PAUSED_NOTICE)
     check_continued(lab_page, state)
     assert lab_page.path.with_stem("01-failover-original").exists()
 
     choose_file(find_in_file_menu(page, "continue-from-file"), file)
     page.wait_for_selector(".lm-TabBar-tab.jp-mod-current:has-text('01-failover-2.ipynb')")
-    page.wait_for_selector(f"{RESTORE_BUTTON}:visible")
+    page.wait_for_selector(f"{LIVE_BOARD}:visible")
     assert not page.evaluate("window.wasAttacked")
 
 
@@ -209,7 +209,7 @@ def test_one_message_is_shown_if_a_proxy_answers_for_the_server(lab_page: LabPag
             assert lost.page.evaluate("window.dialogs") == []
             assert lost.page.locator(".jp-Dialog").all_inner_texts() == []
             assert lost.page.is_visible(NOTICE)
-            assert not lost.page.is_visible(RESTORE_BUTTON)
+            assert not lost.page.is_visible(SHOW_CELL_BUTTON)
         finally:
             proxy.shutdown()
 

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import KERNEL_STATE, RESTART, RESTORE_BUTTON, SHOWS_STATE, LabPage
+from tests.lab.lab_page import KERNEL_STATE, RESTART, SHOWS_STATE, LabPage
 
 pytestmark = pytest.mark.browser
 
@@ -30,17 +30,16 @@ def count_failures(page: Any) -> int:
     return int(browser.evaluate_in_kernel(page, "len(session.replay.timeline().fail_counts)"))
 
 
-def check_reload_and_restart(page: Any) -> None:
+def check_reload_and_restart(lab_page: LabPage) -> None:
     """Check that the cluster state is preserved across a page reload and a kernel restart."""
+    page = lab_page.page
     wait_for_current_state(page)
     assert count_failures(page) == 1
     page.reload()
     page.wait_for_function(browser.READY)
     wait_for_current_state(page)
     page.evaluate(RESTART)
-    page.click(RESTORE_BUTTON)
-    page.wait_for_selector(RESTORE_BUTTON, state="detached")
-    page.wait_for_function(browser.READY)
+    lab_page.resume_by_hand()
     wait_for_current_state(page)
     assert count_failures(page) == 1
 
@@ -51,20 +50,18 @@ def test_board_is_restored_after_reload_and_kernel_restart(lab_page: LabPage, fr
     open_in: Callable[..., None] = getattr(lab_page, f"open_{front_end}")
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     open_in(browser.BOARD, KILL)
-    check_reload_and_restart(lab_page.page)
+    check_reload_and_restart(lab_page)
 
 
 @pytest.mark.exhaustive
-def test_session_resumes_with_one_click_after_shutdown(lab_page: LabPage) -> None:
+def test_session_can_be_resumed_after_shutdown(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.open_lab(browser.BOARD, KILL)
     wait_for_current_state(lab_page.page)
     lab_page.page.evaluate(SAVE_AND_SHUT_DOWN)
     lab_page.page.reload()
     lab_page.page.wait_for_function(browser.READY)
-    lab_page.page.click(RESTORE_BUTTON)
-    lab_page.page.wait_for_selector(RESTORE_BUTTON, state="detached")
-    lab_page.page.wait_for_function(browser.READY)
+    lab_page.resume_by_hand()
     wait_for_current_state(lab_page.page)
     assert count_failures(lab_page.page) == 1
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import RESTORE_BUTTON, LabPage
+from tests.lab.lab_page import LabPage
 
 pytestmark = pytest.mark.browser
 
@@ -69,8 +69,6 @@ def test_reload_keeps_scroll_position_outputs_and_answers(lab_page: LabPage) -> 
     reload_and_check_place(page)
     record.filter(has_text="✘").filter(has_text="pkill -9 httpd").wait_for()
     lab_page.save_screenshot("reloaded-without-kernel")
-    page.click(RESTORE_BUTTON)
-    page.wait_for_selector(RESTORE_BUTTON, state="detached")
-    page.wait_for_function(browser.READY)
-    page.wait_for_function(f"{IS_ACTIVE} && Math.abs({OFFSET}) < innerHeight")
+    lab_page.resume_by_hand()
+    lab_page.wait_for_resource("httpd", "node1", "2/3")
     lab_page.save_screenshot("resumed")

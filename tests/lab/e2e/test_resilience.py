@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import KERNEL_STATE, RESTORE_BUTTON, SHOWS_STATE, LabPage
+from tests.lab.lab_page import KERNEL_STATE, SHOWS_STATE, LabPage
 
 pytestmark = pytest.mark.browser
 
@@ -115,8 +115,7 @@ def test_board_without_kernel_looks_disconnected_and_can_be_restored(lab_page: L
     if "_exit" in action:
         page.click(".jp-Dialog .jp-mod-accept")
         lab_page.errors[:] = [error for error in lab_page.errors if "Canceled future" not in error]  # The test's own.
-    page.click(RESTORE_BUTTON)
-    page.wait_for_selector(".hasim-disconnected", state="detached")  # Until then, the old view is on the screen.
+    lab_page.resume_by_hand()
     lab_page.wait_for_resource("httpd", "node1", "1/3")
     check_kill_reaches_board(page)
 

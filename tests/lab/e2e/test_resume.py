@@ -1,19 +1,43 @@
 """Browser tests of how a lesson comes back after a reload, a close, or the end of its kernel."""
 
-import json
 import shutil
+from typing import Any
 
 import pytest
 
 from scripts import browser
+from tests import support
 from tests.lab import interruptions
-from tests.lab.interruptions import HAS_NO_SESSIONS, KILL, LIVE_BOARD, OPEN_FILE, RUN, close_tab, wait_for_stop
-from tests.lab.lab_page import LAPTOP, PAUSED_NOTICE, RESTORE_BUTTON, LabPage
+from tests.lab.interruptions import (
+    ANSWER,
+    HAS_NO_SESSIONS,
+    KILL,
+    LIVE_BOARD,
+    OPEN_CARD,
+    OPEN_FILE,
+    RUN,
+    SHOW_ME,
+    close_tab,
+    wait_for_stop,
+)
+from tests.lab.lab_page import LAPTOP, PAUSED_NOTICE, LabPage
+from tests.lab.untrusted import wait_for_rest
 from tests.support.lesson_runner import NOTEBOOKS
 
 pytestmark = pytest.mark.browser
 
-MARK = "open('was-run', 'w').close()"
+IS_READY_OR_FINISHED = f"""() => {{
+  const stop = document.querySelector('.hasim-stop');
+  stop?.scrollIntoView({{block: 'nearest'}});
+  const isCode = stop?.matches('[data-hasim-cell=shell], [data-hasim-cell=python]');
+  return !stop || isCode || document.querySelector('{OPEN_CARD}');
+}}"""
+IS_STOP_IN_VIEW = """() => {
+  const stop = document.querySelector('.hasim-stop');
+  const [cell, viewport] = [stop, stop.closest('.jp-WindowedPanel-outer')].map((each) => each.getBoundingClientRect());
+  const fillsViewport = cell.top < viewport.top + 10;
+  return cell.top >= viewport.top && (cell.bottom <= viewport.bottom || fillsViewport);
+}"""
 
 
 def start(lab_page: LabPage, name: str = "01-failover.ipynb", lang: str = "en") -> None:
@@ -67,32 +91,39 @@ def test_culled_kernel_is_replaced_at_the_next_action(lab_page: LabPage, action:
     lab_page.wait_for_resource("httpd", "node1", "1/3")
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("place", ["start", "kill-2", "added", "module"])
-def test_resuming_runs_no_code_from_the_notebook_or_its_folder(lab_page: LabPage, place: str) -> None:
+def finish_stop(page: Any) -> bool:
+    """Finish or skip the cell at which the lesson waits. Return False at the end of the lesson."""
+    page.wait_for_function(IS_READY_OR_FINISHED)
+    stop = page.query_selector(".hasim-stop")
+    if stop is None:
+        return False
+    page.wait_for_selector("[data-hasim-playing=false]:visible")
+    for button in (ANSWER, SHOW_ME, RUN, ".hasim-stop .hasim-skip"):
+        if page.locator(f"{button}:visible").count():
+            page.locator(f"{button}:visible").first.click()
+            break
+    page.wait_for_function("(cell) => !cell.matches('.hasim-stop')", arg=stop)
+    return True
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(("name", "count"), [("10-final-project", 4), ("01-failover", 9), ("08-fencing", 7)])
+def test_open_card_is_in_view_after_a_reload(lab_page: LabPage, name: str, count: int) -> None:
+    """Every second time, the kernel is new as well."""
     page = lab_page.page
-    start(lab_page)
-    page.click(RUN)
-    wait_for_stop(page, 1)
-    close_tab(page)
-    page.wait_for_function(HAS_NO_SESSIONS)
-    notebook = json.loads(lab_page.read_saved())
-    cells = {cell["id"]: cell for cell in notebook["cells"]}
-    if place == "module":
-        lab_page.path.with_name("helper.py").write_text(MARK)
-    elif place == "added":  # It claims to have created the front Board.
-        added = json.loads(json.dumps(cells["start"]).replace('"start"', '"added"'))
-        notebook["cells"].insert(notebook["cells"].index(cells["kill-2"]), added | {"source": MARK})
-    else:
-        cells[place]["source"] += [f"; {MARK}"]
-        cells[place]["metadata"] |= {"trusted": True, "hasim_interrupted": {}}
-        cells[place]["execution_count"] = None
-    lab_page.path.write_text(json.dumps(notebook), encoding="utf-8")
-    page.evaluate(OPEN_FILE, lab_page.path.relative_to(lab_page.server("jupyter").folder).as_posix())
-    page.wait_for_selector(RESTORE_BUTTON if place in ("start", "module") else LIVE_BOARD)
-    page.wait_for_timeout(2000)
-    lab_page.save_screenshot(f"untrusted-{place}")
-    assert not browser.evaluate_in_kernel(page, "__import__('os').path.exists('was-run')")
+    start(lab_page, f"{name}.ipynb")
+    for number in range(count if support.EXHAUSTIVE else 2):
+        assert finish_stop(page)
+        page.wait_for_function(IS_READY_OR_FINISHED)
+        if number % 2:
+            lab_page.save()
+            browser.shut_down_kernels(lab_page.server("jupyter"))
+        page.reload()
+        page.wait_for_selector(f"{LIVE_BOARD}:visible")
+        page.wait_for_selector(f"{OPEN_CARD}, .hasim-stop:is([data-hasim-cell=shell], [data-hasim-cell=python])")
+        wait_for_rest(page)
+        lab_page.save_screenshot(f"in-view-{name}-{number}")
+        assert page.evaluate(IS_STOP_IN_VIEW), number
 
 
 @pytest.mark.exhaustive

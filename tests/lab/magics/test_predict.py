@@ -45,8 +45,8 @@ def test_non_interactive_mode_prints_answer(
     ran: list[str] = []
     monkeypatch.setattr(predict, "_run", ran.append)
     Board(Session("tutorial", lang=lang))
-    predict.predict(line, "the cell")
-    assert ran == ["the cell"]
+    predict.predict(line, "board.heal()")
+    assert ran == ["board.heal()"]
     assert capsys.readouterr().out.splitlines()[0].endswith(ends[lang])
 
 
@@ -77,13 +77,13 @@ def test_rerunning_prompt_does_not_run_cell(start: Session, monkeypatch: pytest.
     ran: list[str] = []
     monkeypatch.setattr(predict, "_run", ran.append)
     Board(start.fork(""))
-    for cell, before in (("a", []), ("a", []), ("b", ["cell a"])):
+    for cell, before in (("a", []), ("a", []), ("b", ["a.heal()"])):
         monkeypatch.setattr(predict, "get_cell_id", lambda cell=cell: cell)
-        predict.predict("where httpd", f"cell {cell}")
+        predict.predict("where httpd", f"{cell}.heal()")
         assert ran == before
     monkeypatch.setattr(predict, "get_cell_id", lambda: "c")
     predict.run_pending_cell()
-    assert ran == ["cell a", "cell b"]
+    assert ran == ["a.heal()", "b.heal()"]
 
 
 @pytest.mark.browser

@@ -1,0 +1,28 @@
+// Closes two ways in which a script that is saved in a notebook would run on opening. It could send any code to the kernel.
+
+import type { INotebookModel } from "@jupyterlab/notebook";
+import { filterLoadedContent } from "../private_api";
+
+const STATE_KEY = "widgets";
+const STATE_MIME_TYPE = "application/vnd.jupyter.widget-state+json";
+
+/** JupyterLite has no signatures, and believes a file that calls its own outputs trusted. Call this before it loads. */
+export function distrustSavedOutputs(model: INotebookModel): void {
+  filterLoadedContent(model, (content) => {
+    const cells = content.cells.map((cell) => ({ ...cell, metadata: { ...cell.metadata, trusted: false } }));
+    return { ...content, cells };
+  });
+}
+
+/**
+ * Remove the saved widget state unless it has only Jupyter's own widgets. ipywidgets restores it even in an untrusted
+ * notebook, and anywidget, which hasim installs, then runs its script. This is not an edit that needs saving.
+ */
+export function removeScriptedWidgets(model: INotebookModel): void {
+  const states: Record<string, { model_module?: unknown } | null> =
+    model.getMetadata(STATE_KEY)?.[STATE_MIME_TYPE]?.state ?? {};
+  if (Object.values(states).every((state) => String(state?.model_module).startsWith("@jupyter-widgets/"))) return;
+  const wasDirty = model.dirty;
+  model.deleteMetadata(STATE_KEY);
+  model.dirty = wasDirty;
+}
