@@ -118,7 +118,7 @@ def prepare_cluster(original: ReplayT, settings: Mapping[str, Any]) -> ReplayT:
 def restart_history(session: ReplayT) -> ReplayT:
     """Return a copy whose inputs all count as building the cluster, so that its plots and tables start now."""
     header = {key: value for key, value in session.replay.header.items() if key != SETUP_KEY}
-    copy = session._from_header(header)
+    copy = session._derive(header)
     copy.replay.tools = session.replay.tools
     for step in (*session.replay.setup_steps, *session.history):
         copy.apply(SessionInput(step.input.action, {**step.input.metadata, INITIAL_KEY: True}).to_json())

@@ -122,6 +122,12 @@ class Replay:
         Replay.__init__(session, header)
         return session
 
+    def _derive(self, header: Mapping[str, Any]) -> Self:
+        """Create a session as `_from_header` does, from data of this one. Its files are just as private."""
+        session = self._from_header(header)
+        session._allowed_mode = self._allowed_mode
+        return session
+
     _repr_pretty_ = display_text
 
     def __repr__(self) -> str:
@@ -576,6 +582,7 @@ class Replay:
         # If both have the same initial world, keep this header, whose metadata (such as answers) is newer.
         if not has_same_start(self._header, other._header):
             self._header = dict(other._header)
+        self._allowed_mode &= other._allowed_mode
         self._scenario_world = other._scenario_world
         self._initial_world = other._initial_world
         self._setup_steps = other._setup_steps

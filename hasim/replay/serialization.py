@@ -82,7 +82,7 @@ def mask_secrets(session: ReplayT) -> ReplayT:
 
     def is_equivalent(rows: list[Any]) -> bool:
         """Return whether these inputs reproduce the session. If so, add their replay to `replays`."""
-        replay = session._from_header(header)
+        replay = session._derive(header)
         for row, step in zip(rows, session.history, strict=True):
             replay.apply(row)
             if _summarize_outcome(replay.history[-1]) != _summarize_outcome(step):

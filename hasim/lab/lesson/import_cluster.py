@@ -5,7 +5,7 @@ from pathlib import Path
 import ipywidgets as widgets
 
 from hasim.course.lessons.notebooks import language
-from hasim.host_files import read_bytes
+from hasim.host_files import UNRESTRICTED_MODE, read_allowed_mode, read_bytes
 from hasim.importers import ImportedConfig
 from hasim.lab.board import Board
 from hasim.lab.widgets.config_upload import ConfigUpload
@@ -19,12 +19,14 @@ class ClusterImportPanel:
     def __init__(self, lang: str) -> None:
         self.lang = lang
         self.board: Board | None = None
+        self._allowed_mode = UNRESTRICTED_MODE
         self.box = ConfigUpload(lang, self._open)
         self.widget = widgets.VBox([self.box.widget])
         self.widget.add_class("hasim-import-cluster")
 
     def _open(self, imported: ImportedConfig) -> None:
         session = Session._from_header(imported.build_header(self.lang))
+        session._allowed_mode = self._allowed_mode
         if self.board is not None:
             self.board.controller.open(session)
             return
@@ -68,6 +70,7 @@ def import_cluster(source: str | Path | None = None, *, lang: str | None = None)
     if source is None:
         return panel
     if isinstance(source, Path) or ("\n" not in source and "<" not in source):
+        panel._allowed_mode = read_allowed_mode([str(source)])
         panel.box.load(read_bytes(str(source)))
     else:
         panel.box.load(source)

@@ -12,7 +12,7 @@ from IPython.core.error import UsageError
 from hasim.core.cib import CibError
 from hasim.course.lessons.notebooks import language
 from hasim.explain.live.preventions import QUORUM_DEVICE
-from hasim.host_files import read_text
+from hasim.host_files import read_allowed_mode, read_text
 from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
@@ -161,6 +161,8 @@ class Playground:
         self._environment = {"os": DEFAULT_OS, **environment}
         # The inputs of a shared session would displace the saved work that the Board is about to resume.
         initial = self._create_session(start) if shared is None or DOCK.resuming else shared
+        if shared is not None:  # The saved work is derived from it.
+            initial._allowed_mode = shared._allowed_mode
         self.board = Board(initial, lang=lang, title=translate("playground.title", lang))
         if shared is not None and DOCK.resuming and self.board.session is initial:  # Nothing was saved.
             self.board.open(shared)
@@ -286,6 +288,8 @@ def _open_shared(source: str, lang: str) -> Playground:
     except (OSError, ValueError, CibError) as error:
         # IPython shows this error without a traceback.
         raise UsageError(translate("playground.unreadable", lang, error=error)) from error
+    if not is_link(source):
+        session._allowed_mode = read_allowed_mode([source])
     playground = Playground("web", environment={}, lang=lang, shared=session)
     if problems:
         message = escape(" ".join(problems))

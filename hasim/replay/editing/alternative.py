@@ -297,7 +297,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         if obstacle:
             raise self._build_setting_error(NODE_COUNT.name, obstacle)
         try:
-            start = original._from_header({**original.replay.header, "nodes": nodes})
+            start = original._derive({**original.replay.header, "nodes": nodes})
         except ValueError:
             raise self._build_setting_error(NODE_COUNT.name, translate("what_if.nodes_fixed", self._lang)) from None
         start.replay.tools = original.replay.tools
