@@ -127,11 +127,14 @@ def _group_own_cells(
     """
     groups = defaultdict(list)
     anchor = ""
+    # Git can merge a new source into a cell and still keep the old ID, which is a hash of the old source.
+    new_sources = {version.source for cell_id, version in versions.items() if version != base.get(cell_id)}
     for cell in saved:
         old, new = base.get(cell["id"]), versions.get(cell["id"])
         if new:
             anchor = cell["id"]
-        is_edited = hash_cells([cell]) not in [version.source for version in (old, new) if version]
+        source = hash_cells([cell])
+        is_edited = source not in new_sources and (old is None or source != old.source)
         if old is None and new is None:  # The learner has added the cell.
             groups[anchor].append(cell)
         elif is_edited and old != new:  # Both the learner and the lesson have changed it.

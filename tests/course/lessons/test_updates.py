@@ -86,6 +86,22 @@ def test_change_that_git_has_merged_is_no_conflict(lesson: Notebook, saved: Note
     assert list_sources(merge_lesson(saved, lesson, {}).notebook) == list_sources(lesson)
 
 
+def test_change_that_git_has_merged_under_the_old_id_is_no_conflict(lesson: Notebook, saved: Notebook) -> None:
+    """``git merge -Xours`` keeps the ID of a cell that has run, because that line is next to the execution count."""
+    corrected = "%%predict where vip\n%%on node1\npkill -9 httpd"
+    find_cell(saved, "kill-3")["source"] = corrected
+    find_cell(lesson, "kill-3").update(id="run-f7f8de8a", source=corrected)
+    cells = merge_lesson(saved, lesson, {}).notebook["cells"]
+    assert [cell["id"] for cell in cells] == [cell["id"] for cell in lesson["cells"]]
+
+
+def test_edit_that_equals_an_unchanged_cell_is_kept(lesson: Notebook, saved: Notebook) -> None:
+    find_cell(saved, "kill-3")["source"] = find_cell(saved, "kill-node2-3")["source"]
+    find_cell(lesson, "kill-3")["source"] = "corrected"
+    cells = merge_lesson(saved, lesson, {}).notebook["cells"]
+    assert [cell["metadata"].get(NOTE_KEY) for cell in cells].count("edited") == 1
+
+
 def test_edit_before_the_first_merge_is_kept(lesson: Notebook) -> None:
     saved = deepcopy(lesson)
     find_cell(saved, "kill-1")["source"] = "mine"
