@@ -9,8 +9,8 @@ import re
 import signal
 from argparse import Namespace
 from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext
-from itertools import count
+from contextlib import contextmanager, nullcontext, suppress
+from itertools import count, product
 from pathlib import Path
 from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, Any
@@ -26,10 +26,12 @@ from hasim.cli.console import (
 )
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
+from hasim.course.lessons.compiled import LESSONS, Edition
+from hasim.course.lessons.navigation import INDEX_NOTEBOOK, recommend_lesson
 from hasim.course.lessons.notebooks import detect_system_language, get_learner_folder
 from hasim.course.lessons.shared_session import SHARED_FOLDER, format_session_cell
-from hasim.host_files import read_allowed_mode, read_bytes, restrict_mode, write_bytes, write_text
-from hasim.i18n import translate
+from hasim.host_files import HIDDEN_FOLDER, read_allowed_mode, read_bytes, restrict_mode, write_bytes, write_text
+from hasim.i18n import LANGUAGES, translate
 from hasim.importers import ConfigImportError, parse_config
 from hasim.replay.files.share_link import is_link
 from hasim.replay.log.inputs import parse_session_file
@@ -48,7 +50,6 @@ STDERR_FILENO = 2
 NO_LANGUAGE_SERVERS_OPTION = "--LanguageServerManager.autodetect=False"
 """The search for language servers runs npm in a thread that can outlive the server."""
 SESSION_SUFFIXES = (".jsonl", ".jsonl.gz", ".jsonl.bz2")
-LESSON_HELP = "name or number of the lesson (default: the first)"
 
 EXAMPLES = (
     "hasim lab",
@@ -68,14 +69,16 @@ def add_arguments(parser: CommandParser) -> None:
         metavar="LESSON",
         nargs="?",
         default="",
-        help=f"{LESSON_HELP}, a notebook, a session file, or a share link",
+        help="lesson name or number, notebook, session file, or share link (default: the lesson in progress)",
     )
-    parser.add_argument("--tools", choices=(CRM, PCS), default=CRM, help="cluster shell (default: %(default)s)")
+    parser.add_argument(
+        "--tools", choices=(CRM, PCS), help=f"cluster shell (default: that of the lesson in progress, or {CRM})"
+    )
     source = parser.add_mutually_exclusive_group()
     source.add_argument("--cib", metavar="FILE", help="open this CIB instead of a lesson")
     source.add_argument("--configure", metavar="FILE", help="open this crm configuration instead of a lesson")
     parser.add_argument("--verbose", action="store_true", help="show Jupyter's log")
-    parser.add_language_option(None, "the system language")
+    parser.add_language_option(None, "that of the lesson in progress, or the system language")
 
 
 def run(args: Namespace) -> ExitStatus:
@@ -92,16 +95,44 @@ def run(args: Namespace) -> ExitStatus:
     lesson = resolve_lesson("" if is_session else args.lesson, lang)
     folder = get_learner_folder()
     report = notebooks.copy_lessons(folder)
-    notebook = Path(lang if args.tools == CRM else f"{lang}-{args.tools}") / f"{lesson}.ipynb"
+    edition = Edition(lang, args.tools or CRM)
+    source = args.cib or args.configure
+    if not (args.lesson or source):
+        edition, lesson = _find_lesson_in_progress(folder, args.lang, args.tools) or (edition, lesson)
+        lang = edition.lang
+    notebook = Path(str(edition), f"{lesson}.ipynb")
     if report.failed:
         _report_copy_failure(report, folder, notebook, lang)
-    if source := args.cib or args.configure:
+    if source:
         notebook = _import_configuration(folder, source, lang)
     elif is_session:
         notebook = _create_session_notebook(folder / SHARED_FOLDER / notebook.parent, args.lesson).relative_to(folder)
     _print_copy_report(report, folder, lang)
     open_lab(folder, notebook, lang, verbose=args.verbose)
     return ExitStatus.OK
+
+
+def _find_lesson_in_progress(folder: Path, lang: str | None, tools: str | None) -> tuple[Edition, str] | None:
+    """Return the edition that was used last and the lesson behind its Continue button, or None if no card is done.
+
+    `lang` and `tools` restrict the editions. After the last lesson, the course index takes its place.
+    """
+    from hasim.lab.record import read_done_keys  # It imports IPython, which ``hasim link`` does not need.
+
+    started = []
+    for edition in map(Edition._make, product(LANGUAGES, (CRM, PCS))):
+        if lang not in (None, edition.lang) or tools not in (None, edition.tools):
+            continue
+        autosave_folder = folder / str(edition) / HIDDEN_FOLDER
+        with suppress(OSError, RecursionError):  # Damaged files must not keep the learner from the lessons.
+            if done_keys := read_done_keys(autosave_folder):
+                saved_at = max(path.lstat().st_mtime for path in autosave_folder.iterdir())
+                started.append((saved_at, edition, done_keys))
+    if not started:
+        return None
+    _, edition, done_keys = max(started)
+    lesson = recommend_lesson(LESSONS, done_keys)
+    return edition, lesson.name if lesson else Path(INDEX_NOTEBOOK).stem
 
 
 def _report_copy_failure(report: notebooks.LessonCopyReport, folder: Path, notebook: Path, lang: str) -> None:

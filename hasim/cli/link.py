@@ -20,7 +20,7 @@ from hasim.cli.hosted_lesson_links import (
     list_service_urls,
 )
 from hasim.cli.input_files import load_session
-from hasim.cli.lab import LESSON_HELP, resolve_lesson
+from hasim.cli.lab import resolve_lesson
 from hasim.course.lessons.compiled import Edition
 from hasim.course.lessons.notebooks import (
     detect_system_language,
@@ -47,7 +47,11 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_argument("--owner", default="", help="owner of the GitHub repository (default: from pyproject.toml)")
     parser.add_argument("--name", default="", help="name of the repository (default: from pyproject.toml)")
     parser.add_argument("--branch", default="main", help="branch to open (default: %(default)s)")
-    parser.add_argument("--lesson", default="", help=f"{LESSON_HELP}; with --content-repo, a notebook's path in it")
+    parser.add_argument(
+        "--lesson",
+        default="",
+        help="name or number of the lesson (default: the first); with --content-repo, a notebook's path in it",
+    )
     parser.add_argument("--session", default="", metavar="FILE", help="session file or link to open in the playground")
     parser.add_argument("--content-repo", default="", metavar="URL", help="public Git repository with your own lessons")
     parser.add_argument("--content-branch", default="", metavar="BRANCH", help="branch of --content-repo to open")

@@ -18,6 +18,8 @@ from jupyter_client.manager import start_new_kernel
 from hasim.cli import lab, main
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.cell_kinds import classify_data_cell
+from hasim.course.lessons.compiled import LESSONS, get_lesson
+from hasim.course.lessons.progress import list_cards
 from hasim.i18n import translate
 from hasim.importers import parse_config
 from hasim.lab import Board
@@ -51,6 +53,65 @@ def test_lab_opens_copy_of_first_lesson(opened: list[tuple[Path, str]], tmp_path
 def test_lesson_is_selected_by_number_or_name(opened: list[tuple[Path, str]], name: str) -> None:
     assert main(["lab", name, "--lang", "ja"]) == 0
     assert opened[0][1] == "ja/01-failover.ipynb"
+
+
+def finish_cards(folder: Path, number: int, cards: slice = slice(None)) -> None:
+    """Finish cards of a lesson as its kernel would, a day after all the work that the learner has saved so far."""
+    for path in folder.parent.glob("*/.hasim/**/*"):
+        earlier = path.stat().st_mtime - 86_400
+        os.utime(path, (earlier, earlier))
+    lesson = get_lesson(number)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("hasim.lab.autosave_folder.get_notebook_folder", lambda: folder)
+        patch.setenv("JPY_SESSION_NAME", f"{lesson.name}.ipynb")
+        patch.setenv("HASIM_AUTOSAVE", "on")
+        keeper = RecordKeeper()
+        for key in list(list_cards(lesson).values())[cards]:
+            keeper.keep_answer(key, True)
+
+
+ALL_CARDS, FIRST_CARD, LAST_CARD = slice(None), slice(1), slice(-1, None)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("work", "options", "expected"),
+    [
+        ([("en", 1, FIRST_CARD)], "", "en/01-failover"),
+        ([("en", 1, ALL_CARDS)], "", "en/02-status-and-logs"),
+        ([("en", 1, LAST_CARD)], "", "en/02-status-and-logs"),
+        ([("en", 1, FIRST_CARD), ("en", 7, FIRST_CARD)], "", "en/07-quorum"),
+        ([("en", 7, FIRST_CARD), ("ja-pcs", 8, FIRST_CARD)], "", "ja-pcs/08-fencing"),
+        ([("ja-pcs", 8, FIRST_CARD), ("en", 7, FIRST_CARD)], "", "en/07-quorum"),
+        ([("ja-pcs", 8, FIRST_CARD), ("en", 7, FIRST_CARD)], "--lang ja", "ja-pcs/08-fencing"),
+        ([("en", 7, FIRST_CARD), ("ja-pcs", 8, FIRST_CARD)], "--tools crm", "en/07-quorum"),
+        ([("ja-pcs", 8, FIRST_CARD)], "--lang en", "en/01-failover"),
+        ([("en", 7, FIRST_CARD)], "1", "en/01-failover"),
+        ([("en", lesson.number, LAST_CARD) for lesson in LESSONS], "", "en/00-index"),
+    ],
+)
+def test_lab_opens_the_lesson_in_progress(
+    opened: list[tuple[Path, str]], tmp_path: Path, work: list[tuple[str, int, slice]], options: str, expected: str
+) -> None:
+    notebooks.copy_lessons(tmp_path / "mine")
+    for edition, number, cards in work:
+        finish_cards(tmp_path / "mine" / edition, number, cards)
+    assert main(["lab", *options.split()]) == 0
+    assert opened == [(tmp_path / "mine", f"{expected}.ipynb")]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("content", [b"\0" * 900, b"[" * 100_000], ids=["null bytes", "nested"])
+def test_damaged_progress_is_passed_over(opened: list[tuple[Path, str]], tmp_path: Path, content: bytes) -> None:
+    folder = tmp_path / "mine"
+    notebooks.copy_lessons(folder)
+    finish_cards(folder / "en", 7, FIRST_CARD)
+    finish_cards(folder / "ja", 8, FIRST_CARD)
+    for path in filter(Path.is_file, folder.glob("ja/.hasim/**/*")):
+        path.write_bytes(content)
+    (folder / "ja-pcs" / ".hasim").touch()
+    assert main(["lab"]) == 0
+    assert opened == [(folder, "en/07-quorum.ipynb")]
 
 
 def test_own_notebook_is_opened_in_its_folder(opened: list[tuple[Path, str]], tmp_path: Path) -> None:

@@ -59,14 +59,9 @@ def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] |
         columns.append("progress")
     headings = [translate(f"course.column.{column}", lang) for column in columns]
     rows = [headings, [":--"] * len(columns)]
-    # A workshop, which is a guided notebook without a duration, is listed only after the learner has started it.
-    workshops = [each for each in GUIDED_NOTEBOOKS if not each.minutes and count_progress(each, done_keys or ()).done]
-    rows += [_format_index_row(course, lesson, lang, done_keys) for lesson in (*course, *workshops)]
+    rows += [_format_index_row(course, lesson, lang, done_keys) for lesson in _add_workshops(course, done_keys or ())]
     table = "\n".join(f"| {' | '.join(row)} |" for row in rows)
-    if done_keys:
-        following = _recommend_lesson([*course, *workshops], done_keys)
-    else:
-        following = course[0]
+    following = recommend_lesson(course, done_keys or ())
     if following is None:
         return table
     label = translate("course.continue" if done_keys else "course.start", lang, lesson=format_title(following, lang))
@@ -87,11 +82,20 @@ def _format_index_row(
     return cells
 
 
-def _recommend_lesson(course: Sequence[Lesson], done_keys: Sequence[str]) -> Lesson | None:
+def _add_workshops(course: Sequence[Lesson], done_keys: Sequence[str]) -> list[Lesson]:
+    """Return the lessons, and the workshops (guided notebooks without a duration) that the learner has started."""
+    workshops = [each for each in GUIDED_NOTEBOOKS if not each.minutes and count_progress(each, done_keys).done]
+    return [*course, *workshops]
+
+
+def recommend_lesson(course: Sequence[Lesson], done_keys: Sequence[str]) -> Lesson | None:
     """Return the lesson to continue with, or None if all are finished. A lesson is finished once its last card is.
 
     The lesson that was worked on last is preferred, then a core lesson, and then one that was not skipped.
     """
+    if not done_keys:
+        return course[0]
+    course = _add_workshops(course, done_keys)
     cards = {lesson.name: list(list_cards(lesson).values()) for lesson in course}
     remaining = [lesson for lesson in course if cards[lesson.name][-1] not in done_keys]
     finished_core = [lesson.number for lesson in course if lesson.is_core and lesson not in remaining]
