@@ -27,6 +27,7 @@ NOTE_KEY: Final = "hasim_update"
 """The key of a cell's metadata that makes the page show a note: "changed" for a task, or "edited" for a conflict."""
 _TRUST_KEY: Final = "trusted"
 _ACTIVITY_CALL: Final = re.compile(r'(?:your_turn|exercise|incident)\("([\w/-]+)"')
+_EXAM_NUMBER: Final = re.compile(r"\bNUMBER *= *\d+")
 _GENERATED_ID: Final = re.compile(r"[0-9a-f]{8}(-[0-9a-f-]{27})?")
 
 Cell: TypeAlias = dict[str, Any]
@@ -76,6 +77,8 @@ def merge_lesson(saved: Notebook, installed: Notebook, own_tables: Mapping[str, 
         # cells are recognized by the random IDs that Jupyter gives them.
         built = [cell for cell in saved["cells"] if cell["id"] in versions or not _GENERATED_ID.fullmatch(cell["id"])]
         base = {cell["id"]: _compute_version(cell, tables) for cell in built}
+        # The exam asks the learner to edit its number, and another number would give them other tasks.
+        base |= {cell_id: versions[cell_id] for cell_id in _list_number_edits(built, installed["cells"])}
         replaced_sources = [_get_source(cell) for cell in built if base[cell["id"]] != versions.get(cell["id"])]
 
     cells = saved["cells"]
@@ -86,6 +89,18 @@ def merge_lesson(saved: Notebook, installed: Notebook, own_tables: Mapping[str, 
     if build_info:
         metadata[METADATA_KEY] = build_info
     return LessonMerge(saved | {"cells": cells, "metadata": metadata}, replaced_sources)
+
+
+def _list_number_edits(saved: list[Cell], installed: list[Cell]) -> list[str]:
+    """List the IDs of the saved cells that differ from the lesson's in nothing but the exam number."""
+    sources = {cell["id"]: _get_source(cell) for cell in installed}
+    edited = []
+    for cell in saved:
+        source = sources.get(cell["id"], "")
+        number = _EXAM_NUMBER.search(source)
+        if number and _EXAM_NUMBER.sub(number[0], _get_source(cell)) == source:
+            edited.append(cell["id"])
+    return edited
 
 
 def _compute_version(cell: Cell, tables: Mapping[str, Table]) -> CellVersion:

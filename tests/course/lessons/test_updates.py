@@ -108,6 +108,15 @@ def test_edit_before_the_first_merge_is_kept(lesson: Notebook) -> None:
     assert merge_lesson(saved, lesson, {}).notebook["cells"] == saved["cells"]
 
 
+def test_exam_number_is_kept_without_a_merge_base() -> None:
+    text = (find_lessons_folder() / "en" / "23-exam.ipynb").read_text(encoding="utf-8")
+    saved = json.loads(text.replace("NUMBER = 1", "NUMBER = 7"))
+    del saved["metadata"]["hasim"]["version"]
+    merge = merge_lesson(saved, json.loads(text), {})
+    assert list_sources(merge.notebook, "from hasim") == ["from hasim.lab import exercise; NUMBER = 7"]
+    assert merge.replaced_sources == []
+
+
 @pytest.mark.parametrize("is_trusted", [False, True])
 def test_outputs_keep_their_trust(lesson: Notebook, saved: Notebook, is_trusted: bool) -> None:
     for cell in saved["cells"]:
