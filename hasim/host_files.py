@@ -249,7 +249,10 @@ def create_autosave_folder(folder: Path) -> None:
 
 
 class HostStorage:
-    """Session storage backed by the real file system. Its files are as private as the files in `sources`."""
+    """Session storage backed by the real file system. Its files are as private as the files in `sources`.
+
+    It refuses symbolic links, because the folder may have come with someone else's notebook.
+    """
 
     def __init__(self, sources: Iterable[str] = ()) -> None:
         self._sources = list(sources)
@@ -257,16 +260,24 @@ class HostStorage:
 
     def read(self, path: str) -> str:
         """Read a file, dropping an incomplete final character because the writer may have been killed."""
-        return read_text(path, cut=True)
+        _refuse_link(path)
+        return read_text(path, cut=True, regular_only=True)
 
     def write(self, path: str, text: str) -> None:
         """Write a file with :func:`write_text`."""
+        _refuse_link(path)
         self._allowed_mode &= read_allowed_mode(self._sources)
         write_text(path, text, allowed_mode=self._allowed_mode)
 
     def append(self, path: str, text: str) -> None:
         """Append to a file with :func:`append_text`."""
+        _refuse_link(path)
         append_text(path, text)
+
+
+def _refuse_link(path: str) -> None:
+    if os.path.islink(path):
+        raise OSError(errno.ELOOP, f"{Path(path).name} is a symbolic link", path)
 
 
 class HostFiles:

@@ -30,7 +30,7 @@ from hasim.core.settings import (
     list_resource_settings,
 )
 from hasim.explain.runtime_facts import collect_runtime_facts
-from hasim.host_files import HostStorage, read_allowed_mode, write_text
+from hasim.host_files import read_allowed_mode, read_text, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.replay import serialization
 from hasim.replay.dataframes import build_frame
@@ -1935,7 +1935,7 @@ class Session(Replay):
         --------
         save : Write a session file, with an example.
         """
-        session = cls.loads(HostStorage().read(str(path)))
+        session = cls.loads(read_text(str(path), cut=True))
         session._allowed_mode = read_allowed_mode([str(path)])
         return session
 

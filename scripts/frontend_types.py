@@ -18,13 +18,13 @@ from typing import Any, Literal, NotRequired, Required, Union, get_args, get_ori
 import traitlets
 
 import hasim.lab
-from hasim.course.learner.record import RecordData
 from hasim.course.lessons.cell_kinds import CellMetadata
 from hasim.lab.dock import BoardPlaceholder, DockState
 from hasim.lab.page import KernelReport
 from hasim.lab.panels.plots import PlotReply
 from hasim.lab.panels.terminal_messages import TerminalEditorCode, TerminalMessage
 from hasim.lab.panels.what_if import ComparisonReply
+from hasim.lab.record import RecordMessage
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.lab.widgets.input_listener import MenuMessage
 from hasim.views.palette import PALETTE_CSS
@@ -40,7 +40,7 @@ ROOTS = (
     KernelReport,
     MenuMessage,
     PlotReply,
-    RecordData,
+    RecordMessage,
     TerminalEditorCode,
     TerminalMessage,
 )

@@ -42,6 +42,14 @@ const en = {
     cannotSave: (error: string) =>
       `A notebook for the cluster could not be created. Check that you can save files here, and open the link again. (${error})`,
   },
+  record: {
+    differs: (file: string) => `A different copy of this work was found. It is backed up in ${file}.`,
+    switched: (file: string) => `You switched to the other copy. The previous one is backed up in ${file}.`,
+    damaged: (file: string) => `A copy of this work could not be read. It is backed up in ${file}.`,
+    failed: (reason: string) => `A different copy of this work was found, but no backup could be made (${reason}).`,
+    switch: "Switch to that copy",
+    switchBack: "Switch back",
+  },
   update: {
     done: "This lesson has been updated. Your work has been kept.",
     backedUp: (file: string) => `Lesson updated. Your progress is kept, and the replaced cells are in ${file}.`,
@@ -101,6 +109,14 @@ const ja: typeof en = {
       "リンクが途中で切れているか、書き換えられているか、長すぎます。リンク全体をコピーして開き直すか、送信者にセッションファイルを依頼してください。作業内容は変更されていません。",
     cannotSave: (error) =>
       `クラスタ用のノートブックを作成できませんでした。ファイルを保存できることを確認して、リンクを開き直してください（${error}）。`,
+  },
+  record: {
+    differs: (file) => `内容の異なる作業のコピーが見つかりました。保存先: ${file}`,
+    switched: (file) => `別のコピーに切り替えました。切り替え前の作業の保存先: ${file}`,
+    damaged: (file) => `読み込めない作業のコピーが見つかりました。保存先: ${file}`,
+    failed: (reason) => `内容の異なる作業のコピーが見つかりましたが、バックアップできませんでした（${reason}）。`,
+    switch: "そのコピーに切り替える",
+    switchBack: "元に戻す",
   },
   update: {
     done: "このレッスンは更新されました。作業内容は残っています。",

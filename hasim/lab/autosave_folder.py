@@ -14,6 +14,8 @@ from hasim.host_files import HIDDEN_FOLDER
 
 ENV_VARIABLE = "HASIM_AUTOSAVE"
 """The environment variable: ``off``, ``on``, or the folder to keep sessions in."""
+AUTOSAVE_SUFFIX = ".hasim.jsonl"
+"""The suffix of a Board's session file."""
 OFF, ON = frozenset({"off", "0", "no", "false"}), frozenset({"on", "1", "yes", "true"})
 
 
@@ -74,12 +76,11 @@ def get_notebook_name(folder: Path) -> str:
     return f"{stem}-{hash_text(f'{get_notebook_folder()}/{path}')}" if elsewhere else stem
 
 
-def list_orphaned_files(folder: Path, suffix: str) -> list[Path]:
-    """List the autosave files with a suffix whose notebook no longer exists, as after a rename."""
+def is_notebook_missing(folder: Path, name: str) -> bool:
+    """Return whether the notebook with a name in an autosave folder no longer exists, as after a rename."""
     if folder != get_notebook_folder() / HIDDEN_FOLDER:  # A shared folder also has the files of notebooks elsewhere.
-        return []
-    notebooks = {sanitize_name(notebook.stem) for notebook in folder.parent.glob("*.ipynb")}
-    return [path for path in sorted(folder.glob(f"*{suffix}")) if path.name.removesuffix(suffix) not in notebooks]
+        return False
+    return all(sanitize_name(notebook.stem) != name for notebook in folder.parent.glob("*.ipynb"))
 
 
 def sanitize_name(name: str) -> str:

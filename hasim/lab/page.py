@@ -6,7 +6,7 @@ notebook arrives as data, in the metadata of the request.
 
 import json
 import os
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, Final, TypedDict
 
@@ -65,7 +65,14 @@ def open_cell() -> object:
     return None
 
 
-def connect(saved_json: str, notebook_path: str = "", service: str = "", server_url: str = "") -> None:
+def connect(
+    saved_json: str,
+    notebook_path: str = "",
+    service: str = "",
+    server_url: str = "",
+    pages: Sequence[str] = (),
+    unsaved_json: str = "",
+) -> None:
     """Adopt the notebook's record, let a lesson continue from any cell, and send the state to the page."""
     if notebook_path:  # Jupyter Server sets this variable, which names the autosave files, but JupyterLite does not.
         os.environ.setdefault("JPY_SESSION_NAME", notebook_path)
@@ -74,8 +81,23 @@ def connect(saved_json: str, notebook_path: str = "", service: str = "", server_
     register_magics()
     register_cell_hook()
     restore_outputs()
-    RECORD.connect(saved_json)
+    RECORD.connect(saved_json, pages, unsaved_json)
     DOCK.send_state()
+
+
+def mark_saved(version: object) -> None:
+    """Note which version of the record the notebook's file now has."""
+    RECORD.mark_saved(version)
+
+
+def switch_to_backup(file: str) -> None:
+    """Continue from the backup that the page's notice names."""
+    RECORD.switch_to_backup(file)
+
+
+def dismiss_backup(file: str) -> None:
+    """Stop announcing the backup that the page's notice names."""
+    RECORD.dismiss_backup(file)
 
 
 def update_lesson(path: str, saved: Notebook) -> None:
@@ -157,12 +179,15 @@ _FUNCTIONS: Final[dict[str, Callable[..., None]]] = {
     for function in (
         choose_board,
         connect,
+        dismiss_backup,
         follow_text,
+        mark_saved,
         reopen_board,
         report_history,
         report_state,
         resend_widgets,
         skip_card,
+        switch_to_backup,
         update_lesson,
     )
 }

@@ -1,8 +1,7 @@
 """The record of sessions, attempts and first answers that is saved in the notebook."""
 
 import json
-import shutil
-from copy import deepcopy
+import os
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -11,17 +10,37 @@ import pytest
 
 from hasim import Session
 from hasim.course.learner.record import METADATA_KEY, MIME_TYPE, NotebookRecord
-from hasim.lab import Board, autosave_folder, record
+from hasim.lab import Board, record
+from hasim.lab.magics import predict
 from hasim.lab.model import autosave
-from hasim.lab.record import RECORD, RecordKeeper
+from hasim.lab.record import RECORD, RecordKeeper, read_done_keys
+from hasim.lab.record_folder import RecordFolder
+from tests.support.lesson_kernel import open_kernel, read_code_cells
+from tests.support.record_page import HEADER, RecordPage, read_record, write_record
 
 
-@pytest.fixture
-def sent(monkeypatch: pytest.MonkeyPatch) -> list[NotebookRecord]:
-    """The changes that are sent to the page."""
-    changes: list[NotebookRecord] = []
-    monkeypatch.setattr(RecordKeeper, "_send", lambda _, change: changes.append(deepcopy(change)))
-    return changes
+def work(path: Path, *words: str) -> RecordPage:
+    """Open a notebook in a new kernel, type commands, and save it."""
+    page = RecordPage(path)
+    for word in words:
+        page.type_command(word)
+    page.save()
+    return page
+
+
+def open_board(path: Path, word: str = "") -> tuple[RecordPage, str]:
+    """Resume a real Board in a new kernel, type a command if given, and return the page and the session file."""
+    RECORD.reset()
+    autosave._boards_per_cell.clear()
+    page = RecordPage(path, RECORD)
+    with page.use_kernel():
+        board = Board(Session("bare"))
+        assert board.controller.autosave is not None
+        board.controller.autosave.resume_quietly()
+        if word:
+            board.session.run("node1", f"echo {word}")
+    page.save()
+    return page, board.session.dumps()
 
 
 def test_first_answer_is_shared_by_kernels(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -35,30 +54,191 @@ def test_first_answer_is_shared_by_kernels(tmp_path: Path, monkeypatch: pytest.M
     assert [RecordKeeper().get_answer(key) for key in "abc"] == ["node1", 2, 3]
 
 
-def test_connecting_adopts_saved_answers_and_sends_earlier_ones(sent: list[NotebookRecord]) -> None:
-    RECORD.keep_answer("a", "later")
-    RECORD.keep_answer("b", "only")
-    assert sent == []
-    RECORD.connect(json.dumps(NotebookRecord(answers={"a": "first"}).to_json()))
-    RECORD.keep_answer("c", "new")
-    assert [change.answers for change in sent] == [{"a": "first", "b": "only"}, {"c": "new"}]
+def test_work_from_before_the_handshake_reaches_a_notebook_without_a_record(tmp_path: Path) -> None:
+    RECORD.keep_answer("a", "early")
+    page = RecordPage(tmp_path / "a.ipynb", RECORD)
+    assert (page.record["answers"], page.backup) == ({"a": "early"}, None)
 
 
 @pytest.mark.slow
-def test_board_resumes_from_notebook_on_another_computer(sent: list[NotebookRecord], tmp_path: Path) -> None:
-    def open_board(folder: Path, saved: NotebookRecord) -> Board:
-        folder.mkdir()
-        autosave._boards_per_cell.clear()
-        RECORD.reset()
-        RECORD.connect(json.dumps(saved.to_json()))
-        return Board(Session("bare"), autosave=str(folder))
+@pytest.mark.parametrize("has_version", [True, False])
+def test_work_from_another_computer_survives_an_older_autosave(tmp_path: Path, has_version: bool) -> None:
+    home, school = tmp_path / "home" / "a.ipynb", tmp_path / "school" / "a.ipynb"
+    open_board(home, "MONDAY")
+    write_record(school, read_record(home))
+    data = open_board(school, "TUESDAY")[0].record
+    if not has_version:
+        del data["changes"], data["checksum"]
+    write_record(home, data)
+    page, text = open_board(home)
+    assert "MONDAY" in text
+    assert "TUESDAY" in text
+    assert page.backup is None
+    assert page.record == data  # Resuming is no change.
+    assert ["TUESDAY" in file.read_text("utf-8") for file in home.parent.glob(".hasim/a.*")] == [True, True]
 
-    open_board(tmp_path / "school", NotebookRecord()).session.run("node1", "touch /root/mine")
-    board = open_board(tmp_path / "home", sent[-1])
+
+@pytest.mark.slow
+@pytest.mark.parametrize("suffix", [".jsonl", ".json"])
+def test_damaged_autosave_does_not_hide_the_notebooks_record(tmp_path: Path, suffix: str) -> None:
+    open_board(tmp_path / "a.ipynb", "MONDAY")
+    (file,) = tmp_path.glob(f".hasim/*{suffix}")
+    file.write_bytes(b"\0" * 900)
+    assert "MONDAY" in open_board(tmp_path / "a.ipynb")[1]
+    assert b"\0" * 900 in [file.read_bytes() for file in tmp_path.glob(".hasim/*")]
+
+
+@pytest.mark.slow
+def test_submission_does_not_get_the_work_of_the_previous_one(tmp_path: Path) -> None:
+    review = tmp_path / "review"
+    write_record(review / "taro.ipynb", open_board(tmp_path / "taro" / "taro.ipynb", "TARO")[0].record)
+    open_board(review / "hanako.ipynb", "HANAKO")
+    (review / "hanako.ipynb").unlink()
+    page, text = open_board(review / "taro.ipynb")
+    assert ("TARO" in text, "HANAKO" in text, page.backup) == (True, False, None)
+    assert len(list(review.glob(".hasim/hanako.*"))) == 2
+
+
+@pytest.mark.slow
+def test_session_too_large_for_the_notebook_resumes_only_from_its_own_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for module in ("record", "record_folder"):
+        monkeypatch.setattr(f"hasim.lab.{module}.MAX_SESSION_CHARACTERS", 10)
+    page, _ = open_board(tmp_path / "a.ipynb", "MINE")
+    assert "MINE" not in str(page.record)
+    assert "MINE" in open_board(tmp_path / "a.ipynb")[1]
+    write_record(tmp_path / "a.ipynb", None)
+    assert "MINE" not in open_board(tmp_path / "a.ipynb", "OTHER")[1]
+    assert "MINE" in next(tmp_path.glob(".hasim/*.earlier-1.*")).read_text("utf-8")
+
+
+def test_journal_restores_what_a_crash_kept_from_the_notebook(tmp_path: Path) -> None:
+    work(tmp_path / "a.ipynb", "SAVED").type_command("UNSAVED")
+    page = RecordPage(tmp_path / "a.ipynb")
+    assert ("UNSAVED" in str(page.record), page.backup) == (True, None)
+    assert len(list(tmp_path.glob(".hasim/*.record.json"))) == 1
+
+
+@pytest.mark.parametrize("keeps_kernel", [True, False])
+def test_reload_restores_a_first_change_that_the_page_never_received(tmp_path: Path, keeps_kernel: bool) -> None:
+    first = RecordPage(tmp_path / "a.ipynb")
+    first.type_command("FIRST", is_delivered=False)
+    page = RecordPage(first.path, first.keeper if keeps_kernel else None, previous=first)
+    assert ("FIRST" in str(page.record), page.backup, page.messages[-1]["is_replaced"]) == (True, None, False)
+
+
+def test_earlier_copy_of_the_notebook_does_not_get_later_work(tmp_path: Path) -> None:
+    instructor = work(tmp_path / "a.ipynb", "HANDOUT")
+    handout = instructor.record
+    instructor.type_command("SOLUTION")
+    instructor.save()
+    write_record(instructor.path, handout)
+    page = RecordPage(instructor.path)
+    assert (page.record, "SOLUTION" in page.read_backup()) == (handout, True)
+
+
+def test_diverged_copy_is_announced_until_dismissed_and_can_be_switched_to_and_back(tmp_path: Path) -> None:
+    home, school = tmp_path / "home" / "a.ipynb", tmp_path / "school" / "a.ipynb"
+    write_record(school, work(home, "MONDAY").record)
+    at_home, at_school = work(home, "HOME").record, work(school, "SCHOOL").record
+    write_record(home, at_school)
+    notice = RecordPage(home).backup
+    page = RecordPage(home)
+    assert (page.record, page.backup) == (at_school, notice)
+    page.switch()
+    assert page.record == at_home
+    page.switch()
+    assert page.record == at_school
+    page.dismiss()
+    page.save()
+    assert RecordPage(home).backup is None
+
+
+def test_journal_repairs_a_damaged_entry_of_the_notebook(tmp_path: Path) -> None:
+    intact = work(tmp_path / "a.ipynb", "MONDAY").record
+    write_record(tmp_path / "a.ipynb", intact | {"sessions": {"cell": "DAMAGED"}})
+    page = RecordPage(tmp_path / "a.ipynb")
+    assert (page.record, "DAMAGED" in page.read_backup()) == (intact, True)
+
+
+def test_record_of_a_newer_hasim_is_backed_up_and_left_in_place(tmp_path: Path) -> None:
+    write_record(tmp_path / "a.ipynb", {"version": 2})
+    RecordPage(tmp_path / "a.ipynb")
+    page = RecordPage(tmp_path / "a.ipynb")
+    assert page.record == json.loads(page.read_backup()) == {"version": 2}
+    assert not page.backup["can_switch"]
+    assert len(list(tmp_path.glob(".hasim/*.backup.json"))) == 1
+
+
+def test_copy_stays_in_place_if_its_backup_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def fail(*_: object) -> None:
+        raise OSError(28, "No space left on device")
+
+    work(tmp_path / "a.ipynb", "MONDAY")
+    files = sorted(tmp_path.glob(".hasim/*"))
+    write_record(tmp_path / "a.ipynb", None)
+    monkeypatch.setattr(RecordFolder, "back_up", fail)
+    assert RecordPage(tmp_path / "a.ipynb").backup["error"] == "No space left on device"
+    assert sorted(tmp_path.glob(".hasim/*")) == files
+
+
+@pytest.mark.slow
+def test_board_of_a_replaced_notebook_stops_saving(tmp_path: Path) -> None:
+    first = RecordPage(tmp_path / "a.ipynb", RECORD)
+    with first.use_kernel():
+        board = Board(Session("bare"))
+        board.session.run("node1", "echo ANN")
+    first.save()
+    write_record(first.path, None)
+    page = RecordPage(first.path, RECORD)
+    with page.use_kernel():
+        board.session.run("node1", "echo AGAIN")
+    assert (page.record, page.messages[0]["is_replaced"], "ANN" in page.read_backup()) == (None, True, True)
     assert board.controller.autosave is not None
-    if board.controller.autosave.resumable is not None:
-        board.controller.autosave.resume(lambda done, total: None)
-    assert board.session.run("node1", "ls /root/mine").exit == 0
+    assert "no longer" in board.controller.autosave.error
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(os.name == "nt", reason="not applicable: links require privileges on Windows")
+@pytest.mark.parametrize("exists", [True, False])
+def test_links_in_the_autosave_folder_are_not_followed(tmp_path: Path, exists: bool) -> None:
+    path, target = tmp_path / "work" / "a.ipynb", tmp_path / "target"
+    open_board(path, "MONDAY")
+    if exists:
+        target.write_text(HEADER, "utf-8")
+    for file in list(path.parent.glob(".hasim/a.*")):
+        file.unlink()
+        file.symlink_to(target)
+    assert "MONDAY" in open_board(path, "TUESDAY")[1]
+    assert target.read_text("utf-8") == HEADER if exists else not target.exists()
+
+
+def test_index_has_the_progress_of_a_carried_notebook_and_opening_does_not_reorder_it(tmp_path: Path) -> None:
+    for name in "ab":
+        write_record(tmp_path / f"{name}.ipynb", NotebookRecord(answers={f"done:{name}": True}).to_json())
+    RecordPage(tmp_path / "a.ipynb")
+    os.utime(next(tmp_path.glob(".hasim/a.*")), (1e9, 1e9))
+    RecordPage(tmp_path / "b.ipynb")
+    os.utime(next(tmp_path.glob(".hasim/b.*")), (1.1e9, 1.1e9))
+    RecordPage(tmp_path / "a.ipynb")
+    assert read_done_keys(tmp_path / ".hasim") == ["done:a", "done:b"]
+
+
+@pytest.mark.slow
+def test_answer_and_its_command_are_one_change(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    with open_kernel(read_code_cells("en", "01-failover")) as lesson:
+        page = RecordPage(tmp_path / "a.ipynb", RECORD)
+        with page.use_kernel():
+            lesson.run("start", "kill-1", "kill-2")
+            with monkeypatch.context() as patched:
+                patched.setenv("HASIM_PREDICT", "on")
+                lesson.run("kill-3")
+                before, count = page.record, len(page.messages)
+                predict._pending[-1].submit("node2")
+    assert len(page.messages) == count + 1
+    assert any(key.startswith("predict:kill-3") for key in page.record["answers"])
+    assert str(page.record["sessions"]).count("pkill") > str(before["sessions"]).count("pkill")
 
 
 def test_without_extension_answers_are_saved_in_an_output(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -75,20 +255,6 @@ def test_without_extension_answers_are_saved_in_an_output(monkeypatch: pytest.Mo
 def test_damaged_entries_do_not_discard_the_others() -> None:
     data = {"version": 1, "sessions": [], "attempts": {"a": 1, "b": "text"}, "answers": None}
     assert NotebookRecord.from_json(data) == NotebookRecord(attempts={"b": "text"})
-
-
-@pytest.mark.parametrize(("copy", "expected"), [(shutil.move, "text"), (shutil.copy, "")])
-def test_attempt_follows_a_renamed_notebook_but_not_a_copy(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, copy: Any, expected: str
-) -> None:
-    monkeypatch.setattr(autosave_folder, "get_notebook_folder", lambda: tmp_path)
-    monkeypatch.setenv("HASIM_AUTOSAVE", "on")
-    monkeypatch.setenv("JPY_SESSION_NAME", "old.ipynb")
-    (tmp_path / "old.ipynb").touch()
-    RecordKeeper().keep_attempt("a", "text")
-    copy(tmp_path / "old.ipynb", tmp_path / "new.ipynb")
-    monkeypatch.setenv("JPY_SESSION_NAME", "new.ipynb")
-    assert RecordKeeper().get_attempt("a") == expected
 
 
 def test_metadata_takes_precedence_over_outputs() -> None:

@@ -13,6 +13,7 @@ import { attachOfflineNotice } from "./backup_offline";
 import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
 import type { Connection } from "./connection";
 import { getLanguage, saveNewNotebook } from "./notebooks";
+import { getRecordState } from "./record_state";
 import type { LessonUpdater } from "./updates";
 
 const COPY_DELAY_MS = 2000;
@@ -81,6 +82,7 @@ class Backup {
   /** Ask whether to continue from a copy, if the server has none of the learner's work. */
   async offerCopies(): Promise<void> {
     const { panel, messages } = this;
+    if (getRecordState(panel.context).unsavedJson) return; // the kernel is about to restore it
     const copies = await listCopies(getUser(), panel.context.path).catch((): CopyKey[] => []);
     if (!copies.length || panel.isDisposed || hasWork(this.model)) return;
     await panel.sessionContext.ready;
@@ -137,7 +139,7 @@ class Backup {
       return;
     }
     if (listExtraCells(current, notebook).length) await this.saveBeside(current, context.path, "-original");
-    this.model.fromJSON(notebook);
+    getRecordState(context).load(notebook);
     await this.restore();
     content.activeCellIndex = notebook.cells.findLastIndex(({ outputs }) => Array.isArray(outputs) && outputs.length);
     this.panel.activate();

@@ -7,7 +7,7 @@ import type { Contents, Kernel, KernelMessage } from "@jupyterlab/services";
 import { Signal } from "@lumino/signaling";
 import type { KernelReport } from "../generated/messages";
 import { RECONNECTED_EVENT } from "../widgets/host";
-import { RECORD_KEY } from "./record";
+import { getRecordState } from "./record_state";
 import { locateServer } from "./share_link";
 import type { LessonUpdate } from "./updates";
 
@@ -15,7 +15,16 @@ import type { LessonUpdate } from "./updates";
 export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped";
 
 /** The functions of `hasim.lab.page` that do not reply. */
-type Command = "connect" | "choose_board" | "follow_text" | "reopen_board" | "resend_widgets" | "skip_card";
+type Command =
+  | "connect"
+  | "choose_board"
+  | "dismiss_backup"
+  | "mark_saved"
+  | "switch_to_backup"
+  | "follow_text"
+  | "reopen_board"
+  | "resend_widgets"
+  | "skip_card";
 
 /** The functions of `hasim.lab.page` that reply, and their replies. */
 interface Replies {
@@ -141,8 +150,9 @@ export class Connection {
   /** Pass the notebook's record and location to the kernel, and request its state. */
   sendHandshake(): void {
     if (!this.kernel) return;
-    const { model, path } = this.panel.context;
-    this.call("connect", JSON.stringify(model.getMetadata(RECORD_KEY) ?? null), path, ...locateServer());
+    const { context } = this.panel;
+    const { json, pages, unsavedJson } = getRecordState(context);
+    this.call("connect", json, context.path, ...locateServer(), pages, unsavedJson);
   }
 
   private attachKernel(): void {

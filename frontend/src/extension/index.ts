@@ -81,7 +81,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   const flow = new LessonFlow(panel, connection);
   const resumer = new Resumer(app, panel, connection, flow);
   new Dock(panel, new DockPanel(app, panel, layout), connection, resumer);
-  attachRecord(panel.context.model, connection);
+  attachRecord(panel, connection, () => resumer.restore());
   attachNotebookState(app, panel, connection, flow);
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);

@@ -63,9 +63,7 @@ export class Resumer {
     return this.enqueue(async () => {
       await this.connection.ensureKernel();
       this.connection.sendHandshake();
-      const hasResumed = this.isCoursePage && (await this.rebuild(true));
-      if (!hasResumed) await this.panel.sessionContext.restartKernel(); // its Boards show other work
-      return hasResumed;
+      return this.isCoursePage && this.rebuild(true);
     });
   }
 

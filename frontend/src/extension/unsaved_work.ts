@@ -4,11 +4,9 @@ import type { ICellModel } from "@jupyterlab/cells";
 import { PageConfig } from "@jupyterlab/coreutils";
 import type { ICodeCell } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
-import type { RecordData } from "../generated/messages";
 import { isRunning } from "../private_api";
 import { isOriginal, readProgress } from "./lesson_flow";
 import { createCloseSignal, isCodeCell } from "./notebooks";
-import { mergeRecords, RECORD_KEY } from "./record";
 
 /** The metadata of a cell that was running, or whose question had just been answered, when the learner left. */
 export const INTERRUPTED_KEY = "hasim_interrupted";
@@ -19,7 +17,6 @@ export interface Interruption {
 interface UnsavedWork {
   leftAt: number;
   cells: ICodeCell[];
-  record?: RecordData;
 }
 
 const MAX_AGE_MS = 120_000; // after that, the learner may have continued in another tab
@@ -54,7 +51,6 @@ function applyUnsavedWork(panel: NotebookPanel): void {
   const work: UnsavedWork | null = JSON.parse(sessionStorage.getItem(getKey(panel)) ?? "null");
   sessionStorage.removeItem(getKey(panel));
   if (!work || Date.now() - work.leftAt > MAX_AGE_MS) return;
-  if (work.record) model.setMetadata(RECORD_KEY, mergeRecords(model.getMetadata(RECORD_KEY), work.record));
   for (const cell of [...model.cells].filter(isCodeCell)) {
     const unsaved = work.cells.find(({ id, source }) => id === cell.id && source === cell.sharedModel.getSource());
     if (!unsaved) continue;
@@ -81,8 +77,7 @@ export function attachUnsavedWork(panel: NotebookPanel): void {
     if (!panel.hasClass("hasim-lesson")) return;
     markInterrupted(panel);
     const cells = listCells().filter((cell) => !saved.has(JSON.stringify(cell)));
-    const record = context.model.dirty ? context.model.getMetadata(RECORD_KEY) : undefined;
-    sessionStorage.setItem(getKey(panel), JSON.stringify({ leftAt: Date.now(), cells, record } satisfies UnsavedWork));
+    sessionStorage.setItem(getKey(panel), JSON.stringify({ leftAt: Date.now(), cells } satisfies UnsavedWork));
   }
 
   panel.node.addEventListener("click", (event) => rememberAnswer(panel, event), { capture: true });

@@ -22,6 +22,12 @@ export interface AnimationData {
   labels: DiagramLabels;
 }
 
+export interface BackupNotice {
+  file: string;
+  can_switch: boolean;
+  error: string;
+}
+
 export interface BoardPlaceholder {
   key: string;
   cell: string;
@@ -350,6 +356,16 @@ export interface RecordData {
   sessions: Record<string, string>;
   attempts: Record<string, string>;
   answers: Record<string, unknown>;
+  large_sessions?: Record<string, string>;
+  changes?: Record<string, number>;
+  checksum?: string;
+}
+
+export interface RecordMessage {
+  pages: string[];
+  record: RecordData | null;
+  is_replaced: boolean;
+  backup: BackupNotice | null;
 }
 
 export interface RestrictionData {

@@ -300,8 +300,11 @@ def _extract_record(kind: str, data: bytes) -> NotebookRecord:
     text = decode_bytes(data, cut=True)
     if kind == SESSION_SUFFIX:
         return NotebookRecord({"": text.replace("\r\n", "\n").replace("\r", "\n")})
-    parse = NotebookRecord.from_notebook if kind == NOTEBOOK_SUFFIX else NotebookRecord.from_json
-    return parse(json.loads(text))
+    if kind == NOTEBOOK_SUFFIX:
+        return NotebookRecord.from_notebook(json.loads(text))
+    record = NotebookRecord.from_json(json.loads(text))
+    record.sessions = {}  # The files beside a journal have the same sessions, each with its own modification time.
+    return record
 
 
 def read_exercise_name(text: str) -> str | None:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass, field
-from typing import Any, Final, TypedDict
+from hashlib import sha256
+from typing import Any, Final, NotRequired, TypedDict
 
 METADATA_KEY: Final = "hasim_record"
 """The key of the record in the notebook's metadata."""
@@ -16,6 +18,8 @@ PREDICTION_PREFIX: Final = "predict:"
 DONE_PREFIX: Final = "done:"
 """The start of the key that marks a card of a lesson as done."""
 RECORD_VERSION: Final = 1
+MAX_SESSION_CHARACTERS: Final = 2_000_000
+"""Larger sessions are kept only in their autosave files, because the notebook is saved after every input."""
 
 
 class RecordData(TypedDict):
@@ -25,6 +29,9 @@ class RecordData(TypedDict):
     sessions: dict[str, str]
     attempts: dict[str, str]
     answers: dict[str, Any]
+    large_sessions: NotRequired[dict[str, str]]
+    changes: NotRequired[dict[str, int]]
+    checksum: NotRequired[str]
 
 
 @dataclass(slots=True)
@@ -39,15 +46,26 @@ class NotebookRecord:
         The session files that passed Check or that hold the first answer to a quiz.
     answers : dict of str to object
         The first answer to each question that is not graded, such as a prediction, as JSON data.
+    large_sessions : dict of str to str
+        The digest of each session file that is too large for `sessions`.
+    changes : dict of str to int
+        The version vector: the number of changes that each kernel has made. See `hasim.course.learner.copies`.
     """
 
     sessions: dict[str, str] = field(default_factory=dict)
     attempts: dict[str, str] = field(default_factory=dict)
     answers: dict[str, Any] = field(default_factory=dict)
+    large_sessions: dict[str, str] = field(default_factory=dict)
+    changes: dict[str, int] = field(default_factory=dict, compare=False)
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether the record has no entries."""
+        return not (self.sessions or self.attempts or self.answers or self.large_sessions)
 
     @classmethod
     def from_json(cls, data: Any) -> NotebookRecord:
-        """Parse the output of `to_json`, skipping damaged entries. Raise ValueError if it has another version."""
+        """Parse the entries of `to_json`, skipping damaged ones. Raise ValueError if it has another format."""
         if not isinstance(data, dict) or data.get("version") != RECORD_VERSION:
             raise ValueError("the record is damaged or was written by a newer version of hasim")
 
@@ -58,7 +76,9 @@ class NotebookRecord:
         def read_files(name: str) -> dict[str, str]:
             return {key: text for key, text in read_section(name).items() if isinstance(text, str)}
 
-        return cls(read_files("sessions"), read_files("attempts"), read_section("answers"))
+        return cls(
+            read_files("sessions"), read_files("attempts"), read_section("answers"), read_files("large_sessions")
+        )
 
     @classmethod
     def from_notebook(cls, notebook: Any) -> NotebookRecord:
@@ -83,12 +103,23 @@ class NotebookRecord:
 
     def to_json(self) -> RecordData:
         """Return the record as JSON data."""
-        return {
+        data: RecordData = {
             "version": RECORD_VERSION,
             "sessions": dict(self.sessions),
             "attempts": dict(self.attempts),
             "answers": dict(self.answers),
         }
+        if self.large_sessions:
+            data["large_sessions"] = dict(self.large_sessions)
+        if self.changes:
+            data["changes"] = dict(self.changes)
+            data["checksum"] = self.compute_checksum()
+        return data
+
+    def compute_checksum(self) -> str:
+        """Return a digest of the entries and the version, which does not depend on the order of their keys."""
+        parts = [self.sessions, self.attempts, self.answers, self.large_sessions, self.changes]
+        return compute_digest(json.dumps(parts, sort_keys=True))
 
     def add_missing(self, other: NotebookRecord) -> None:
         """Add the entries of `other` whose keys this record lacks."""
@@ -107,3 +138,8 @@ class NotebookRecord:
             return {key: value for key, value in section.items() if key.startswith(prefixes)}
 
         return NotebookRecord(keep(self.sessions), keep(self.attempts), keep(self.answers))
+
+
+def compute_digest(text: str) -> str:
+    """Return a short hash of a text, which reveals accidental changes."""
+    return sha256(text.encode(errors="surrogatepass")).hexdigest()[:16]

@@ -374,6 +374,7 @@ class PredictionPrompt:
                 return f"<div>{escape(text)} {'✔' if was_correct else '✘'}</div>"
         return ""
 
+    @RECORD.batch()  # A notebook with only the command would ask about a result that the Board already shows.
     def submit(self, answer: str) -> None:
         """Record the answer ("" to skip), run the cell, and show the result after the animation."""
         self._answer = answer

@@ -1,7 +1,9 @@
-"""Choose a Board's autosave file, save its branches after each input, and resume an earlier session from it."""
+"""Choose a Board's autosave file, save its branches after each input, and resume an earlier session.
+
+With the extension, the earlier session comes from the notebook's record, and the file is only a copy of it.
+"""
 
 import json
-import os
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -9,15 +11,16 @@ from pathlib import Path
 from typing import Any
 from weakref import WeakValueDictionary
 
+from hasim.course.learner.copies import is_session_file
 from hasim.course.questions.predictions import PredictionLog
-from hasim.host_files import HIDDEN_FOLDER, HostStorage, create_autosave_folder, read_text, write_text
+from hasim.host_files import HIDDEN_FOLDER, HostStorage, create_autosave_folder
 from hasim.i18n import join_sentences, translate
 from hasim.lab.autosave_folder import (
+    AUTOSAVE_SUFFIX,
     get_autosave_folder,
     get_notebook_name,
     get_notebook_path,
     hash_text,
-    list_orphaned_files,
 )
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
@@ -41,7 +44,7 @@ _autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
 class Autosave:
     """A writer that saves the branches of a Board to a file.
 
-    `resumable` is an earlier session found in the file, `message` is the latest notice for the user, and `error`
+    `resumable` is an earlier session of the same cell, `message` is the latest notice for the user, and `error`
     is the reason why saving fails, or "".
     """
 
@@ -50,6 +53,9 @@ class Autosave:
         self._predictions = predictions
         self._lang = state.lang
         self.journal = autosave_journal.AutosaveJournal(path, HostStorage([get_notebook_path(), path]))
+        self.record_key = self.file_name.partition(".")[2].removesuffix(AUTOSAVE_SUFFIX)
+        """The key of the session in the notebook's record. It stays the same if the notebook is renamed."""
+        self._generation = RECORD.generation
         self.resumable: autosave_journal.JournalContents | None = None
         self.message = ""
         self.is_quiet = False
@@ -79,18 +85,12 @@ class Autosave:
         """The name of the file, without its folder."""
         return Path(self.journal.path).name
 
-    @property
-    def record_key(self) -> str:
-        """The key of the session in the notebook's record. It stays the same if the notebook is renamed."""
-        return self.file_name.partition(".")[2].removesuffix(AUTOSAVE_SUFFIX)
-
     # -- reading an existing file -----------------------------------------------------------------------------------
 
     def _read_existing(self) -> None:
-        """Offer the session in an existing file for resuming, or archive the file if it is corrupt."""
+        """Offer an earlier session for resuming, or archive its file if it is corrupt."""
         try:
-            self._restore_from_notebook()
-            contents = self.journal.read()
+            contents = self._read_record() if RECORD.is_connected else self.journal.read()
         except OSError as error:
             self._record_error(error)
             return
@@ -101,15 +101,21 @@ class Autosave:
             return
         self.resumable = contents
 
-    def _restore_from_notebook(self) -> None:
-        """Create or extend the file if the notebook has been worked on elsewhere, such as on another computer."""
-        text = RECORD.pop_saved_session(self.record_key)
-        if not text:
-            return
-        path = self.journal.path
-        # Overwrite the file only if the notebook's copy continues it, so that no work is lost.
-        if not os.path.exists(path) or text.startswith(read_text(path, cut=True)):
-            write_text(path, text, sources=[get_notebook_path()])
+    def _read_record(self) -> autosave_journal.JournalContents | None:
+        """Return the session in the notebook's record, and copy it to the file after backing up any other content."""
+        text = RECORD.get_session(self.record_key)
+        try:
+            existing = self.journal.read_text()
+            text = RECORD.get_session(self.record_key, existing)
+            if not text.startswith(existing):
+                backup = Path(self.journal.back_up())
+                if is_session_file(existing):
+                    self.message = translate("save.backup", self._lang, file=backup.name)
+            if text and text != existing:
+                self.journal.write_text(text)
+        except OSError as error:
+            self._record_error(error)
+        return autosave_journal.parse_journal(text)
 
     def _back_up(self, key: str, **fields: object) -> None:
         """Copy the file to a backup, and tell the user with the message `key`."""
@@ -155,6 +161,9 @@ class Autosave:
     def save(self) -> None:
         """Write the branches to the file, without losing an earlier session that the user can still resume."""
         self._has_unsaved_changes = False
+        if self._generation != RECORD.generation:
+            self.error = translate("save.replaced", self._lang)
+            return
         if _is_temporary_branch(self._state.session, self._state.branches):
             return
         saved = replace(
@@ -175,7 +184,8 @@ class Autosave:
             self._write(saved)
 
     def _write(self, saved: autosave_journal.SavedState) -> None:
-        """Write the file and the notebook's record. If writing fails, keep the reason in `error`."""
+        """Write the notebook's record and the file. If writing fails, keep the reason in `error`."""
+        RECORD.update_session(self.record_key, saved.dumps())
         try:
             self._write_journal(saved)
         except (OSError, ValueError) as error:  # ValueError is raised for text that cannot be encoded.
@@ -183,7 +193,6 @@ class Autosave:
         else:
             self.error = ""
             self._written = True
-        RECORD.update_session(self.record_key, saved.dumps())
 
     def _write_journal(self, saved: autosave_journal.SavedState) -> None:
         """Write the file, or switch to another name if another kernel is using it."""
@@ -347,8 +356,6 @@ def _restore_branch(base: Session, name: str, inputs: tuple[Any, ...], base_inpu
     return session
 
 
-AUTOSAVE_SUFFIX = ".hasim.jsonl"
-
 _boards_per_cell: dict[str, tuple[str, int]] = {}
 """The last run in which each cell created a Board, and the number of Boards created in that run."""
 
@@ -371,9 +378,6 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     with suppress(OSError):  # an error is reported when the file is written
         if folder.name == HIDDEN_FOLDER:
             create_autosave_folder(folder)
-        # If the notebook has been renamed, take over the file with its former name.
-        if not path.exists() and (orphans := list_orphaned_files(folder, suffix)):
-            orphans[0].rename(path)
     return str(path)
 
 

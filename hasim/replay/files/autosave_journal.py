@@ -210,7 +210,7 @@ class AutosaveJournal:
                 added = state.current.done[len(self._done) :]
                 self._append("".join(session_input.to_line() for session_input in added), signature)
             else:
-                self._write(state.dumps())
+                self.write_text(state.dumps())
         except OSError:
             # A partial write of our own must not look like a conflict at the next save.
             self._signature = self._read_signature()
@@ -223,7 +223,9 @@ class AutosaveJournal:
             self._storage.append(self.path, text)
             self._signature = compute_signature(text, signature)
 
-    def _write(self, text: str) -> None:
+    def write_text(self, text: str) -> None:
+        """Replace the file, whatever it contains. Raises OSError."""
+        self._header = None
         self._storage.write(self.path, text)
         self._signature = compute_signature(text)
 
@@ -236,12 +238,16 @@ class AutosaveJournal:
 
     def read(self) -> JournalContents | None:
         """Parse the file; return None if it is missing or empty. Raises OSError or SessionError."""
+        return parse_journal(self.read_text())
+
+    def read_text(self) -> str:
+        """Return the text of the file, or "" if it is missing. Raises OSError."""
         try:
             text = self._storage.read(self.path)
         except FileNotFoundError:
-            return None
+            return ""
         self._signature = compute_signature(text)
-        return parse_journal(text)
+        return text
 
     def back_up(self) -> str:
         """Copy the file to a sibling path and return that path, reusing an identical backup if one exists.

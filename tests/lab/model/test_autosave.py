@@ -416,24 +416,11 @@ def test_autosave_path_depends_on_notebook_and_cell(folder: str, monkeypatch: py
     assert get_autosave_path(monkeypatch, folder, "en/01-failover.ipynb", "a", "9") == first
 
 
-def test_renamed_notebook_finds_its_autosave(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_notebook_does_not_take_over_the_file_of_a_missing_one(folder: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("HASIM_AUTOSAVE", raising=False)
-    for name in ("mine", "yours"):
-        Path(folder, f"{name}.ipynb").touch()
-        Path(str(get_autosave_path(monkeypatch, folder, f"{name}.ipynb", "a", name))).write_text(name, encoding="utf-8")
-    Path(folder, "mine.ipynb").rename(Path(folder, "ours.ipynb"))
-    assert (
-        Path(str(get_autosave_path(monkeypatch, folder, "ours.ipynb", "a", "3"))).read_text(encoding="utf-8") == "mine"
-    )
-
-
-def test_notebook_does_not_take_over_another_file_in_shared_folder(
-    folder: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("HASIM_AUTOSAVE", folder)
-    other = Path(str(get_autosave_path(monkeypatch, "/home/ann", "01.ipynb", "a", "1")))
+    other = Path(str(get_autosave_path(monkeypatch, folder, "hanako.ipynb", "a", "1")))
     other.touch()
-    get_autosave_path(monkeypatch, "/home/bo", "01.ipynb", "a", "2")
+    assert not Path(str(get_autosave_path(monkeypatch, folder, "taro.ipynb", "a", "2"))).exists()
     assert other.exists()
 
 
