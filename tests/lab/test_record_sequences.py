@@ -7,6 +7,7 @@ import json
 import re
 import shutil
 from collections import defaultdict
+from collections.abc import Sequence
 from itertools import count
 from pathlib import Path
 from tempfile import mkdtemp
@@ -33,6 +34,12 @@ COMPUTERS = st.sampled_from(["home", "school"])
 NAMES = st.sampled_from(["a.ipynb", "b.ipynb"])
 LEARNERS = st.sampled_from(["ann", "bob"])
 INDEXES = st.integers(0, 7)
+CHANGES = st.lists(
+    st.tuples(st.sampled_from(["command", "answer", "attempt"]), st.sampled_from(["journal", "page", "file", "all"])),
+    max_size=2,
+)
+"""The kind of each change, and how far it gets. Most rules begin with some, because only fresh work is at risk."""
+Changes = Sequence[tuple[str, str]]
 WORD = re.compile(r"(?:ann|bob|handout|solution)_\d+_")
 
 
@@ -73,7 +80,7 @@ class Classroom(RuleBasedStateMachine):
         self.handout = remove_version(page.record) if kind == "old record" else page.record
         page.type_command("solution_0_")
         page.save()
-        self.hand_out("home", "a.ipynb", "ann")
+        self.hand_out("home", "a.ipynb", "ann", ())
 
     # -- the checks -------------------------------------------------------------------------------------------------
 
@@ -117,11 +124,12 @@ class Classroom(RuleBasedStateMachine):
 
     # -- work -------------------------------------------------------------------------------------------------------
 
-    @rule(
-        kind=st.sampled_from(["command", "answer", "attempt"]),
-        reach=st.sampled_from(["journal", "page", "file", "all"]),
-    )
-    def work(self, kind: str, reach: str) -> None:
+    @rule(changes=CHANGES)
+    def work(self, changes: Changes) -> None:
+        for kind, reach in changes:
+            self.make_change(kind, reach)
+
+    def make_change(self, kind: str, reach: str) -> None:
         """Make a change, which gets as far as `reach` before the next thing happens."""
         page = self.page
         word = f"{self.learners[page.path]}_{next(self.numbers)}_"
@@ -142,7 +150,7 @@ class Classroom(RuleBasedStateMachine):
         page = self.page
         page.reconnect(page.keeper)
         page.save()
-        self.crash()
+        self.crash(())
         self.page.save()
         words = find_words(self.page.keeper._record)
         self.page = RecordPage(page.path)
@@ -152,25 +160,29 @@ class Classroom(RuleBasedStateMachine):
 
     # -- interruptions ----------------------------------------------------------------------------------------------
 
-    @rule()
-    def crash(self) -> None:
+    @rule(changes=CHANGES)
+    def crash(self, changes: Changes) -> None:
+        self.work(changes)
         del self.kernels[self.page.path]
         self.open(self.page.path)
 
-    @rule(ends_kernel=st.booleans())
-    def reload(self, ends_kernel: bool) -> None:
+    @rule(ends_kernel=st.booleans(), changes=CHANGES)
+    def reload(self, ends_kernel: bool, changes: Changes) -> None:
+        self.work(changes)
         if ends_kernel:
             del self.kernels[self.page.path]
         self.open(self.page.path, self.page)
 
-    @rule()
-    def restart_kernel(self) -> None:
+    @rule(changes=CHANGES)
+    def restart_kernel(self, changes: Changes) -> None:
+        self.work(changes)
         expected = find_words(self.page.record)
         self.page.reconnect(RecordKeeper())
         self.check_resumed(expected)
 
-    @rule(index=INDEXES, ends_kernel=st.booleans(), switches=st.booleans())
-    def open_notebook(self, index: int, ends_kernel: bool, switches: bool) -> None:
+    @rule(index=INDEXES, ends_kernel=st.booleans(), switches=st.booleans(), changes=CHANGES)
+    def open_notebook(self, index: int, ends_kernel: bool, switches: bool, changes: Changes) -> None:
+        self.work(changes)
         path = list(self.learners)[index % len(self.learners)]
         if ends_kernel:
             self.kernels.pop(path, None)
@@ -179,15 +191,17 @@ class Classroom(RuleBasedStateMachine):
 
     # -- notebook files ---------------------------------------------------------------------------------------------
 
-    @rule(computer=COMPUTERS, name=NAMES, learner=LEARNERS)
-    def hand_out(self, computer: str, name: str, learner: str) -> None:
+    @rule(computer=COMPUTERS, name=NAMES, learner=LEARNERS, changes=CHANGES)
+    def hand_out(self, computer: str, name: str, learner: str, changes: Changes) -> None:
+        self.work(changes)
         path = self.root / computer / name
         write_record(path, self.handout)
         self.learners[path] = learner
         self.open(path)
 
-    @rule(index=INDEXES, computer=COMPUTERS, name=NAMES, switches=st.booleans())
-    def copy_notebook(self, index: int, computer: str, name: str, switches: bool) -> None:
+    @rule(index=INDEXES, computer=COMPUTERS, name=NAMES, switches=st.booleans(), changes=CHANGES)
+    def copy_notebook(self, index: int, computer: str, name: str, switches: bool, changes: Changes) -> None:
+        self.work(changes)
         source = list(self.learners)[index % len(self.learners)]
         path = self.root / computer / name
         write_record(path, read_record(source))
@@ -195,8 +209,9 @@ class Classroom(RuleBasedStateMachine):
         self.page = RecordPage(path, self.kernels.get(path))
         self.check_resumed(find_words(read_record(path)), switches=switches)
 
-    @rule()
-    def rename_notebook(self) -> None:
+    @rule(changes=CHANGES)
+    def rename_notebook(self, changes: Changes) -> None:
+        self.work(changes)
         source = self.page.path
         path = source.with_stem("b" if source.stem == "a" else "a")
         # Only a history that the notebook shares can tie the old name's autosave to it.
@@ -228,11 +243,12 @@ class Classroom(RuleBasedStateMachine):
             "all": "?",
         }
         write_record(path, changes[damage])
-        self.crash()
+        self.crash(())
 
-    @rule()
-    def update_hasim(self) -> None:
+    @rule(changes=CHANGES)
+    def update_hasim(self, changes: Changes) -> None:
         """Convert the files to those that the previous version of hasim would have left."""
+        self.work(changes)
         path, work = self.page.path, self.page.keeper._record
         folder = path.parent / ".hasim"
         folder.mkdir(exist_ok=True)
@@ -243,7 +259,7 @@ class Classroom(RuleBasedStateMachine):
         shared = NotebookRecord(attempts=work.attempts, answers=work.answers)
         (folder / f"{path.stem}.record.json").write_text(json.dumps(shared.to_json()), "utf-8")
         write_record(path, remove_version(read_record(path)))
-        self.crash()
+        self.crash(())
 
     # -- autosave files ---------------------------------------------------------------------------------------------
 
@@ -269,7 +285,7 @@ class Classroom(RuleBasedStateMachine):
     def bring_back_old_autosaves(self) -> None:
         for file, data in self.old_autosaves:
             self.overwrite(file, data)
-        self.crash()
+        self.crash(())
 
     @rule(index=INDEXES, damage=st.sampled_from(["nulls", "cut", "empty", "changed"]), ends_kernel=st.booleans())
     def damage_autosave(self, index: int, damage: str, ends_kernel: bool) -> None:
