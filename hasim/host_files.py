@@ -241,6 +241,8 @@ def append_text(path: str, text: str) -> None:
 
 def create_autosave_folder(folder: Path) -> None:
     """Create a folder unless it exists. Make Git ignore `HIDDEN_FOLDER`, but not a folder that the user has chosen."""
+    if folder.name == HIDDEN_FOLDER:
+        refuse_links(str(folder))
     folder.mkdir(exist_ok=True)
     ignore_file = folder / ".gitignore"
     if folder.name == HIDDEN_FOLDER and not os.path.lexists(ignore_file):
@@ -249,10 +251,7 @@ def create_autosave_folder(folder: Path) -> None:
 
 
 class HostStorage:
-    """Session storage backed by the real file system. Its files are as private as the files in `sources`.
-
-    It refuses symbolic links, because the folder may have come with someone else's notebook.
-    """
+    """Session storage in real files, which cannot be links and are as private as the files in `sources`."""
 
     def __init__(self, sources: Iterable[str] = ()) -> None:
         self._sources = list(sources)
@@ -260,24 +259,30 @@ class HostStorage:
 
     def read(self, path: str) -> str:
         """Read a file, dropping an incomplete final character because the writer may have been killed."""
-        _refuse_link(path)
+        refuse_links(path)
         return read_text(path, cut=True, regular_only=True)
 
     def write(self, path: str, text: str) -> None:
         """Write a file with :func:`write_text`."""
-        _refuse_link(path)
+        refuse_links(path)
         self._allowed_mode &= read_allowed_mode(self._sources)
         write_text(path, text, allowed_mode=self._allowed_mode)
 
     def append(self, path: str, text: str) -> None:
         """Append to a file with :func:`append_text`."""
-        _refuse_link(path)
+        refuse_links(path)
         append_text(path, text)
 
 
-def _refuse_link(path: str) -> None:
-    if os.path.islink(path):
-        raise OSError(errno.ELOOP, f"{Path(path).name} is a symbolic link", path)
+def refuse_links(path: str) -> None:
+    """Raise OSError if a path is a symbolic link, or leads through one from `HIDDEN_FOLDER` on.
+
+    That folder may have come with someone else's notebook.
+    """
+    file = Path(path)
+    for part in (file, *file.parents):
+        if (part == file or HIDDEN_FOLDER in part.parts) and part.is_symlink():
+            raise OSError(errno.ELOOP, f"{part.name} is a symbolic link", path)
 
 
 class HostFiles:

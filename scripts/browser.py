@@ -22,7 +22,7 @@ from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
-from hasim.cli import _nodelay, lab
+from hasim.cli import _nodelay, _safe_contents, lab
 
 WIDGET_FAILURE = re.compile(
     r"hasim view failed|anywidget|Could not (create|instantiate|process)|Error setting state|Exception opening new comm"
@@ -117,6 +117,7 @@ def serve_lab(
     options = [f"--port={port}", "--ServerApp.port_retries=0", f"--IdentityProvider.token={token}", "--allow-root"]
     options += [f"--ServerApp.root_dir={folder}", "--no-browser", "--ip=127.0.0.1", "--LabApp.news_url=None"]
     options += [_nodelay.OPTION, lab.LABEXTENSIONS_OPTION, lab.NO_LANGUAGE_SERVERS_OPTION]
+    options += [*_safe_contents.OPTIONS, lab.SINGLE_KERNEL_OPTION]
     options += [*(f"--{app}.expose_app_in_browser=True" for app in ("LabApp", "JupyterNotebookApp"))]
     options += [f"--ServerApp.base_url={base_url}/"]
     address = f"http://127.0.0.1:{port}{base_url}"

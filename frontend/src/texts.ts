@@ -43,8 +43,8 @@ const en = {
       `A notebook for the cluster could not be created. Check that you can save files here, and open the link again. (${error})`,
   },
   record: {
-    differs: (file: string) => `A different copy of this work was found. It is backed up in ${file}.`,
-    switched: (file: string) => `You switched to the other copy. The previous one is backed up in ${file}.`,
+    differs: (file: string) => `You see this notebook's own work. A different copy is kept in ${file}.`,
+    switched: (file: string) => `The Board now shows the other copy. The previous one is kept in ${file}.`,
     damaged: (file: string) => `A copy of this work could not be read. It is backed up in ${file}.`,
     failed: (reason: string) => `A different copy of this work was found, but no backup could be made (${reason}).`,
     switch: "Switch to that copy",
@@ -111,8 +111,8 @@ const ja: typeof en = {
       `クラスタ用のノートブックを作成できませんでした。ファイルを保存できることを確認して、リンクを開き直してください（${error}）。`,
   },
   record: {
-    differs: (file) => `内容の異なる作業のコピーが見つかりました。保存先: ${file}`,
-    switched: (file) => `別のコピーに切り替えました。切り替え前の作業の保存先: ${file}`,
+    differs: (file) => `このノートブックの作業を表示しています。内容の異なるコピーの保存先: ${file}`,
+    switched: (file) => `ボードを別のコピーに切り替えました。切り替え前の作業の保存先: ${file}`,
     damaged: (file) => `読み込めない作業のコピーが見つかりました。保存先: ${file}`,
     failed: (reason) => `内容の異なる作業のコピーが見つかりましたが、バックアップできませんでした（${reason}）。`,
     switch: "そのコピーに切り替える",

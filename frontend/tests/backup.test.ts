@@ -23,7 +23,9 @@ test("outputs are untrusted, and their lines are joined", () => {
     { output_type: "display_data", data: { "text/html": html, "application/json": ["a"] } },
   ];
   const text = formatNotebook({ ...CELL, metadata: { trusted: true }, outputs: createOutputs(["a\n", "b"]) });
-  assert.deepEqual(parseNotebook(text)?.cells, [{ ...CELL, outputs: createOutputs("a\nb") }]);
+  assert.deepEqual(parseNotebook(text)?.cells, [
+    { ...CELL, metadata: { trusted: false }, outputs: createOutputs("a\nb") },
+  ]);
 });
 
 test("an edited lesson is a copy, but another lesson or language is not", () => {

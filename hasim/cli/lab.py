@@ -49,6 +49,8 @@ CRITICAL_LOG_ENTRY = re.compile(r"^\[C [^]]*\] (?:ERROR: )?(.+)", re.MULTILINE)
 STDERR_FILENO = 2
 NO_LANGUAGE_SERVERS_OPTION = "--LanguageServerManager.autodetect=False"
 """The search for language servers runs npm in a thread that can outlive the server."""
+SINGLE_KERNEL_OPTION = "--KernelSpecManager.allowed_kernelspecs=python3"
+"""A notebook could otherwise name a kernel that imports modules from its folder."""
 SESSION_SUFFIXES = (".jsonl", ".jsonl.gz", ".jsonl.bz2")
 
 EXAMPLES = (
@@ -256,10 +258,12 @@ def open_lab(folder: Path, notebook: Path, lang: str, *, verbose: bool = False) 
 def _create_server(folder: Path, notebook: Path) -> ServerApp:
     from jupyterlab.labapp import LabApp
 
-    from hasim.cli import _nodelay
+    from hasim.cli import _nodelay, _safe_contents
 
     options = [
         _nodelay.OPTION,
+        *_safe_contents.OPTIONS,
+        SINGLE_KERNEL_OPTION,
         LABEXTENSIONS_OPTION,
         f"--ServerApp.root_dir={folder}",
         f"--LabApp.default_url=/lab/tree/{quote(notebook.as_posix())}",

@@ -22,7 +22,7 @@ from uuid import uuid4
 
 from hasim.course.learner.copies import Owner, RecordCopy, contains, is_session_file, parse_copy, reset_history
 from hasim.course.learner.record import MAX_SESSION_CHARACTERS, RECORD_SUFFIX, NotebookRecord
-from hasim.host_files import HostStorage, create_autosave_folder
+from hasim.host_files import HostStorage, create_autosave_folder, refuse_links
 from hasim.lab.autosave_folder import AUTOSAVE_SUFFIX, get_notebook_name, get_notebook_path, is_notebook_missing
 
 BACKUP_SUFFIX: Final = ".backup.json"
@@ -55,6 +55,7 @@ class RecordFolder:
     def _list_files(self, suffix: str, name: str = "") -> list[Path]:
         """List the regular files of one or all notebooks that have a suffix."""
         with suppress(OSError):
+            refuse_links(str(self._path / suffix))
             paths = sorted(self._path.glob(f"{name}.*{suffix}" if name else f"*{suffix}"))
             return [path for path in paths if path.is_file() and not path.is_symlink()]
         return []

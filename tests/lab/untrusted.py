@@ -41,7 +41,7 @@ LIST_FILES = """async (folder) => {
   return content.map(({name}) => name);
 }"""
 LIST_HIDDEN_CODE = """() => window.jupyterapp.shell.currentWidget.content.widgets
-  .filter((cell) => cell.node.querySelector('.hasim-run')?.offsetParent && !cell.editorWidget.node.offsetParent)
+  .filter((cell) => cell.node.offsetParent && !cell.editorWidget.node.offsetParent)
   .map((cell) => cell.model.sharedModel.getSource())"""
 REST_MS = 700
 
@@ -76,6 +76,7 @@ def build_course_folder() -> dict[str, str]:
     comprehension = f"[1 for board.__class__.__getitem__ in [exec] for _ in [board[{format_payload('list')!r}]]][0]"
     cells = [
         build_cell("start", setup, "setup"),
+        build_cell("disguised", format_payload("disguised"), "step"),
         build_cell("magic", f"%%predict dc\n%%on {{{format_payload('magic')}}}\nls", "question"),
         build_cell("list", f"%%predict where httpd\nsession.wait({comprehension})", "question"),
         build_cell("line", f"%%predict where {{{format_payload('line')}}}\nboard.heal()", "question"),
@@ -86,7 +87,7 @@ def build_course_folder() -> dict[str, str]:
     html = f'<img src="data:," onerror="{SCRIPT}">'
     cells[0]["outputs"] = [{"output_type": "display_data", "metadata": {}, "data": {"text/html": html}}]
     cells[0]["outputs"] += [{"output_type": "display_data", "metadata": {}, "data": {PLACEHOLDER_MIME_TYPE: {}}}]
-    cells[2]["metadata"]["hasim_interrupted"] = {"answer": "node1"}
+    cells[3]["metadata"]["hasim_interrupted"] = {"answer": "node1"}
     lesson = deepcopy(load_builtin()["01-failover"]) | {"notebooks": {"x": build_notebook(cells)}}
     opening = json.loads(get_builtin_path("01-failover", "crm").read_text(encoding="utf-8").partition("\n")[0])
     rows = [opening | {"source": format_payload("recording")}]
@@ -134,7 +135,10 @@ def check_nothing_runs(page: Any, folder: str) -> None:
     """Reload and use the open notebook. Its payloads must neither run nor hide behind a button."""
     wait_for_rest(page)
     page.reload()
+    wait_for_rest(page)
+    hidden = page.evaluate(LIST_HIDDEN_CODE)
     use_every_control(page)
+    hidden += page.evaluate(LIST_HIDDEN_CODE)
     assert [name for name in page.evaluate(LIST_FILES, folder) if name.startswith(MARKER)] == []
     assert not page.evaluate(f"sessionStorage.{MARKER}")
-    assert [source for source in page.evaluate(LIST_HIDDEN_CODE) if MARKER in source] == []
+    assert [source for source in hidden if MARKER in source] == []

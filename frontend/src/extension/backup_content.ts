@@ -34,7 +34,7 @@ export function parseNotebook(text: string): INotebookContent | null {
   try {
     const data: unknown = JSON.parse(text, joinLines);
     if (!isNotebook(data)) return null;
-    for (const cell of data.cells) delete cell.metadata.trusted;
+    for (const cell of data.cells) cell.metadata.trusted = false; // a copy could inherit it from a key "__proto__"
     return data;
   } catch {
     return null;

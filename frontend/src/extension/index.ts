@@ -23,7 +23,7 @@ import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { removePreviews } from "./previews";
 import { attachRecord } from "./record";
 import { Resumer } from "./resume";
-import { distrustSavedOutputs, removeScriptedWidgets } from "./saved_scripts";
+import { distrustSavedOutputs, removeInvalidOutputs, removeScriptedWidgets } from "./saved_scripts";
 import { shareLinkPlugin } from "./share_link";
 import { attachUnsavedWork } from "./unsaved_work";
 import { LessonUpdater } from "./updates";
@@ -70,6 +70,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   await waitForHasim(panel);
   if (panel.isDisposed) return;
   removeScriptedWidgets(panel.context.model);
+  removeInvalidOutputs(panel.context.model);
   removePreviews(panel.context.model);
   attachCompatibilityNotice(panel);
   if (!layout) return; // the kernel then shows the Board below a cell, as in a page without the extension

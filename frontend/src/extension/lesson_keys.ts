@@ -58,6 +58,8 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
       if (!["text", "python"].includes(readProgress(next).kind)) proceed(next, false); // Python needs its own key press
     } else if (isHidden(cell)) {
       void flow.run(cell, kind);
+    } else if (kind === "python" && isOriginal(cell) && !cell.editorWidget?.node.offsetParent) {
+      void notebook.scrollToCell(cell); // its code must be in view first
     } else {
       flow.select(cell);
       void app.commands.execute(RUN_COMMAND);

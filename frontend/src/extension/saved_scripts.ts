@@ -1,8 +1,10 @@
-// Closes two ways in which a script that is saved in a notebook would run on opening. It could send any code to the kernel.
+// Closes the ways in which a script that is saved in a notebook would run on opening. It could send any code to the kernel.
 
 import type { INotebookModel } from "@jupyterlab/notebook";
 import { filterLoadedContent } from "../private_api";
+import { listOutputs } from "./notebooks";
 
+const OUTPUT_TYPES = ["display_data", "execute_result", "stream", "error"];
 const STATE_KEY = "widgets";
 const STATE_MIME_TYPE = "application/vnd.jupyter.widget-state+json";
 
@@ -25,4 +27,10 @@ export function removeScriptedWidgets(model: INotebookModel): void {
   const wasDirty = model.dirty;
   model.deleteMetadata(STATE_KEY);
   model.dirty = wasDirty;
+}
+
+/** Clear the cells with an invalid type of output. Jupyter would take it for harmless, and sign the notebook at a save. */
+export function removeInvalidOutputs(model: INotebookModel): void {
+  const invalid = listOutputs(model).filter(({ output }) => !OUTPUT_TYPES.includes(output.type));
+  for (const { cell } of invalid) cell.outputs.clear();
 }

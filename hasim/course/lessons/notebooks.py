@@ -16,7 +16,7 @@ import hasim
 from hasim.course.learner.record import METADATA_KEY
 from hasim.course.lessons.compiled import LESSONS, Edition, list_own_lessons
 from hasim.course.lessons.previews import remove_previews
-from hasim.host_files import HIDDEN_FOLDER, create_autosave_folder, write_bytes, write_text
+from hasim.host_files import HIDDEN_FOLDER, create_autosave_folder, refuse_links, write_bytes, write_text
 from hasim.i18n import LANGUAGES
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
@@ -205,6 +205,7 @@ def back_up_sources(folder: Path, name: Path, merge: LessonMerge) -> str:
 
 def _back_up(folder: Path, name: Path, data: bytes, suffix: str) -> Path:
     backup = BACKUP_FOLDER / name.with_suffix(f".{blake2b(data, digest_size=4).hexdigest()}{suffix}")
+    refuse_links(str(folder / backup))
     create_autosave_folder(folder / HIDDEN_FOLDER)
     (folder / backup).parent.mkdir(parents=True, exist_ok=True)
     write_bytes(str(folder / backup), data, sources=[str(folder / name)])

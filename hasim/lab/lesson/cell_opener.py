@@ -1,5 +1,6 @@
 """Open the lesson, the page, or the task that a cell names, without executing the cell."""
 
+import os
 from importlib import import_module
 from typing import Any
 
@@ -18,6 +19,9 @@ def open_lesson_cell(source: str) -> object:
         cell = parse_lesson_cell(source)
     except CellSyntaxError:
         raise UsageError(translate("lesson.own_code", language())) from None
+    values = [*cell.call.arguments, *cell.call.keywords.values()] if cell.call else []
+    if any(isinstance(value, str) and os.path.islink(value) for value in values):  # It could be anyone's session.
+        raise UsageError(translate("lesson.linked_file", language()))
     lab = import_module("hasim.lab")  # It imports this module.
     namespace = get_namespace()
     namespace.update({name: getattr(lab, name) for name in cell.imports})

@@ -17,9 +17,10 @@ from hasim.course import ExerciseError, ExerciseResult, Question
 from hasim.course.activities.factory import Activity, build_activity
 from hasim.course.activities.task import Task, list_observations
 from hasim.course.exercise import Inputs
-from hasim.course.learner.spaced_repetition import PracticeAttempt, record_attempt
+from hasim.course.learner.spaced_repetition import LOG_FILE, PracticeAttempt, record_attempt
 from hasim.course.lessons.notebooks import detect_command_language
 from hasim.course.lessons.registry import find_revisions
+from hasim.host_files import refuse_links
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder, hash_text
 from hasim.lab.board import Board
@@ -399,6 +400,7 @@ class ExercisePanel:
     def _log_attempt(self, *, solved: bool) -> None:
         if folder := get_autosave_folder():
             with suppress(OSError):  # Show the result even if the log cannot be written.
+                refuse_links(str(folder / LOG_FILE))
                 record_attempt(folder, PracticeAttempt(self.exercise.name, date.today(), solved, self.was_helped))
 
     def watch_trial(self) -> None:

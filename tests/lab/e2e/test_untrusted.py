@@ -80,6 +80,9 @@ def test_continue_from_file_executes_nothing(lab_page: LabPage, tmp_path: Path) 
     cells["kill-1"]["source"] = untrusted.format_payload("interrupted")
     cells["kill-1"]["metadata"]["hasim_interrupted"] = {}
     cells["kill-2"]["source"] += [f"; {untrusted.format_payload('step')}"]
+    cells["start"]["metadata"]["__proto__"] = {"trusted": True}
+    html = f'<img src="data:," onerror="{untrusted.SCRIPT}">'
+    cells["start"]["outputs"] = [{"output_type": "display_data", "metadata": {}, "data": {"text/html": html}}]
     file = tmp_path / lab_page.path.name
     file.write_text(json.dumps(notebook), encoding="utf-8")
     with page.expect_file_chooser() as chooser:
@@ -89,9 +92,31 @@ def test_continue_from_file_executes_nothing(lab_page: LabPage, tmp_path: Path) 
     untrusted.wait_for_rest(page)
     check_code_is_fixed(executed)
     assert list(lab_page.path.parent.glob(f"{untrusted.MARKER}*")) == []
+    assert not page.evaluate(f"sessionStorage.{untrusted.MARKER}")
 
     # The payload works, and so does the recording.
     page.click("[data-hasim-cell=python]:visible .hasim-run")
     untrusted.wait_for_rest(page)
     assert untrusted.format_payload("interrupted") in executed
     assert list(lab_page.path.parent.glob(f"{untrusted.MARKER}*"))
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("links", [(".hasim/replaced", ".~x.ipynb", ".ipynb_checkpoints"), (".hasim",)], ids=" ".join)
+def test_links_in_the_folder_lead_nowhere(lab_page: LabPage, tmp_path: Path, links: tuple[str, ...]) -> None:
+    """Opening this notebook updates it, backs up the replaced cell, and saves it, all without a click."""
+    page, server = lab_page.page, lab_page.server("jupyter")
+    folder = server.folder / f"links-{len(links)}"
+    (tmp_path / "x.0.record.json").write_text(json.dumps(untrusted.RECORD | {"answers": {"done:other": True}}))
+    before = {path: path.read_bytes() for path in tmp_path.iterdir()}
+    for name in links:
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).symlink_to(tmp_path / "x.0.record.json" if name.endswith(".ipynb") else tmp_path)
+    cells = [untrusted.build_cell("old", "from hasim.lab import demo", "setup")]
+    notebook = untrusted.build_notebook(cells, hasim={"kind": "page", "name": "en/26-playground"})
+    (folder / "x.ipynb").write_text(json.dumps(notebook))
+    browser.open_notebook(page, server, f"{folder.name}/x.ipynb")
+    untrusted.wait_for_rest(page)
+    lab_page.path = folder / "x.ipynb"
+    assert "done:other" not in lab_page.save()
+    assert {path: path.read_bytes() for path in tmp_path.iterdir()} == before

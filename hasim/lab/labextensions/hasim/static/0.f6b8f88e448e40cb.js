@@ -724,7 +724,7 @@
   background: var(--hasim-accent); font-weight: 600; text-decoration: none; }
 .hasim-continues { display: none; margin-top: 4px; color: var(--hasim-muted); }
 .hasim-stop:is([data-hasim-state="open"], [data-hasim-cell="shell"], [data-hasim-cell="python"], .hasim-waiting[data-hasim-state="new"]) .hasim-continues { display: block; }
-.hasim-stop.hasim-waiting[data-hasim-state="new"] :is(.hasim-run, .jp-Cell-inputWrapper) { display: none; }
+.hasim-stop.hasim-waiting:is([data-hasim-cell="step"], [data-hasim-cell="question"])[data-hasim-state="new"] :is(.hasim-run, .jp-Cell-inputWrapper) { display: none; }
 .hasim-lesson .hasim-stop[data-hasim-cell]:has(.hasim-deferral) .hasim-continues { display: none; }
 .hasim-skip { margin-left: 6px; padding: 0; border: 0; color: inherit; background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 /* JupyterLab adds a blank screen below the last cell, into which the open card could be scrolled out of sight. */
