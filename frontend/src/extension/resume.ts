@@ -71,6 +71,7 @@ export class Resumer {
   showBoardCell(): void {
     showCell(this.panel, (this.listBoardCells().at(-1) ?? this.cells[0])?.model.id);
     this.panel.content.activate();
+    this.connection.ensureKernel().catch(console.warn); // otherwise Jupyter would ask which kernel to start
   }
 
   /** Ask the kernel for its state and for the kinds of the cells. From then on, no Python code is hidden. */
