@@ -7,7 +7,7 @@ import type { Notebook, NotebookPanel } from "@jupyterlab/notebook";
 import type { KernelMessage } from "@jupyterlab/services";
 import { queueSaves } from "../private_api";
 import type { Connection } from "./connection";
-import type { LessonFlow } from "./lesson_flow";
+import { type LessonFlow, readProgress } from "./lesson_flow";
 import { createCloseSignal, listOutputs } from "./notebooks";
 import { RECORD_KEY } from "./record";
 
@@ -145,19 +145,17 @@ async function keepPosition(panel: NotebookPanel, flow: LessonFlow): Promise<voi
   await panel.revealed;
   const notebook = panel.content;
   const stop = findById(notebook, flow.findSavedStop());
-  if (stop) {
-    activate(notebook, stop);
-    holdInView(panel, () => flow.findCurrent()); // the lesson moves on if it completes an interrupted answer
-  }
   const getKey = () => `hasim:position:${panel.context.path}`;
   const saved: ScrollPosition | null = JSON.parse(sessionStorage.getItem(getKey()) ?? "null");
   sessionStorage.removeItem(getKey());
   const store = () => sessionStorage.setItem(getKey(), JSON.stringify(getPosition(notebook)));
   window.addEventListener("pagehide", store, { signal: createCloseSignal(panel) });
-  if (stop || !saved) return;
-  activate(notebook, findById(notebook, saved.active));
-  const findFirst = () => findById(notebook, saved.first);
-  holdCell(panel, findFirst, () => saved.offset);
+  // A card that was opening during the reload looks finished until it resumes. Selecting a later cell would pass it.
+  const canSelectStop = stop && (!saved || readProgress(stop).state === "open");
+  activate(notebook, canSelectStop ? stop : findById(notebook, saved?.active));
+  const findFirst = () => findById(notebook, saved?.first);
+  if (stop) holdInView(panel, () => flow.findCurrent());
+  else if (saved) holdCell(panel, findFirst, () => saved.offset);
 }
 
 /** Select a cell, and hold it in view until the user acts. */
