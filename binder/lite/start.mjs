@@ -31,8 +31,17 @@ def run_cell(self, raw_cell, *args, **kwargs):
 
 InteractiveShell.run_cell = run_cell`;
 
+// The kernel enters the notebook's folder, whose modules must not replace installed ones. See `hasim.lab.import_path`.
+const IGNORE_WORKING_DIRECTORY = `
+import sys
+from IPython.core.shellapp import InteractiveShellApp
+
+sys.path[:] = [entry for entry in sys.path if entry not in ("", ".")]
+InteractiveShellApp.init_path = lambda self: None`;
+
 export const loadPyodide = async (options) => {
   const python = await load({ ...options, packages: ["hasim"] });
+  python.runPython(IGNORE_WORKING_DIRECTORY, { globals: python.toPy({}) });
   python.runPython(DISABLE_JEDI);
   python.runPython(SILENCE_EXTENSION_CALLS, { globals: python.toPy({}) });
   // The kernel awaits this function before every cell. It sees import statements only, not the libraries that hasim imports.

@@ -16,7 +16,7 @@ from IPython.core.getipython import get_ipython
 from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
-from hasim.lab.import_path import ignore_local_matplotlibrc
+from hasim.lab import import_path
 from hasim.lab.notebook import get_cell_text
 from hasim.lab.preload import preload_modules
 
@@ -93,6 +93,7 @@ async def prepare_cell(source: str) -> None:
         return
     source = get_cell_text(source)
     shell: Any = get_ipython()
+    import_path.load_ipython_extension(shell)  # A notebook that does not use hasim needs it too.
     if _schedule_download not in shell.events.callbacks["post_run_cell"]:
         shell.events.register("post_run_cell", _schedule_download)
         shell.set_custom_exc((ModuleNotFoundError,), _show_import_error)
@@ -156,5 +157,5 @@ async def _load_packages(names: list[str]) -> None:
     # Pyodide reports a failed download to errorCallback and does not raise.
     await pyodide.loadPackage(ffi.to_js(names), messageCallback=console.debug, errorCallback=console.warn)
     if set(PLOT_LIBRARIES) & set(names):
-        ignore_local_matplotlibrc()
+        import_path.ignore_local_matplotlibrc()
         await preload_modules(PLOT_MODULES)
