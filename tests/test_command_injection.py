@@ -23,7 +23,7 @@ TOOLS = re.compile(r"crm|crm_\w+|cibadmin|pcs|stonith_admin|systemctl")
 DRY_RUN_PRELUDE = "command_not_found_handle() { printf '%s\\0' \"$1\"; }; PATH=/nowhere\n"
 """A prelude that makes bash print the name of each program instead of running it."""
 
-BOARD_VERBS = [get_verb(name) for name in split_toml("verbs") if not name.startswith("remedy.")]
+BOARD_VERBS = [get_verb(name) for name in split_toml("verbs") if not name.startswith(("remedy.", "verb."))]
 
 
 def assert_safe(lines: Iterable[str]) -> None:

@@ -179,15 +179,15 @@ class Board(widgets.Box):  # type: ignore[misc]
 
     def unmove(self, resource: str) -> None:
         """Remove the constraints that `move` created for `resource`."""
-        self.controller.unmove(resource)
+        self.controller.perform("unmove", resource)
 
     def standby(self, node: str) -> None:
         """Put `node` into standby mode."""
-        self.controller.standby(node)
+        self.controller.perform("standby", node)
 
     def online(self, node: str) -> None:
         """Take `node` out of standby mode."""
-        self.controller.online(node)
+        self.controller.perform("online", node)
 
     def power(self, node: str, on: bool) -> None:
         """Switch `node` on, or cut its power if `on` is False."""

@@ -36,6 +36,7 @@ from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Sce
 from hasim.plotting._time_scale import Span, TimeScale
 from hasim.replay.history.actions import HistoryAction, WaitInterval
 from hasim.replay.history.timeline import Timeline
+from hasim.replay.log.verbs import format_verb
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.views.labels import join_with_commas
@@ -44,7 +45,6 @@ from hasim.views.timeline_blocks import accumulate_downtime
 from hasim.views.timeline_series import (
     ClientSeries,
     Period,
-    format_action,
     format_outage,
     format_reason,
     format_service,
@@ -404,7 +404,7 @@ class TimeChart:
 
     def label_verb(self, action: HistoryAction) -> str:
         """Return the verb of an action, after a sign if it was not possible."""
-        verb = format_action(action, self.lang)
+        verb = format_verb(action.verb, self.lang)
         return f"{SKIPPED_SIGN} {verb}" if action.is_skipped else verb
 
     def _label_actions(self, run: Sequence[HistoryAction]) -> _ActionLabel:

@@ -8,6 +8,7 @@ from hasim.core.cib import INFINITY
 from hasim.i18n import format_list, has_message, join_sentences, translate
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
+from hasim.replay.log.verbs import format_verb
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
 from hasim.views.labels import format_fail_count, join_with_commas
@@ -20,7 +21,6 @@ from hasim.views.timeline_series import (
     build_client_series,
     build_placement,
     build_placement_series,
-    format_action,
     format_outage,
     format_reason,
     format_service,
@@ -171,7 +171,7 @@ def _describe_states(lane: Lane, lang: str) -> str:
 
 
 def _describe_action(action: HistoryAction, lang: str) -> str:
-    text = " ".join([format_action(action, lang), *action.targets])
+    text = " ".join([format_verb(action.verb, lang), *action.targets])
     return translate("plot.alt.skipped", lang, action=text) if action.is_skipped else text
 
 

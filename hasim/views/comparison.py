@@ -14,6 +14,7 @@ from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
+from hasim.replay.log.verbs import format_verb
 from hasim.replay.serialization import ReplayT
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
@@ -26,7 +27,7 @@ from hasim.views.differences import (
     summarize_resources,
 )
 from hasim.views.labels import join_with_commas
-from hasim.views.timeline_series import choose_resource, format_action, list_with_clients
+from hasim.views.timeline_series import choose_resource, list_with_clients
 
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
@@ -95,7 +96,7 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
 
 def _name_action(builder: AlternativeBuilder[Any], action: HistoryAction, lang: str) -> str:
     """Return the name of an action, with its number if the same action was taken several times."""
-    label = " ".join([format_action(action, lang), *action.targets])
+    label = " ".join([format_verb(action.verb, lang), *action.targets])
     actions = [each.action for each in builder.actions]
     same = [other for other in actions if other.verb == action.verb and other.targets == action.targets]
     if len(same) > 1 and action in same:

@@ -403,12 +403,6 @@ def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
     return replace(timeline, primitives=tuple(name for name in timeline.primitives if name in names))
 
 
-def format_action(action: HistoryAction, lang: str) -> str:
-    """Return the verb of an action. Words of a command are not translated."""
-    key = f"plot.action.{action.verb}"
-    return translate(key, lang) if has_message(key) else action.verb
-
-
 def format_outage(period: Period[str], start: float, lang: str) -> str:
     """Return the length of a finished outage in a timeline that begins at `start` seconds."""
     return format_duration(period.end - max(period.start, start), lang)

@@ -26,6 +26,7 @@ from hasim.course.variants import TOOLS, Table, build_variant, omit_keys
 from hasim.data import load_toml
 from hasim.i18n import LANGUAGES
 from hasim.replay.log import inputs
+from hasim.replay.log.verbs import VerbSpec, get_actions
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.support.settings import SettingScope
 
@@ -174,15 +175,8 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
 
     A table is identified by one of its keys, as in ``{ wait = 5 }``. `command` is the schema of the key ``run``.
     """
-    actions = {
-        "freeze_sbd": describe_table({"freeze_sbd": _NODE}),
-        "power": describe_table({"power": _NODE, "on": BOOLEAN}, "on"),
-        "online": describe_table({"online": _NODE}),
-        "standby": describe_table({"standby": _NODE}),
-        "unmove": describe_table({"unmove": _RESOURCE}),
-        "move": describe_table({"move": _RESOURCE, "node": _NODE, "force": BOOLEAN}, "node"),
-        "cleanup": describe_table({"cleanup": _RESOURCE, "node": _NODE}),
-        "kill": describe_table({"kill": _RESOURCE, "node": _NODE}),
+    actions = {name: _describe_action(verb) for name, verb in reversed(get_actions().items())}
+    actions |= {
         "settle": describe_table({"settle": {"const": True}}),
         "wait": describe_table({"wait": _NUMBER}),
         "fault": _describe_fault(),
@@ -196,6 +190,13 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
     for key, action in actions.items():
         schema = _if_else({"required": [key]}, _add_keys(action, extras), schema)
     return _if_table(schema, STRING)
+
+
+def _describe_action(verb: VerbSpec) -> Schema:
+    """Return the schema of an input such as ``{ move = "web", node = "node2" }``."""
+    types = {"node": _NODE, "resource": _RESOURCE, "force": BOOLEAN, "on": BOOLEAN}
+    arguments = {name: types.get(name, STRING) for name in verb.arguments}
+    return describe_table({verb.name: types[verb.target], **arguments}, *verb.required)
 
 
 def _list_parameters(function: Callable[..., object]) -> list[Parameter]:

@@ -10,26 +10,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple
 
+from hasim.replay.log.verbs import get_actions
+
 CARD_FUNCTIONS: Final = ("exercise", "incident", "on_call", "your_turn")
 """The functions of `hasim.lab` that open a task by its ID."""
 PAGE_FUNCTIONS: Final = ("demo", "open_playground", "practice", "short_test", "show_progress", "start_lesson")
 """The functions of `hasim.lab` that set a notebook up. They may be given the name of a file in its folder."""
-ACTIONS: Final = (
-    "cleanup",
-    "configure",
-    "fault",
-    "heal",
-    "kill",
-    "move",
-    "online",
-    "partition",
-    "power",
-    "settle",
-    "standby",
-    "step",
-    "unmove",
-    "wait",
-)
+_VERBS: Final = tuple(name for name, verb in get_actions().items() if verb.has_method)
+ACTIONS: Final = (*_VERBS, "configure", "fault", "heal", "partition", "settle", "step", "wait")
 """The methods of a Board or a session that a prediction can call. Each only adds inputs to the session."""
 SHELL_MAGICS: Final = ("on", "write")
 

@@ -1,13 +1,11 @@
 """The items of the context menu for a node, resource, host, link or the network in the diagram."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial
 from itertools import groupby
 from typing import Final
 
-from hasim.core.cib import Cib
-from hasim.core.moves import list_clearable
 from hasim.i18n import join_sentences, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import (
@@ -19,9 +17,11 @@ from hasim.lab.model.kill_and_move_targets import (
     list_movable,
 )
 from hasim.lab.model.partition_choices import MAX_ENUMERATED_NODES, list_partitions
+from hasim.lab.model.target_states import read_node_states, read_resource_states
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.board_actions import is_placed
 from hasim.replay.log.partitions import Sides, read_sides
+from hasim.replay.log.verbs import VerbSpec, get_verb_specs
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, get_parent_disk
 from hasim.simulator.stack.daemons.freezing import can_freeze_corosync
 from hasim.views.cluster import Selection
@@ -74,7 +74,8 @@ def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuIte
     session, lang = controller.session, controller.lang
     if node not in session.world.machines:
         return
-    yield from _iter_machine_items(controller, node)
+    yield from _iter_verb_items(controller, node)
+    yield from _iter_hardware_items(controller, node)
     yield from _iter_confirmation_items(controller, node)
     # With more than two nodes, the diagram does not draw a link for each pair.
     if len(session.nodes) > 2 and node in session.nodes:
@@ -87,26 +88,74 @@ def _iter_node_items(controller: BoardController, node: str) -> Iterator[MenuIte
         yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(node))
 
 
-def _iter_machine_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
-    """Yield the items for the power, processes, cables and disks of a node."""
-    session, lang = controller.session, controller.lang
+def _iter_verb_items(controller: BoardController, node: str, resource: str = "") -> Iterator[MenuItem]:
+    """Yield the verbs for a node or, if there is one, for a resource that was clicked on it."""
+    # These verbs have several items, or look at more than the states of their target.
+    builders: dict[str, Callable[[BoardController, str, str], Iterable[MenuItem]]] = {
+        "kill": _iter_kill_items,
+        "freeze": _iter_stop_failure_items if resource else _iter_freeze_items,
+    }
+    if resource:
+        builders |= {"cleanup": list_cleanup_items, "move": _iter_move_items}
+    else:
+        builders |= {"power": _iter_power_items}
+    for name, verb in get_verb_specs().items():
+        if name in builders:
+            yield from builders[name](controller, resource, node)
+        elif verb.target == "resource" and resource:
+            yield from _iter_resource_verb_items(controller, verb, resource, node)
+        elif verb.target == "node" and not resource and verb.applies_to(read_node_states(controller.session, node)):
+            yield _create_verb_item(controller, verb, node)
+
+
+def _iter_resource_verb_items(
+    controller: BoardController, verb: VerbSpec, resource: str, node: str
+) -> Iterator[MenuItem]:
+    """Yield a verb for a resource or else for what contains it. One that needs a node gets the clicked one."""
+    session = controller.session
+    top_level_id = find_top_level_id(session, resource)
+    names = [top_level_id] if verb.scope == "group" else [resource, top_level_id]
+    for name in names:
+        if not verb.applies_to(read_resource_states(session, name)):
+            continue
+        if "node" not in verb.required:
+            yield _create_verb_item(controller, verb, name)
+        elif node:
+            yield _create_verb_item(controller, verb, name, node=node)
+        return
+
+
+def _create_verb_item(controller: BoardController, verb: VerbSpec, target: str, **arguments: str) -> MenuItem:
+    key = verb.name.replace("_", "-")
+    label = translate(f"menu.{key}", controller.lang, **{verb.target: target, **arguments})
+    return MenuItem(key, label, partial(controller.perform, verb.name, target, **arguments))
+
+
+def _iter_kill_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:
+    """Yield Kill for each primitive on a node, or only for `resource`."""
+    if not node:
+        return
+    for name in list_killable(controller.session, node):
+        if resource in ("", name):
+            label = translate("board.kill", controller.lang, resource=name)
+            yield MenuItem(f"kill:{name}", label, partial(controller.kill, name, node))
+
+
+def _iter_power_items(controller: BoardController, _: str, node: str) -> Iterator[MenuItem]:
+    is_off = controller.session.world.machines[node].power == "off"
+    state = "on" if is_off else "off"
+    label = translate(f"board.power_{state}", controller.lang)
+    yield MenuItem(f"power-{state}", label, partial(controller.power, node, on=is_off))
+
+
+def _iter_hardware_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
+    """Yield the faults of a node's machine, cables and disks."""
+    session = controller.session
     if session.world.machines[node].power == "off":
-        yield MenuItem("power-on", translate("board.power_on", lang), lambda: controller.power(node, on=True))
         for link, network in enumerate(session.world.network.links):
             if node in network.unplugged:
                 yield _create_fault_item(controller, "plug", link, node=node)
         return
-    for resource in list_killable(session, node):
-        yield _create_kill_item(controller, resource, node)
-    yield from _iter_daemon_items(controller, node)
-    view = session.view(node) or session.view()  # Another partition reports the node as offline, even in standby.
-    if view is not None and view.nodes.get(node) == "standby":
-        yield MenuItem("online", translate("board.online", lang), lambda: controller.online(node))
-    elif view is not None:
-        yield MenuItem("standby", translate("board.standby", lang), lambda: controller.standby(node))
-    if not session.world.stacks[node].frozen:  # The shutdown would wait for the frozen daemon.
-        yield MenuItem("reboot", translate("menu.reboot", lang), lambda: controller.reboot(node))
-    yield MenuItem("power-off", translate("board.power_off", lang), lambda: controller.power(node, on=False))
     yield _create_fault_item(controller, "broken", node=node)
     for link, network in enumerate(session.world.network.links):
         kind = "plug" if node in network.unplugged else "unplug"
@@ -118,19 +167,14 @@ def _iter_machine_items(controller: BoardController, node: str) -> Iterator[Menu
         yield _create_fault_item(controller, kind, node=node, disk=disk)
 
 
-def _iter_daemon_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
-    """Yield the items that make the cluster software on a node crash or hang, or let it continue."""
+def _iter_freeze_items(controller: BoardController, _: str, node: str) -> Iterator[MenuItem]:
+    """Yield the item that makes Corosync hang on a node, or lets it continue."""
     world, lang = controller.session.world, controller.lang
-    if world.stacks[node].corosync is not None:
-        label = translate("board.kill", lang, resource="Corosync")
-        yield MenuItem("kill-corosync", label, lambda: controller.kill_corosync(node))
     if "corosync" in world.stacks[node].frozen:
         label = translate("menu.resume", lang, name="Corosync")
         yield MenuItem("resume", label, partial(controller.resume, node, "corosync"))
     elif can_freeze_corosync(world, node):
         yield MenuItem("freeze", translate("menu.freeze", lang), partial(controller.freeze, node, "corosync"))
-    if world.stacks[node].sbd is not None:
-        yield MenuItem("freeze-sbd", translate("menu.freeze-sbd", lang), lambda: controller.freeze_sbd(node))
 
 
 def _iter_confirmation_items(controller: BoardController, node: str) -> Iterator[MenuItem]:
@@ -155,21 +199,16 @@ def _iter_confirmation_items(controller: BoardController, node: str) -> Iterator
 def _iter_resource_items(controller: BoardController, resource: str, node: str = "") -> Iterator[MenuItem]:
     """Yield the items for a resource. `node` is the node on which it was clicked, if any."""
     session, lang = controller.session, controller.lang
-    cib = session.cib()
-    if cib is None or resource not in list_movable(session):
+    if resource not in list_movable(session):
         return
     yield MenuItem("why", translate("panel.why", lang), lambda: controller.explain(resource))
-    if node and resource in list_killable(session, node):
-        yield _create_kill_item(controller, resource, node)
-        yield from _iter_stop_failure_items(controller, resource, node)
-    yield from list_cleanup_items(controller, resource, node)
-    yield from _iter_move_items(controller, resource, cib)
+    yield from _iter_verb_items(controller, node, resource)
     toggle = partial(controller.toggle_scores, resource)
     yield MenuItem("scores", translate("menu.scores", lang), toggle, checked=controller.scored == resource)
 
 
-def _iter_move_items(controller: BoardController, resource: str, cib: Cib) -> Iterator[MenuItem]:
-    """Yield a move to each other node, and the item that clears an earlier move. A group or clone moves as a whole."""
+def _iter_move_items(controller: BoardController, resource: str, _: str) -> Iterator[MenuItem]:
+    """Yield a move to each other node. A group or clone moves as a whole."""
     session, lang = controller.session, controller.lang
     top_level_id = find_top_level_id(session, resource)
     definition = read_resources(session.world).get(top_level_id)
@@ -181,14 +220,12 @@ def _iter_move_items(controller: BoardController, resource: str, cib: Cib) -> It
             key = "force" if is_forced else "move"
             label = translate(f"menu.{key}", lang, resource=top_level_id, node=target)
             yield MenuItem(f"{key}:{target}", label, partial(controller.move, top_level_id, target, is_forced))
-    for name in (resource, top_level_id):
-        if list_clearable(cib, name):
-            yield MenuItem("unmove", translate("board.unmove", lang), partial(controller.unmove, name))
-            return
 
 
 def _iter_stop_failure_items(controller: BoardController, resource: str, node: str) -> Iterator[MenuItem]:
     """Yield the item that freezes or resumes a web server. Its agent cannot stop it while it is frozen."""
+    if not node or resource not in list_killable(controller.session, node):
+        return
     server = find_web_server(controller.session, resource, node)
     lang = controller.lang
     if server is None:
@@ -266,11 +303,6 @@ def _format_sizes(sides: Sides) -> list[str]:
 def _create_partition_item(controller: BoardController, sides: Sides, label: str) -> MenuItem:
     key = "|".join(",".join(side) for side in sides)
     return MenuItem(f"partition:{key}", label, partial(controller.partition, *sides))
-
-
-def _create_kill_item(controller: BoardController, resource: str, node: str) -> MenuItem:
-    label = translate("board.kill", controller.lang, resource=resource)
-    return MenuItem(f"kill:{resource}", label, lambda: controller.kill(resource, node))
 
 
 def _create_peer_item(controller: BoardController, node: str, peer: str) -> MenuItem:

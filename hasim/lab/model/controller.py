@@ -21,9 +21,10 @@ from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.model.user_actions import StepOutcome, UserAction, create_power_action
 from hasim.replay.editing.config_editor import pause_before_kill
 from hasim.replay.log.admin_node import read_resources
-from hasim.replay.log.board_actions import FREEZE_SBD_COMMAND, build_admin_command, choose_installed_tools
+from hasim.replay.log.board_actions import build_admin_command, choose_installed_tools
 from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, PAUSE_KEY, FaultAction, RunAction, SessionInput, SettleAction
 from hasim.replay.log.partitions import find_partition_changes
+from hasim.replay.log.verbs import get_action
 from hasim.session import CommandResult, Session, SessionError, Step
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.settle import is_busy
@@ -125,9 +126,13 @@ class BoardController(ObservableBoardState):
             pause = partial(pause_before_kill, self.session, resource, node)
         self._apply(lambda: self.session.kill(resource, node, settle=False), attempt=note, pause=pause)
 
-    def freeze_sbd(self, node: str) -> None:
-        """Stop sbd with SIGSTOP so that the watchdog expires. systemd would restart a killed sbd."""
-        self._run_click(node, FREEZE_SBD_COMMAND, "freeze_sbd", node)
+    def perform(self, name: str, target: str, **arguments: Any) -> None:
+        """Apply a verb of the table with the Board's commands, and show the result."""
+        verb = get_action(name, self.lang)
+        if verb.line:
+            self._run_click(target, verb.line, name, target)
+        else:
+            self._apply(lambda: self.session._perform(name, target, settle=False, **arguments, tools=self.tools))
 
     def freeze(self, node: str, program: str, resource: str | None = None) -> None:
         """Make the processes of a program hang, by sending them SIGSTOP. They may belong to a `resource`."""
@@ -138,14 +143,6 @@ class BoardController(ObservableBoardState):
         """Let the frozen processes of a program continue. They may belong to a `resource`."""
         targets = [resource] if resource else [program, node]
         self._run_click(node, f"pkill -CONT -x {program}", "resume", *targets)
-
-    def kill_corosync(self, node: str) -> None:
-        """Make Corosync crash, by sending it SIGKILL."""
-        self._run_click(node, "kill -9 $(pidof corosync)", "kill_corosync", node)
-
-    def reboot(self, node: str) -> None:
-        """Shut a node down cleanly, and let it boot again."""
-        self._run_click(node, "reboot", "reboot", node)
 
     def confirm_fenced(self, node: str, peer: str) -> None:
         """Tell the partition of `peer` that a node is off. The cluster does not check this."""
@@ -177,14 +174,6 @@ class BoardController(ObservableBoardState):
         """Call `Session.heal` and show the result."""
         self._apply(lambda: self.session.heal(settle=False))
 
-    def standby(self, node: str) -> None:
-        """Call `Session.standby` and show the result."""
-        self._apply(lambda: self.session.standby(node, settle=False, tools=self.tools))
-
-    def online(self, node: str) -> None:
-        """Call `Session.online` and show the result."""
-        self._apply(lambda: self.session.online(node, settle=False, tools=self.tools))
-
     def cleanup(self, resource: str, node: str | None = None) -> None:
         """Call `Session.cleanup` and show the result."""
 
@@ -208,10 +197,6 @@ class BoardController(ObservableBoardState):
             attempt=note,
             obstacle=obstacle,
         )
-
-    def unmove(self, resource: str) -> None:
-        """Call `Session.unmove` and show the result."""
-        self._apply(lambda: self.session.unmove(resource, settle=False, tools=self.tools))
 
     def set_maintenance_mode(self, on: bool) -> None:
         """Set the cluster property ``maintenance-mode`` and show the result."""

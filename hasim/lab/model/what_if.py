@@ -19,6 +19,7 @@ from hasim.replay.editing.alternative import (
     read_first_values,
 )
 from hasim.replay.editing.settings import read_setting
+from hasim.replay.log.verbs import get_verb_specs
 from hasim.session import Session, SessionError
 from hasim.views.comparison import ENFORCE_QUORUM, create_quorum_trial, format_change, format_setting, format_value
 
@@ -26,8 +27,6 @@ RECENT_ACTIONS: Final = 10
 """The number of actions that `suggest_setting` considers."""
 MAX_PREVIEW_INPUTS: Final = 60
 """Up to this length, an alternative is previewed without logs, because building it again to adopt it is quick."""
-_NODE_LOSS_VERBS: Final = ("cut", "partition", "unplug", "power-off", "crash", "broken", "kill", "freeze")
-_PLACEMENT_VERBS: Final = ("power-on", "reboot", "online", "move", "force-move", "unmove", "location")
 
 
 class Choice(NamedTuple):
@@ -44,13 +43,13 @@ def suggest_setting(session: Session) -> str:
         is_resource_kill = action.is_kill and set(action.targets) <= set(timeline.resources)
         if action.verb == "crash-loop" or is_resource_kill:
             break  # A resource failure gets the default below.
-        if action.verb in _NODE_LOSS_VERBS:
-            has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)
-            return "no_quorum_policy" if has_lost_quorum and not timeline.fencings else "fencing"
-        if action.verb in _PLACEMENT_VERBS:
-            return "stickiness"
-        if action.verb == "standby":
-            return "preferred_node"
+        verb = get_verb_specs().get(action.verb)
+        if verb is None or not verb.setting:
+            continue
+        has_lost_quorum = any(row.state == "inquorate" and row.start >= action.time for row in timeline.node_states)
+        if verb.setting == "fencing" and has_lost_quorum and not timeline.fencings:
+            return "no_quorum_policy"
+        return verb.setting
     return "migration_threshold"
 
 

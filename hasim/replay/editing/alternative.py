@@ -15,7 +15,7 @@ from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_n
 from hasim.core.resource import Bundle, Clone
 from hasim.core.settings import SettingSpec, check_setting_name, get_settings
 from hasim.i18n import translate
-from hasim.replay.editing.config_editor import REPEATABLE_VERBS, ConfigEditor
+from hasim.replay.editing.config_editor import ConfigEditor
 from hasim.replay.editing.settings import SWITCH_AGENT, read_setting
 from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps, read_skipped
 from hasim.replay.history.state_sampling import StateSampler
@@ -35,6 +35,7 @@ from hasim.replay.log.inputs import (
 )
 from hasim.replay.log.partitions import is_link_fault
 from hasim.replay.log.steps import SETUP_KEY, Step, count_initial
+from hasim.replay.log.verbs import get_verb_specs
 from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES
 from hasim.replay.serialization import ReplayT
@@ -532,8 +533,10 @@ class AlternativeBuilder(Generic[ReplayT]):
             return False
         recorded = parse_input(data, [*steps[0].world.machines, data.get("at", "")])
         call = dict(recorded.call)
-        verb = call.get("verb")
-        if verb not in (*REPEATABLE_VERBS, "pause") or steps[0].result.exit:
+        verb = call.get("verb", "")
+        spec = get_verb_specs().get(verb)
+        is_repeatable = verb == "pause" or (spec is not None and spec.is_repeatable)
+        if not is_repeatable or steps[0].result.exit:
             return False
 
         # Adapt the node and the settings of the call to this cluster.
@@ -541,7 +544,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             self._follow_resource(call)
         else:
             self._check_not_removed([call["target"], call.get("node")])
-        if verb in ("create", "configure"):
+        if "settings" in call:
             call["settings"] = self._replace_settings(call, steps)
 
         # The editor writes these two keys anew.

@@ -36,8 +36,6 @@ from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW
 
 _TARGET_ROLE = SettingSpec("target_role", "meta", "target-role")
-REPEATABLE_VERBS = ("kill", "cleanup", "move", "unmove", "standby", "online", "create", "configure")
-"""The verbs of `ConfigEditor.perform`, whose commands depend on the state or the settings of the cluster."""
 
 
 def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
@@ -68,7 +66,7 @@ class ConfigEditor:
         self._has_begun = False
 
     def perform(self, call: Mapping[str, Any]) -> None:
-        """Record the commands for a call with one of the `REPEATABLE_VERBS`.
+        """Record the commands for a call whose verb is repeatable; see `VerbSpec.is_repeatable`.
 
         An example of a call is ``{"verb": "move", "target": "web", "node": "node2"}``.
         """

@@ -25,49 +25,12 @@ from hasim.replay.log.inputs import (
 )
 from hasim.replay.log.partitions import Sides, is_link_fault, read_sides
 from hasim.replay.log.steps import Step
+from hasim.replay.log.verbs import get_verb_specs
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.tools.subcommands import format_command_name
 
-_CALL_VERBS: Final = frozenset({
-    "kill", "cleanup", "move", "unmove", "standby", "online",
-    "create", "configure", "group", "location", "colocation", "order", "delete", "delete-constraint",
-    "kill_corosync", "freeze_sbd", "freeze", "resume", "reboot", "confirm-fenced",
-})  # fmt: skip
-_EFFECT_VERBS: Final = {
-    "added": "create",
-    "removed": "delete",
-    "node.standby.on": "standby",
-    "node.standby.off": "online",
-    "move_requested": "move",
-    "ban": "ban",
-    "cleared": "unmove",
-    "ban_removed": "unmove",
-    "restart_requested": "restart",
-    "role.stopped": "stop",
-    "role.started": "start",
-    "unmanaged.enabled": "unmanage",
-    "managed": "manage",
-}
-"""The verb for each change of the CIB. Of several effects, the first in this table names the command."""
-_COMMAND_VERBS: Final = {
-    "halt": "power-off",
-    "poweroff": "power-off",
-    "systemctl halt": "power-off",
-    "systemctl poweroff": "power-off",
-    "systemctl reboot": "reboot",
-    "crm node clearstate": "confirm-fenced",
-    "pcs stonith confirm": "confirm-fenced",
-    "stonith_admin --confirm": "confirm-fenced",
-    "stonith_admin -C": "confirm-fenced",
-    "crm resource cleanup": "cleanup",
-    "pcs resource cleanup": "cleanup",
-    "crm resource refresh": "refresh",
-    "pcs resource refresh": "refresh",
-    "pcs resource move": "move",
-}
-"""The commands that always mean the same. None takes a password."""
 _SIGNAL_COMMANDS: Final = frozenset({"kill", "killall", "pkill", "systemctl kill"})
 _KILL_COMMANDS: Final = _SIGNAL_COMMANDS | {"rm", "ip address", "ip addr", "ip a"}
 """The commands that are called a kill if they take down a resource."""
@@ -178,7 +141,7 @@ def describe_action(
         verb, targets = "edit", []
     elif not isinstance(action, RunAction):
         return None
-    elif step.input.call.get("verb") in _CALL_VERBS and has_succeeded:
+    elif step.input.call.get("verb") in get_verb_specs() and has_succeeded:
         verb, *targets = _name_call(step.input.call)
     else:
         _, has_intervened = sampler.sample_step(before, step)
@@ -315,9 +278,9 @@ def _name_command(before: World, step: Step, victims: Sequence[str], sampler: St
     last_program = programs[-1]
     last_command = commands[-1]
     (effects,) = list_effects(before, [step])
-    if last_command in _COMMAND_VERBS:
-        targets = _list_operands(last_program, [*resources, *before.machines])
-        return _COMMAND_VERBS[last_command], *targets
+    for verb in get_verb_specs().values():
+        if last_command in verb.typed:
+            return verb.name, *_list_operands(last_program, [*resources, *before.machines])
 
     # Did it change the cluster?
     label = _name_cluster_control(last_command, effects)
@@ -393,9 +356,10 @@ def _name_cluster_control(command: str, effects: Sequence[Effect]) -> Sequence[s
 
 
 def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
-    """Return the verb and targets of the effect that comes first in `_EFFECT_VERBS`, or () if none is listed."""
+    """Return the verb and targets of the effect that comes first in the table of verbs, or () if none is listed."""
     banned = [effect.resources for effect in effects if effect.kind == "ban"]
-    for kind, verb in _EFFECT_VERBS.items():
+    verbs_by_kind = {kind: verb.name for verb in get_verb_specs().values() for kind in verb.effects}
+    for kind, verb in verbs_by_kind.items():
         matching = [effect for effect in effects if effect.kind == kind]
         if not matching:
             continue

@@ -11,23 +11,12 @@ from hasim.core.roles import Role
 from hasim.i18n import translate
 from hasim.replay.log.admin_node import read_resources, require_admin_node
 from hasim.replay.log.inputs import CALL_KEY
+from hasim.replay.log.verbs import get_action, get_actions
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
-from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
+from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, get_verb, has_verb
 
-BOARD_ACTIONS: Final = {
-    "kill": ("node",),
-    "cleanup": ("node",),
-    "move": ("node", "force"),
-    "unmove": (),
-    "standby": (),
-    "online": (),
-    "power": ("on",),
-    "freeze_sbd": (),
-}
-"""The key of each action, whose value is a resource or a node, and the keys of its other arguments."""
 INPUT_KEYS: Final = frozenset({"run", "write", "wait", "settle", "fault"})
-FREEZE_SBD_COMMAND: Final = "pkill -STOP sbd"
 
 
 def get_resource(world: World, name: str, lang: str) -> Resource:
@@ -89,7 +78,7 @@ def find_board_action(data: object) -> str:
     """Return the key of the Board action in an input, or "" if it is an ordinary input."""
     if not isinstance(data, Mapping) or data.keys() & INPUT_KEYS:
         return ""
-    return next((key for key in BOARD_ACTIONS if key in data), "")
+    return next((key for key in get_actions() if key in data), "")
 
 
 def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
@@ -104,7 +93,7 @@ def resolve_input(data: Any, world: World, tools: str = LOW) -> Any:
         return data
     if not all(isinstance(data.get(key, ""), str) for key in (action, "node", "tools")):
         raise SessionError(f'"{action}", "node", and "tools" must be strings')
-    argument_keys = BOARD_ACTIONS[action]
+    argument_keys = get_actions()[action].arguments
     metadata = {key: value for key, value in data.items() if key not in (action, "tools", *argument_keys)}
     # Switching the power is a fault. Every other action is a command.
     if action == "power":
@@ -123,29 +112,27 @@ def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str
 
     An example of a call is ``{"verb": "move", "target": "web", "node": "node2", "tools": "pcs"}``.
     """
-    action = call["verb"]
+    verb = get_action(call["verb"], lang)
     name = call["target"]
-    node = call.get("node")
-    tools = call.get("tools", LOW)
-    if action == "kill":
-        return _build_kill(world, name, node, lang)
-    # These actions target a node.
-    if action in ("standby", "online", "freeze_sbd"):
+    if verb.name == "kill":
+        return _build_kill(world, name, call.get("node"), lang)
+    template = verb.forced_command if call.get("force") and verb.forced_command else verb.command
+    if verb.target == "node":
         check_name("node", name, world.machines, lang)
-        if action == "freeze_sbd":
-            return name, FREEZE_SBD_COMMAND
-        return build_admin_command(world, f"node.{action}", tools, lang, target=name)
-    # The others target a resource. Only a move requires a node.
-    movable = get_movable(world, name, lang)
-    if node is not None or action == "move":
-        check_name("node", node, world.machines, lang)
-    if action == "cleanup":
-        return build_admin_command(world, "resource.cleanup", tools, lang, target=name, node=node or "")
-    if action == "unmove":
-        return build_admin_command(world, "resource.clear", tools, lang, target=movable.id)
-    kind = "promotable" if movable.promotable else "resource"
-    verb = "force" if call.get("force") else "move"
-    return build_admin_command(world, f"{kind}.{verb}", tools, lang, target=movable.id, node=node or "")
+    else:
+        movable = get_movable(world, name, lang)
+        name = name if verb.scope == "resource" else movable.id
+        for_promoted_role = template.replace("resource.", "promotable.")
+        if movable.promotable and has_verb(for_promoted_role):
+            template = for_promoted_role
+    if verb.line:
+        return name, verb.line
+    if not template:
+        raise SessionError(f'"{verb.name}" is a fault, and not a command')
+    if call.get("node") is not None or "node" in verb.required:
+        check_name("node", call.get("node"), world.machines, lang)
+    arguments = {key: str(call.get(key) or "") for key in verb.arguments}
+    return build_admin_command(world, template, call.get("tools", LOW), lang, target=name, **arguments)
 
 
 def _build_kill(world: World, resource: str, node: str | None, lang: str) -> tuple[str, str]:

@@ -196,6 +196,6 @@ def translate_labels(lang: str, hint: str = "") -> DiagramLabels:
         "up": translate("diagram.up", lang),
         "link": translate("diagram.link", lang, number="#"),
         "why": translate("panel.why", lang),
-        "unmove": translate("board.unmove", lang),
+        "unmove": translate("menu.unmove", lang),
         "rebooted": translate("diagram.rebooted", lang),
     }

@@ -22,12 +22,12 @@ from hasim.simulator.tools.equivalents.verbs import CRM, get_verb
 @pytest.mark.parametrize(
     ("do", "line"),
     [
-        (lambda board: board.standby("node1"), "crm node standby node1"),
-        (lambda board: board.online("node1"), "crm node online node1"),
+        (lambda board: board.perform("standby", "node1"), "crm node standby node1"),
+        (lambda board: board.perform("online", "node1"), "crm node online node1"),
         (lambda board: board.cleanup("httpd"), "crm resource cleanup httpd"),
         (lambda board: board.move("web", "node2"), "crm resource move web node2"),
         (lambda board: board.move("web", "node2", force=True), "crm resource move web node2 force"),
-        (lambda board: board.unmove("web"), "crm resource clear web"),
+        (lambda board: board.perform("unmove", "web"), "crm resource clear web"),
     ],
 )
 def test_actions_run_crm_commands_on_available_node(do: Callable[[BoardController], None], line: str) -> None:
@@ -44,7 +44,7 @@ def test_command_depends_on_crmsh_version() -> None:
 def test_actions_use_pcs_when_configured(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_TOOLS", "pcs")
     board = BoardController(Session("tutorial"), "en")
-    board.standby("node2")
+    board.perform("standby", "node2")
     board.move("web", "node2", force=True)
     typed = [str(step.input.to_json()["run"]) for step in board.session.history if "run" in step.input.to_json()]
     assert [each.split()[0] for each in typed] == ["pcs", "crm_resource"]

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from functools import cache
 
 from hasim.core.cib import Dialect
-from hasim.data import load_table
+from hasim.data import load_table, split_toml
 from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.tools.equivalents.pcs_releases import adapt_pcs_command
 
@@ -54,6 +54,11 @@ def _fill(template: str, arguments: Mapping[str, str]) -> str:
     """Substitute the arguments, quoting each as one shell word."""
     quoted = {name: quote_command(value) for name, value in arguments.items()}
     return select_optional_parts(template, [name for name in arguments if arguments[name]]).format_map(quoted)
+
+
+def has_verb(name: str) -> bool:
+    """Return whether there are command templates with this qualified name."""
+    return name in split_toml("verbs")
 
 
 @cache
