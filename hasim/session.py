@@ -711,13 +711,45 @@ class Session(Replay):
             lines = [translate("session.not_moved", self.lang, resource=resource, node=node), str(self.why(movable.id))]
             warnings.warn("\n".join(lines), stacklevel=2)
 
-    def unmove(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
-        """Remove the location constraints that `move` added.
+    def ban(self, resource: str, node: str, *, settle: bool = True, tools: str = CRM) -> None:
+        """Add a location constraint that keeps a resource off a node, even if no other node is left.
+
+        The constraint stays until `unmove` removes it.
 
         Parameters
         ----------
         resource : str
-            The resource id that was passed to `move`.
+            Resource id. For a member of a clone or bundle, the parent is banned.
+        node : str
+            Node name.
+        settle : bool, default True
+            Return only when the cluster has reacted.
+        tools : {"crm", "pcs", "low"}, default "crm"
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
+
+        Raises
+        ------
+        UnknownNameError
+            If a name does not exist.
+        VerbError
+            If the cluster is down or the command fails.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.ban("web", "node1")
+        >>> session.running()["httpd"]
+        ['node2']
+        """
+        self._perform("ban", resource, settle, node=node, tools=tools)
+
+    def unmove(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
+        """Remove the location constraints that `move` and `ban` added.
+
+        Parameters
+        ----------
+        resource : str
+            The resource id that was passed to `move` or `ban`.
         settle : bool, default True
             Return only when the cluster has reacted.
         tools : {"crm", "pcs", "low"}, default "crm"
@@ -739,6 +771,65 @@ class Session(Replay):
         True
         """
         self._perform("unmove", resource, settle, tools=tools)
+
+    def stop(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
+        """Stop a resource and those that depend on it, by setting its target role. This counts as no failure.
+
+        It stays stopped until `start`.
+
+        Parameters
+        ----------
+        resource : str
+            Resource id. For a member of a clone or bundle, the parent is stopped.
+        settle : bool, default True
+            Return only when the cluster has reacted.
+        tools : {"crm", "pcs", "low"}, default "crm"
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
+
+        Raises
+        ------
+        UnknownNameError
+            If a name does not exist.
+        VerbError
+            If the cluster is down or the command fails.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.stop("httpd")
+        >>> session.running()["httpd"]
+        []
+        """
+        self._perform("stop", resource, settle, tools=tools)
+
+    def start(self, resource: str, *, settle: bool = True, tools: str = CRM) -> None:
+        """Let the cluster start a resource again after `stop`. It does not clear failures or lift bans.
+
+        Parameters
+        ----------
+        resource : str
+            The resource id that was passed to `stop`.
+        settle : bool, default True
+            Return only when the cluster has reacted.
+        tools : {"crm", "pcs", "low"}, default "crm"
+            Whether to record the action as a crmsh command, a pcs command, or a low-level Pacemaker command.
+
+        Raises
+        ------
+        UnknownNameError
+            If a name does not exist.
+        VerbError
+            If the cluster is down or the command fails.
+
+        Examples
+        --------
+        >>> session = Session("tutorial")
+        >>> session.stop("web")
+        >>> session.start("web")
+        >>> session.running()["httpd"]
+        ['node1']
+        """
+        self._perform("start", resource, settle, tools=tools)
 
     def standby(self, node: str, *, settle: bool = True, tools: str = CRM) -> None:
         """Put a node into standby mode, in which it keeps its vote but runs no resources.

@@ -177,9 +177,21 @@ class Board(widgets.Box):  # type: ignore[misc]
         """Move a resource to a node. See :meth:`hasim.session.Session.move` for the parameters."""
         self.controller.move(resource, node, force)
 
+    def ban(self, resource: str, node: str) -> None:
+        """Keep `resource` off `node` until `unmove`."""
+        self.controller.perform("ban", resource, node=node)
+
     def unmove(self, resource: str) -> None:
-        """Remove the constraints that `move` created for `resource`."""
+        """Remove the constraints that `move` and `ban` created for `resource`."""
         self.controller.perform("unmove", resource)
+
+    def stop(self, resource: str) -> None:
+        """Stop `resource` until `start`, without counting a failure."""
+        self.controller.perform("stop", resource)
+
+    def start(self, resource: str) -> None:
+        """Let the cluster start `resource` again after `stop`."""
+        self.controller.perform("start", resource)
 
     def standby(self, node: str) -> None:
         """Put `node` into standby mode."""

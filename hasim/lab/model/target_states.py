@@ -26,8 +26,19 @@ def read_resource_states(session: Session, name: str) -> dict[str, bool]:
     """Return whether a resource is in each state."""
     resource = read_resources(session.world).get(name)
     leaves = list(resource.leaves()) if resource else []
+    own_sets = resource.element.all("meta_attributes") if resource else ()
+    own_roles = [
+        pair.get("value") for block in own_sets for pair in block.children if pair.get("name") == "target-role"
+    ]
     return {
         "active": any(leaf.active_on for leaf in leaves),
         "managed": all(leaf.managed for leaf in leaves),
         "moved": bool(list_clearable(session.cib() or Cib.empty(), name)),
+        # A member of a stopped group is neither enabled nor disabled, because it is the group that must be started.
+        "enabled": any(not _is_stopped(leaf.meta.get("target-role")) for leaf in leaves),
+        "disabled": any(map(_is_stopped, own_roles)),
     }
+
+
+def _is_stopped(target_role: str | None) -> bool:
+    return (target_role or "").lower() == "stopped"
