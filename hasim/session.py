@@ -380,6 +380,45 @@ class Session(Replay):
             editor.begin({"verb": "group", "target": id})
             editor.commit(configuration.add_group(editor.cib, id, members, self.lang))
 
+    @show_keywords(ResourceSettings)
+    def add_clone(self, id: str, resource: str, promotable: bool = False, **settings: Unpack[ResourceSettings]) -> None:
+        """Clone an existing resource, so that an instance of it runs on every node.
+
+        Constraints that name the resource then apply to the clone.
+
+        Parameters
+        ----------
+        id : str
+            The name of the clone, which other methods accept like that of any resource.
+        resource : str
+            A primitive or a group that belongs to no other resource.
+        promotable : bool, default False
+            Also promote one instance. A resource from `add_resource` then gets the agent ``ocf:pacemaker:Stateful``
+            and restarts. Any other needs an agent that has roles.
+        **settings
+            Settings for the clone, as in `add_resource`.
+
+        Raises
+        ------
+        ValueError
+            If the name is invalid or in use, if the resource is unknown or cannot be cloned, or if a setting is
+            unknown or invalid.
+
+        Examples
+        --------
+        >>> cluster = Cluster(["a", "b"])
+        >>> cluster.add_resource("db")
+        >>> cluster.add_clone("db-clone", "db", promotable=True)
+        >>> cluster.view().resources["db"]
+        {'a': 'Promoted', 'b': 'Unpromoted'}
+        """
+        for name in settings:
+            check_setting_name(name, list_resource_settings(), self.lang)
+        values = convert_settings(settings, self.nodes, self.lang)
+        with self._edit(new_name=id) as editor:
+            editor.begin({"verb": "clone", "target": id})
+            editor.add_clone(id, resource, values, promotable=promotable)
+
     def add_location(self, resource: str, node: str, score: float) -> None:
         """Add a location constraint, which makes a resource prefer or avoid a node.
 

@@ -11,6 +11,7 @@ from numbers import Real
 from typing import Any, Final
 
 from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import format_score
 from hasim.core.errors import VerbError, check_name
 from hasim.i18n import translate
@@ -24,6 +25,7 @@ _START_MARGIN_SECONDS: Final = 30
 RESOURCE_TAGS: Final = ("primitive", "group", "clone", "master", "bundle")
 _REFERENCE_TAGS: Final = ("resource_ref", "obj_ref", "role", "node", "acl_target")
 """The elements whose ID names something that is defined elsewhere."""
+_CONSTRAINT_REFERENCES: Final = ("rsc", "with-rsc", "first", "then")
 _NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
 
 
@@ -59,12 +61,52 @@ def convert_start_time(value: Any, lang: str) -> float:
 def add_group(cib: Cib, id: str, members: Iterable[str], lang: str) -> Cib:
     """Move top-level primitives into a new group."""
     (id,) = convert_names([id], lang)
-    elements = [get_resource_element(cib, name, lang) for name in convert_names(members, lang)]
+    elements = [_get_ungrouped(cib, name, lang) for name in convert_names(members, lang)]
     for element in elements:
-        if element not in cib.resources.all("primitive"):
-            raise VerbError(translate("session.grouped", lang, resource=element.id))
         cib = cib.edit(element, None)
     return _check_ids(append(cib, "resources", Element("group", {"id": id}, tuple(elements))), lang)
+
+
+def extend_group(cib: Cib, id: str, member: str, lang: str) -> Cib:
+    """Move a top-level primitive to the end of an existing group."""
+    element = _get_ungrouped(cib, member, lang)
+    cib = cib.edit(element, None)
+    group = get_resource_element(cib, id, lang)
+    return cib.edit(group, group.with_child(element))
+
+
+def _get_ungrouped(cib: Cib, id: str, lang: str) -> Element:
+    element = get_resource_element(cib, id, lang)
+    if element not in cib.resources.all("primitive"):
+        raise VerbError(translate("session.grouped", lang, resource=id))
+    return element
+
+
+def add_clone(cib: Cib, id: str, resource: str, lang: str, *, promotable: bool = False) -> Cib:
+    """Move a top-level primitive or group into a new clone. As with crmsh and pcs, its constraints follow."""
+    (id,) = convert_names([id], lang)
+    element = get_resource_element(cib, resource, lang)
+    if element not in cib.resources.all("primitive", "group"):
+        raise VerbError(translate("session.not_clonable", lang, resource=resource))
+    options = [build_set("meta_attributes", f"{id}-meta_attributes", {"promotable": "true"})] if promotable else []
+    cib = cib.edit(element, Element("clone", {"id": id}, (element, *options)))
+    for constraint in cib.constraints.children:
+        references = {key: id for key in _CONSTRAINT_REFERENCES if constraint.get(key) == resource}
+        if references:
+            cib = cib.edit(constraint, constraint.with_attributes(references))
+    return _check_ids(cib, lang)
+
+
+def make_promotable(primitive: Element) -> Element:
+    """Return a Dummy resource with the agent Stateful, which has roles, and with a monitor for the promoted one."""
+    operations = primitive.first("operations") or Element("operations")
+    monitors = [each for each in operations.all("op") if each.get("name") == "monitor"]
+    for monitor in monitors[:1]:
+        seconds = parse_duration(monitor.get("interval")) // 1000 + 1  # Each role needs its own interval.
+        attributes = {**monitor.attributes, **build_monitor(primitive.id, seconds).attributes, "role": "Promoted"}
+        operations = operations.with_child(Element("op", attributes))
+    others = [child for child in primitive.children if child.tag != "operations"]
+    return primitive.with_attributes({"provider": "pacemaker", "type": "Stateful"}).with_children([*others, operations])
 
 
 def add_location(cib: Cib, resource: str, node: str, score: float, lang: str) -> Cib:

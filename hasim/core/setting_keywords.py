@@ -18,6 +18,7 @@ class ResourceSettings(TypedDict, total=False):
     migration_threshold: Score
     failure_timeout: Duration | None
     monitor_interval: Duration
+    on_fail: str
     stickiness: Score
     preferred_node: str | None
 
@@ -43,6 +44,7 @@ class ComparedSettings(TypedDict, total=False):
     migration_threshold: Score | Iterable[Score]
     failure_timeout: Duration | Iterable[Duration | None] | None
     monitor_interval: Duration | Iterable[Duration]
+    on_fail: str | Iterable[str]
     stickiness: Score | Iterable[Score]
     preferred_node: str | Iterable[str | None] | None
     start_failure_is_fatal: bool | Iterable[bool]

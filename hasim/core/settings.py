@@ -51,7 +51,8 @@ class SettingSpec:
     typical : sequence
         The values that a control offers. By default, all `choices`.
     default : bool, int, or str
-        The value of a meta-attribute while it is not set. That of a property comes from `properties.DEFAULTS`.
+        The value of a meta-attribute or of an option of the monitor while it is not set.
+        That of a property comes from `properties.DEFAULTS`.
     attribute : str
         The attribute of `Resource` that holds the effective value, if the scheduler adjusts the configured one.
     topic : {"failures", "placement", ""}
@@ -215,6 +216,8 @@ def read_resource_setting(cib: Cib, resource: Resource, name: str) -> Any:
     setting = get_settings()[name]
     if setting.scope == "operation":
         monitors = _list_monitors(resource.element)
+        if setting.option != "interval":
+            return setting.parse(_read_operation_option(cib, monitors, setting.option))
         return round(_read_interval_ms(monitors[0]) / 1000) if monitors else None
     if setting.scope == "location":
         preferences = _list_preferences(cib, resource.top.element)
@@ -249,6 +252,16 @@ def _list_monitors(primitive: Element) -> list[Element]:
     return sorted(monitors, key=_read_interval_ms)
 
 
+def _read_operation_option(cib: Cib, monitors: Sequence[Element], option: str) -> str | None:
+    """Return an option of the most frequent monitor: its attribute, or else its meta-attribute or the default."""
+    if monitors and (value := monitors[0].get(option)):
+        return value
+    for holder in (*monitors[:1], cib.op_defaults):
+        for match in find_pairs(holder, "meta_attributes", option):
+            return match.value
+    return None
+
+
 def _list_preferences(cib: Cib, top: Element) -> list[Element]:
     """Return the positive location constraints of a resource and its members, highest first, except those of moves."""
     ids = {element.id for element in top.walk()}
@@ -278,8 +291,11 @@ def write_setting(cib: Cib, setting: SettingSpec, value: Any, resource: str | No
             cib = _write_preference(cib, target, value)
             continue
         for element in target.walk():
-            if element.tag == "primitive":
+            if element.tag == "primitive" and setting.option == "interval":
                 cib = _write_interval(cib, element, value)
+            elif element.tag == "primitive":
+                for monitor in _list_monitors(element):
+                    cib = cib.edit(monitor, monitor.with_attributes({setting.option: setting.format(value)}))
     return cib
 
 

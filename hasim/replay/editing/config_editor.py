@@ -192,6 +192,26 @@ class ConfigEditor:
             cib = write_setting(self.cib, _TARGET_ROLE, "Started", id)
         self.commit(cib)
 
+    def add_clone(self, id: str, resource: str, values: Mapping[str, Any], *, promotable: bool) -> None:
+        """Clone a resource, and apply validated settings to the clone."""
+        lang = self._session.lang
+        cib = configuration.add_clone(self.cib, id, resource, lang, promotable=promotable)
+        if promotable:
+            cib = self._give_roles(cib, resource)
+        self.commit(write_settings(cib, values, id))
+
+    def _give_roles(self, cib: Cib, resource: str) -> Cib:
+        """Replace Dummy with Stateful in a resource. Raises VerbError for Delay, which has no such counterpart."""
+        lang = self._session.lang
+        element = configuration.get_resource_element(cib, resource, lang)
+        primitives = [each for each in element.walk() if each.tag == "primitive"]
+        if any(each.get("type") == "Delay" for each in primitives):
+            raise VerbError(translate("session.not_promotable", lang, resource=resource))
+        for primitive in primitives:
+            if primitive.get("type") == "Dummy":
+                cib = cib.edit(primitive, configuration.make_promotable(primitive))
+        return cib
+
     def remove_resource(self, id: str) -> None:
         """Delete a resource and its constraints. The members of a top-level group are kept."""
         lang = self._session.lang
