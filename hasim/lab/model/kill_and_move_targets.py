@@ -1,7 +1,9 @@
 """Queries for the resources of a session that can be killed or moved."""
 
 from dataclasses import replace
+from functools import lru_cache
 from itertools import product
+from typing import Final
 
 from hasim.core.moves import add_move, read_destinations
 from hasim.core.resource import Primitive
@@ -16,6 +18,9 @@ from hasim.views import timeline_series
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
 from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
+
+_EXCLUDING_DRAWBACKS: Final = 4
+"""The number of drawbacks in `choose_move_target` that rule a node out."""
 
 
 def list_killable(session: Session, *nodes: str) -> list[str]:
@@ -81,7 +86,25 @@ def choose_move_target(session: Session, resource: str) -> str:
             sum(item.fail_counts.get(node, 0) for item in members),
         )
 
-    return min(session.nodes, key=rank)
+    ranked = sorted(session.nodes, key=rank)
+    # A colocation, a rule, or a lack of capacity can rule out a node too, which only the scheduler can tell.
+    candidates = [node for node in ranked if not any(rank(node)[:_EXCLUDING_DRAWBACKS])]
+    current = find_scheduler_input(session)
+    if len(candidates) < 2 or current is None or any(item.is_unmanaged for item in members):
+        return ranked[0]
+    return next((node for node in candidates if _can_force(current, resource, node)), ranked[0])
+
+
+@lru_cache(maxsize=32)
+def _can_force(current: SchedulerInput, name: str, target: str) -> bool:
+    """Return whether the scheduler would obey a move that also bans a resource from where it is."""
+    resource = current.decision.cluster.resource(name)
+    if resource is None:
+        return False
+    sources = [node.name for node in resource.active_on if is_placed(resource, node.name)]
+    role = "Promoted" if resource.promotable else "Started"
+    forced = add_move(current.cib, name, target, sources, role)
+    return _is_assigned(replace(current, cib=forced), name, target)
 
 
 def find_forcible_target(session: Session, name: str) -> str | None:
@@ -99,9 +122,7 @@ def find_forcible_target(session: Session, name: str) -> str | None:
     sources = [node.name for node in resource.active_on if is_placed(resource, node.name)]
     if len(sources) != 1:  # Force bans only a single current node.
         return None
-    role = "Promoted" if resource.promotable else "Started"
-    forced = add_move(current.cib, name, target, sources, role)
-    return target if _is_assigned(replace(current, cib=forced), name, target) else None
+    return target if _can_force(current, name, target) else None
 
 
 def _is_assigned(source: SchedulerInput, name: str, node: str) -> bool:

@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from hasim.lab.model.kill_and_move_targets import choose_resource, find_forcible_target
+from hasim.lab.model.kill_and_move_targets import choose_move_target, choose_resource, find_forcible_target
 from hasim.replay.log.board_actions import get_resource, is_placed
 from hasim.session import Session
 
@@ -52,3 +52,19 @@ def test_failed_resource_is_chosen_before_a_running_one() -> None:
     for _ in range(6):
         session.kill("httpd")
     assert choose_resource(session, "deleted") == "httpd"
+
+
+@pytest.mark.parametrize(
+    "obstacle",
+    [
+        "primitive db Dummy\nlocation pin db rule -inf: #uname ne b\ncolocation apart -inf: web db",
+        "location not-b web rule -inf: #uname eq b",
+        "primitive db Dummy\nlocation not-b db -inf: b\ncolocation together inf: web db",
+    ],
+)
+def test_move_proposes_a_node_that_the_scheduler_accepts(obstacle: str) -> None:
+    configuration = f"property stonith-enabled=false\nprimitive web Dummy\nlocation home web 100: a\n{obstacle}"
+    session = Session("two-servers", nodes=["a", "b", "c"], configure=configuration)
+    session.settle()
+    assert session.running()["web"] == ["a"]
+    assert choose_move_target(session, "web") == "c"
