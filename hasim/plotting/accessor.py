@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 PLOT_KINDS = ("placement", "failcounts", "history", "constraints", "transition", "scores")
 _VIEWPOINT_KINDS = ("constraints", "transition", "scores")
-_AXES_PROPERTIES = ("xlabel", "ylabel", "xticks", "yticks", "xlim", "ylim")
+_STYLE_KEYWORDS = ("xlabel", "ylabel", "xticks", "yticks", "xlim", "ylim", "grid", "fontsize")
 _Names: TypeAlias = str | Iterable[str] | None
 
 
@@ -96,7 +96,8 @@ class PlotAccessor:
         resource : str or list of str, optional
             The resources that the timeline shows. By default, it shows every service that failed or was down.
         **kwargs
-            Further arguments of the method that `kind` selects, such as `ax`.
+            The other common keywords of `PlotAccessor`, which apply to the timeline. With `kind`, any argument of that
+            method, such as `ax`.
 
         Returns
         -------
@@ -110,13 +111,13 @@ class PlotAccessor:
                 kwargs["resource"] = resource
             ax: Axes = getattr(self, kind)(figsize=figsize, title=title, legend=legend, lang=lang, **kwargs)
             return ax
-        if kwargs:
-            raise TypeError(f"plot() got an unexpected keyword argument {next(iter(kwargs))!r}; it may require kind")
-        from hasim.plotting._axes import resolve_figsize
+        for name in kwargs.keys() - set(_STYLE_KEYWORDS):
+            raise TypeError(f"plot() got an unexpected keyword argument {name!r}; it may require kind")
+        from hasim.plotting._axes import resolve_figsize, select_fonts
         from hasim.plotting.overview import plot_overview
 
         width, height = resolve_figsize(figsize) or (None, None)
-        return plot_overview(
+        figure = plot_overview(
             self._session,
             width=width,
             height=height,
@@ -125,6 +126,11 @@ class PlotAccessor:
             legend=legend,
             resources=self._check_resources(resource),
         )
+        if kwargs:
+            timeline = figure.axes[-1]
+            _style_axes(timeline, **kwargs)
+            select_fonts([timeline.xaxis.label, timeline.yaxis.label])
+        return figure
 
     def placement(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot a graph of what runs where, and of the constraints that hold it there.
@@ -297,14 +303,8 @@ class PlotAccessor:
 
         plot = getattr(import_module(f"hasim.plotting.{kind}"), f"plot_{kind}")
         # Take out the common keywords. The remaining ones belong to the plot function.
-        properties = {}
-        for name in _AXES_PROPERTIES:
-            value = kwargs.pop(name, None)
-            if value is not None:
-                properties[name] = value
+        style = {name: kwargs.pop(name, None) for name in _STYLE_KEYWORDS}
         title = kwargs.pop("title", None)
-        grid = kwargs.pop("grid", None)
-        fontsize = kwargs.pop("fontsize", None)
         figsize = kwargs.pop("figsize", None)
         lang = kwargs.pop("lang", None) or self._session.lang
 
@@ -316,12 +316,17 @@ class PlotAccessor:
         with prepare_axes(ax, figsize) as target:
             result: Axes = plot(source, ax=target, lang=lang, **kwargs)
 
-        result.set(**properties)
+        _style_axes(result, **style)
         if title is None:
             title = append_viewpoint(get_title(result), seen_from, lang)
         finish_axes(result, title, str(result.get_label()))
-        if grid is not None:
-            result.grid(grid)
-        if fontsize is not None:
-            result.tick_params(labelsize=fontsize)
         return result
+
+
+def _style_axes(ax: Axes, *, grid: bool | None = None, fontsize: float | None = None, **properties: Any) -> None:
+    """Apply those of the `_STYLE_KEYWORDS` that are not None."""
+    ax.set(**{name: value for name, value in properties.items() if value is not None})
+    if grid is not None:
+        ax.grid(grid)
+    if fontsize is not None:
+        ax.tick_params(labelsize=fontsize)

@@ -26,6 +26,19 @@ def test_overview_accepts_size_and_title() -> None:
     assert find_defects(figure) == []
 
 
+@pytest.mark.slow
+def test_overview_passes_the_common_keywords_to_its_timeline() -> None:
+    plot = get_sample_session("failover").plot
+    options = {"xlim": (0, 20), "xlabel": "経過時間", "xticks": [0, 10], "fontsize": 7, "grid": True}
+    combined, single = plot(**options).axes[-1], plot.failcounts(**options)
+    for ax in (combined, single):
+        assert (ax.get_xlim(), ax.get_xlabel(), list(ax.get_xticks())) == ((0, 20), "経過時間", [0, 10])
+        assert ax.get_xticklabels()[0].get_fontsize() == 7
+    assert combined.xaxis.label.get_fontfamily() == single.xaxis.label.get_fontfamily()
+    with pytest.raises(TypeError, match="'ax'"):
+        plot(ax=single)
+
+
 def test_size_and_title_position_follow_rcparams() -> None:
     with plt.rc_context({"figure.figsize": (9, 3), "axes.titlelocation": "right"}):
         ax = get_sample_session("failover").plot.failcounts()
