@@ -64,6 +64,8 @@ const en = {
     cut: "This cell cuts the link between $1 and $2",
     unplug: "This cell unplugs the network cable of $1",
     "power-off": "This cell powers off $1",
+    unreachable: "This cell disconnects $1 from $2",
+    "host-down": "This cell powers off $2",
     switch: "This cell opens the cluster “$1”",
   },
 };
@@ -132,6 +134,8 @@ const ja: typeof en = {
     cut: "このセルは $1 と $2 の間のリンクを切断します",
     unplug: "このセルは $1 の LAN ケーブルを抜きます",
     "power-off": "このセルは $1 の電源を切ります",
+    unreachable: "このセルは $1 と $2 の間の通信を切断します",
+    "host-down": "このセルは $2 の電源を切ります",
     switch: "このセルはクラスタ「$1」を開きます",
   },
 };

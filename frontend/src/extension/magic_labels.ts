@@ -6,6 +6,8 @@ import { Decoration, EditorView, WidgetType } from "@codemirror/view";
 const MAGICS = /^(?:%%predict [\w .-]+\n)?(?:%%(on|write) )?/;
 const FAULT =
   /^%%predict [\w .-]+\nboard\.fault\("(cut|unplug|power-off)", (?:node=|between=\[)"(\w+)"(?:, "(\w+)"\])?\)$/;
+const HOST_FAULT =
+  /^%%predict [\w .-]+\nboard\.fault\("(unreachable|host-down)", (?:node="(\w+)", )?host="([\d.]+)"\)$/;
 const SWITCH = /^from hasim\.lab import switch_cluster\n+session, board = (switch)_cluster\("(\w+)"\)$/;
 
 class Label extends WidgetType {
@@ -27,6 +29,7 @@ export function createMagicLabels(labels: Record<string, string>) {
   return EditorView.decorations.compute(["doc", "selection"], ({ doc, selection }) => {
     const source = doc.toString();
     const [{ length }, magic, name = "", peer = ""] = FAULT.exec(source) ??
+      HOST_FAULT.exec(source) ??
       SWITCH.exec(source) ??
       MAGICS.exec(source) ?? [""];
     const { head } = selection.main;
