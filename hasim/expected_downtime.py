@@ -5,10 +5,9 @@ from __future__ import annotations
 import warnings
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
-from datetime import timedelta
 from itertools import product
 from math import isfinite, nan
-from numbers import Integral, Real
+from numbers import Integral
 from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, TypeVar
 
 from hasim.analysis.failure_model import (
@@ -25,6 +24,7 @@ from hasim.analysis.failure_model import (
 )
 from hasim.analysis.markov_chain import MAX_WORK, CauseTotal, MarkovChain
 from hasim.analysis.random_failures import RandomHistory
+from hasim.core.durations import Duration, read_seconds
 from hasim.core.errors import SessionError, check_name
 from hasim.core.roles import Role
 from hasim.i18n import translate
@@ -35,7 +35,6 @@ from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
-from hasim.util.numpy_values import convert_timedelta64
 from hasim.views import downtime_caveats as caveats
 from hasim.views import expected_downtime as wording
 from hasim.views.expected_downtime import YEAR_SECONDS, DowntimeRow, PlotText
@@ -86,7 +85,7 @@ class ExpectedDowntime(Generic[ReplayT]):
         rates: Mapping[str, Any],
         *,
         resource: str | None = None,
-        duration: float | timedelta = YEAR_SECONDS,
+        duration: Duration = YEAR_SECONDS,
         settings: Mapping[str, Any] | None = None,
         lang: str = "",
     ) -> None:
@@ -456,9 +455,8 @@ def simulate_history(session: ReplayT, duration: object, seed: object, rates: Ma
 
 
 def _convert_seconds(name: str, value: object, lang: str) -> float:
-    value = convert_timedelta64(value)
-    seconds = value.total_seconds() if isinstance(value, timedelta) else value
-    if isinstance(seconds, Real) and not isinstance(seconds, bool) and isfinite(seconds) and float(seconds) >= 1:
+    seconds = read_seconds(value)
+    if seconds is not None and isfinite(seconds) and seconds >= 1:
         return round(float(seconds), 3)
     raise SessionError(translate("downtime.invalid_duration", lang, name=name, value=value))
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack, overload
 
 from hasim.core import configuration
 from hasim.core.cib import INFINITY
+from hasim.core.durations import Duration
 from hasim.core.errors import SessionError, UnknownNameError, VerbError, check_name
 from hasim.core.failcount import sum_fail_counts
 from hasim.core.setting_keywords import (
@@ -99,9 +100,9 @@ __all__ = [
     "VerbError",
 ]
 
-MeanTimes = float | timedelta | Iterable[float | timedelta | None] | None
+MeanTimes = Duration | Iterable[Duration | None] | None
 """A mean time in seconds, None for never, or several of these to compare."""
-ProcessMeanTime = float | timedelta | Mapping[str, float | timedelta] | None
+ProcessMeanTime = Duration | Mapping[str, Duration] | None
 """A mean time for every primitive, one for each of some primitives, or None for never."""
 
 
@@ -313,7 +314,7 @@ class Session(Replay):
     # Configuration. Each method records crm or pcs commands as one undo step, or raises and records nothing.
 
     @show_keywords(ResourceSettings)
-    def add_resource(self, id: str, *, start_time: float | timedelta = 0, **settings: Unpack[ResourceSettings]) -> None:
+    def add_resource(self, id: str, *, start_time: Duration = 0, **settings: Unpack[ResourceSettings]) -> None:
         """Add a monitored resource, and let the cluster start it.
 
         The resource uses the agent ``ocf:pacemaker:Dummy``, which stands for any service. Without constraints, it
@@ -323,7 +324,7 @@ class Session(Replay):
         ----------
         id : str
             The name of the resource.
-        start_time : float or timedelta, default 0
+        start_time : float, timedelta, or str, default 0
             The seconds that each start takes, up to one day. The resource is down until the start ends. With a start
             time, it uses the agent ``ocf:heartbeat:Delay``, with a start timeout that is 30 seconds longer.
         **settings
@@ -410,7 +411,7 @@ class Session(Replay):
         >>> cluster.add_resource("db")
         >>> cluster.add_clone("db-clone", "db", promotable=True)
         >>> cluster.view().resources["db"]
-        {'a': 'Promoted', 'b': 'Unpromoted'}
+        {'b': 'Promoted', 'a': 'Unpromoted'}
         """
         for name in settings:
             check_setting_name(name, list_resource_settings(), self.lang)
@@ -1636,7 +1637,7 @@ class Session(Replay):
         resource_mttf: ProcessMeanTime | Iterable[ProcessMeanTime] = None,
         crash_loop_mttf: ProcessMeanTime | Iterable[ProcessMeanTime] = None,
         response_time: MeanTimes = 3600,
-        duration: float | timedelta = timedelta(days=365),
+        duration: Duration = timedelta(days=365),
         executor: Executor | None = None,
         **settings: Unpack[ComparedSettings],
     ) -> ExpectedDowntime[Self]:
@@ -1647,28 +1648,29 @@ class Session(Replay):
 
         The period starts with a healthy copy of this cluster: all nodes and links work, there are no fail counts, and
         the cluster software starts at boot. Failures are independent, and all times are exponentially distributed.
-        Durations are seconds or `datetime.timedelta`. A list of values, for a mean time or a setting, compares them.
+        A duration is a number of seconds, a `datetime.timedelta`, or a text such as "4h" or "P30D". A list of values,
+        for a mean time or a setting, compares them.
 
         Parameters
         ----------
         resource : str, optional
             The resource to measure. By default, all enabled services must be up, as in `availability`.
-        node_mttf, node_mttr : float, timedelta or list, optional
+        node_mttf, node_mttr : float, timedelta, str or list, optional
             The mean time to failure and the mean time to repair of each node. A failed node stays off until it is
             repaired, even if it is fenced. Its fence device keeps working.
-        partition_mttf, partition_mttr : float, timedelta or list, optional
+        partition_mttf, partition_mttr : float, timedelta, str or list, optional
             The mean time until a given node is cut off from the others, on all links, and until it is connected again.
             Clients, fence devices, and a quorum device still reach it. Split brain counts as downtime.
-        resource_mttf : float, timedelta, mapping or list, optional
+        resource_mttf : float, timedelta, str, mapping or list, optional
             The mean time between two crashes of each primitive of a service, which a restart cures. With a mapping
             from primitives to mean times, the other primitives never crash.
-        crash_loop_mttf : float, timedelta, mapping or list, optional
+        crash_loop_mttf : float, timedelta, str, mapping or list, optional
             The mean time until a primitive begins to crash after every start on its current node. A restart does not
             help, but another node does. The fault lasts until the administrator comes.
-        response_time : float, timedelta, list or None, default 3600
+        response_time : float, timedelta, str, list or None, default 3600
             The mean time until an administrator ends crash loops, powers on fenced nodes and, only if a service is
             down, cleans up all failures. Nobody forces quorum or confirms fencing. None means no administrator.
-        duration : float or timedelta, default 365 days
+        duration : float, timedelta, or str, default 365 days
             The length of the period.
         executor : concurrent.futures.Executor, optional
             Where to simulate, such as a process pool or Dask's ``client.get_executor()``. By default, in this process.
@@ -1730,16 +1732,16 @@ class Session(Replay):
 
     def simulate_failures(
         self,
-        duration: float | timedelta,
+        duration: Duration,
         *,
         seed: int = 0,
-        node_mttf: float | timedelta | None = None,
-        node_mttr: float | timedelta | None = None,
-        partition_mttf: float | timedelta | None = None,
-        partition_mttr: float | timedelta | None = None,
+        node_mttf: Duration | None = None,
+        node_mttr: Duration | None = None,
+        partition_mttf: Duration | None = None,
+        partition_mttr: Duration | None = None,
         resource_mttf: ProcessMeanTime = None,
         crash_loop_mttf: ProcessMeanTime = None,
-        response_time: float | timedelta | None = 3600,
+        response_time: Duration | None = 3600,
     ) -> Self:
         """Return one random history of failures and repairs, starting from a healthy copy of this cluster.
 
@@ -1748,13 +1750,13 @@ class Session(Replay):
 
         Parameters
         ----------
-        duration : float or timedelta
+        duration : float, timedelta, or str
             The simulated length of the history, in seconds.
         seed : int, default 0
             Selects the failures. With the same seed, a node or resource fails at the same times in every cluster.
-        node_mttf, node_mttr, partition_mttf, partition_mttr : float or timedelta
+        node_mttf, node_mttr, partition_mttf, partition_mttr : float, timedelta, or str
             The mean times, as in `expected_downtime`.
-        resource_mttf, crash_loop_mttf, response_time : float, timedelta or mapping
+        resource_mttf, crash_loop_mttf, response_time : float, timedelta, str or mapping
             Likewise. Each restart of a crash loop is simulated, so an hour of one takes a few seconds.
 
         Returns

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from datetime import timedelta
 from math import ceil, inf
 from numbers import Real
 from typing import Any, Final
@@ -13,6 +12,7 @@ from typing import Any, Final
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import format_score
+from hasim.core.durations import read_seconds
 from hasim.core.errors import VerbError, check_name
 from hasim.i18n import translate
 from hasim.util.numpy_values import convert_timedelta64
@@ -25,7 +25,6 @@ _START_MARGIN_SECONDS: Final = 30
 RESOURCE_TAGS: Final = ("primitive", "group", "clone", "master", "bundle")
 _REFERENCE_TAGS: Final = ("resource_ref", "obj_ref", "role", "node", "acl_target")
 """The elements whose ID names something that is defined elsewhere."""
-_CONSTRAINT_REFERENCES: Final = ("rsc", "with-rsc", "first", "then")
 _NAME: Final = re.compile(r"[A-Za-z_][\w.-]*", re.ASCII)
 
 
@@ -49,64 +48,50 @@ def add_primitive(cib: Cib, id: str, lang: str, interval: int = MONITOR_SECONDS,
 
 
 def convert_start_time(value: Any, lang: str) -> float:
-    """Return a number or a timedelta as seconds, rounded to milliseconds. Raises VerbError."""
-    seconds = convert_timedelta64(value)
-    if isinstance(seconds, timedelta):
-        seconds = seconds.total_seconds()
-    if isinstance(seconds, bool) or not isinstance(seconds, Real) or not 0 <= float(seconds) <= _MAX_START_SECONDS:
-        raise VerbError(translate("session.start_time", lang, value=repr(value), maximum=_MAX_START_SECONDS))
+    """Return a duration as seconds, rounded to milliseconds. Raises VerbError."""
+    seconds = read_seconds(value)
+    if seconds is None or not 0 <= seconds <= _MAX_START_SECONDS:
+        fields = {"name": "start_time", "value": repr(value), "maximum": _MAX_START_SECONDS}
+        raise VerbError(translate("session.duration", lang, **fields))
     return round(float(seconds), 3)
 
 
 def add_group(cib: Cib, id: str, members: Iterable[str], lang: str) -> Cib:
     """Move top-level primitives into a new group."""
     (id,) = convert_names([id], lang)
-    elements = [_get_ungrouped(cib, name, lang) for name in convert_names(members, lang)]
+    elements = [get_ungrouped(cib, name, lang) for name in convert_names(members, lang)]
     for element in elements:
         cib = cib.edit(element, None)
     return _check_ids(append(cib, "resources", Element("group", {"id": id}, tuple(elements))), lang)
 
 
-def extend_group(cib: Cib, id: str, member: str, lang: str) -> Cib:
-    """Move a top-level primitive to the end of an existing group."""
-    element = _get_ungrouped(cib, member, lang)
-    cib = cib.edit(element, None)
-    group = get_resource_element(cib, id, lang)
-    return cib.edit(group, group.with_child(element))
-
-
-def _get_ungrouped(cib: Cib, id: str, lang: str) -> Element:
+def get_ungrouped(cib: Cib, id: str, lang: str) -> Element:
+    """Return a primitive that belongs to no other resource. Raises ValueError for any other name."""
     element = get_resource_element(cib, id, lang)
     if element not in cib.resources.all("primitive"):
         raise VerbError(translate("session.grouped", lang, resource=id))
     return element
 
 
-def add_clone(cib: Cib, id: str, resource: str, lang: str, *, promotable: bool = False) -> Cib:
-    """Move a top-level primitive or group into a new clone. As with crmsh and pcs, its constraints follow."""
-    (id,) = convert_names([id], lang)
-    element = get_resource_element(cib, resource, lang)
-    if element not in cib.resources.all("primitive", "group"):
+def check_clone(cib: Cib, id: str, resource: str, lang: str) -> None:
+    """Raise ValueError unless a clone with this ID can be made of a resource."""
+    convert_names([id], lang)
+    if cib.by_id(id) is not None:
+        raise VerbError(translate("session.name_in_use", lang, name=id))
+    if get_resource_element(cib, resource, lang) not in cib.resources.all("primitive", "group"):
         raise VerbError(translate("session.not_clonable", lang, resource=resource))
-    options = [build_set("meta_attributes", f"{id}-meta_attributes", {"promotable": "true"})] if promotable else []
-    cib = cib.edit(element, Element("clone", {"id": id}, (element, *options)))
-    for constraint in cib.constraints.children:
-        references = {key: id for key in _CONSTRAINT_REFERENCES if constraint.get(key) == resource}
-        if references:
-            cib = cib.edit(constraint, constraint.with_attributes(references))
-    return _check_ids(cib, lang)
 
 
-def make_promotable(primitive: Element) -> Element:
-    """Return a Dummy resource with the agent Stateful, which has roles, and with a monitor for the promoted one."""
-    operations = primitive.first("operations") or Element("operations")
-    monitors = [each for each in operations.all("op") if each.get("name") == "monitor"]
-    for monitor in monitors[:1]:
-        seconds = parse_duration(monitor.get("interval")) // 1000 + 1  # Each role needs its own interval.
-        attributes = {**monitor.attributes, **build_monitor(primitive.id, seconds).attributes, "role": "Promoted"}
-        operations = operations.with_child(Element("op", attributes))
-    others = [child for child in primitive.children if child.tag != "operations"]
-    return primitive.with_attributes({"provider": "pacemaker", "type": "Stateful"}).with_children([*others, operations])
+def add_promoted_monitor(cib: Cib, primitive: Element, role: str) -> Cib:
+    """Copy the first monitor of a primitive for the promoted role, which no other monitor covers."""
+    for block in primitive.all("operations"):
+        monitors = [each for each in block.all("op") if each.get("name") == "monitor"]
+        if monitors:
+            # Each role needs its own interval.
+            seconds = max(parse_duration(each.get("interval")) for each in monitors) // 1000 + 1
+            attributes = {**monitors[0].attributes, **build_monitor(primitive.id, seconds).attributes, "role": role}
+            return cib.edit(block, block.with_child(Element("op", attributes)))
+    return cib
 
 
 def add_location(cib: Cib, resource: str, node: str, score: float, lang: str) -> Cib:

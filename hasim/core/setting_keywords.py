@@ -1,14 +1,13 @@
 """The settings of ``data/configure.toml`` as keyword arguments, for type checkers and for completion in Jupyter."""
 
 from collections.abc import Callable, Iterable
-from datetime import timedelta
 from inspect import Parameter, signature
 from typing import Any, TypedDict, TypeVar
 
+from hasim.core.durations import Duration
+
 Score = float | str
 """A whole number, an infinite float, or a text such as "INFINITY"."""
-Duration = float | str | timedelta
-"""A number of seconds, or a text such as "2min"."""
 _Method = TypeVar("_Method", bound=Callable[..., Any])
 
 

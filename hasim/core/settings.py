@@ -8,7 +8,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import timedelta
 from functools import cache
 from itertools import count
 from math import inf
@@ -22,12 +21,12 @@ from hasim.core.cib.edits.nvpairs import NvpairMatch, find_pairs, set_pair
 from hasim.core.cib.nvset import BOOTSTRAP
 from hasim.core.cib.score import format_score, parse_score
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.durations import read_seconds
 from hasim.core.errors import SessionError, check_name
 from hasim.core.moves import is_from_move
 from hasim.core.resource import Resource
 from hasim.data import load_toml
 from hasim.i18n import translate
-from hasim.util.numpy_values import convert_timedelta64
 
 PREFERENCE_SCORE: Final = 100
 """The score of a preferred node, unless the resource already prefers a node by another score."""
@@ -103,13 +102,9 @@ class SettingSpec:
         return max(-INFINITY, min(number, INFINITY))
 
     def _read_seconds(self, value: Any) -> float | None:
-        """Convert a number, a time delta, or a text such as "2min" to whole seconds. Return None if it is invalid."""
-        value = convert_timedelta64(value)
-        if isinstance(value, timedelta):
-            value = value.total_seconds()
-        if isinstance(value, str) and re.fullmatch(r"\d+ ?(s|m|min|h)", value):
-            return parse_duration(value) // 1000
-        number = configuration.read_whole_number(value)
+        """Convert a duration to whole seconds. Return None if it is invalid."""
+        seconds = read_seconds(value)
+        number = configuration.read_whole_number(value if seconds is None else seconds)
         means_never = value is None or number in (inf, INFINITY)
         if means_never and self.minimum == 0:
             return 0  # Pacemaker's value for "never"

@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING, Any, Self
 
 from hasim._version import __version__
 from hasim.core.cib import Cib
-from hasim.core.errors import check_name
+from hasim.core.durations import Duration, read_seconds
+from hasim.core.errors import SessionError, check_name
+from hasim.i18n import translate
 from hasim.i18n.display import display_text
 from hasim.replay.files.autosave_journal import has_same_start
 from hasim.replay.files.masking import mask_header
@@ -19,6 +21,7 @@ from hasim.replay.log.fault_arguments import check_crash_loop
 from hasim.replay.log.inputs import (
     CLOCK_KEY,
     JOINED_KEY,
+    MAX_WAIT_SECONDS,
     NEXT_EVENT_KEY,
     InputAction,
     RunAction,
@@ -345,13 +348,13 @@ class Replay:
         self._check_node(node)
         return self.apply(WriteAction(node, path, text)).result
 
-    def wait(self, seconds: float) -> Step:
+    def wait(self, seconds: Duration) -> Step:
         """Advance the simulated time.
 
         Parameters
         ----------
-        seconds : float
-            Duration, from 0 to 10,000,000.
+        seconds : float, timedelta, or str
+            The duration, such as ``30`` or ``"2min"``, from 0 to 10,000,000 seconds.
 
         Returns
         -------
@@ -361,14 +364,21 @@ class Replay:
         Raises
         ------
         SessionError
-            If `seconds` is not a number in that range.
+            If `seconds` is not a duration in that range.
 
         Examples
         --------
         >>> Session("bare").wait(30)
         <Step wait=30, time=30.0s>
         """
-        return self.apply({"wait": seconds})
+        return self.apply({"wait": self._convert_wait("seconds", seconds)})
+
+    def _convert_wait(self, name: str, value: object) -> float:
+        seconds = read_seconds(value)
+        if seconds is None or not 0 <= seconds <= MAX_WAIT_SECONDS:
+            fields = {"name": name, "value": repr(value), "maximum": MAX_WAIT_SECONDS}
+            raise SessionError(translate("session.duration", self.lang, **fields))
+        return seconds
 
     def settle(self) -> bool:
         """Advance the simulated time until the cluster is idle or 600 seconds have passed.
@@ -385,13 +395,13 @@ class Replay:
         """
         return self.apply(SettleAction()).settled
 
-    def step(self, limit: float = 600) -> Step | None:
+    def step(self, limit: Duration = 600) -> Step | None:
         """Advance the simulated time to the next event.
 
         Parameters
         ----------
-        limit : float, default 600
-            Maximum wait in seconds.
+        limit : float, timedelta, or str, default 600
+            The longest wait. A number is in seconds.
 
         Returns
         -------
@@ -404,7 +414,7 @@ class Replay:
         True
         """
         sim = Simulation(self.world)
-        end = sim.time + int(limit * 1000)
+        end = sim.time + int(self._convert_wait("limit", limit) * 1000)
         # Run a copy up to its first record to learn how long to wait.
         while not sim.records:
             due = sim.peek_time()
@@ -811,7 +821,7 @@ class ReplayAccessor:
         """
         self._session._listeners = [other for other in self._session._listeners if other != listener]
 
-    def tick(self, seconds: float) -> Step:
+    def tick(self, seconds: Duration) -> Step:
         """Advance the simulated time on behalf of a running clock.
 
         Unlike with `wait`, consecutive calls are recorded as one input, which `undo` reverts together with the input
@@ -819,8 +829,8 @@ class ReplayAccessor:
 
         Parameters
         ----------
-        seconds : float
-            Duration, from 0 to 10,000,000.
+        seconds : float, timedelta, or str
+            The duration, such as ``30`` or ``"2min"``, from 0 to 10,000,000 seconds.
 
         Returns
         -------
@@ -830,7 +840,7 @@ class ReplayAccessor:
         Raises
         ------
         SessionError
-            If `seconds` is not a number in that range.
+            If `seconds` is not a duration in that range.
 
         Examples
         --------
@@ -841,6 +851,7 @@ class ReplayAccessor:
         """
         session = self._session
         steps = self._session._steps
+        seconds = session._convert_wait("seconds", seconds)
         wait = parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, nodes=())
         step = session._run_input(wait)
         # If the last step was a tick too, replace it with one that covers both.

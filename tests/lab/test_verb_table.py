@@ -99,7 +99,7 @@ def test_methods_have_the_arguments_of_their_row(verb: VerbSpec) -> None:
 
 
 def test_unknown_verb_raises(initial: Cluster) -> None:
-    with pytest.raises(UnknownNameError, match="'bann'.*ban"):
+    with pytest.raises(UnknownNameError, match=r"'bann'.*ban"):
         build_command(initial.world, {"verb": "bann", "target": "web", "node": "b"}, "en")
 
 

@@ -465,7 +465,7 @@ def test_results_do_not_depend_on_executor(executor: Any) -> None:
         ({**RARE, "partition_mttr": HOUR}, "both partition_mttf and partition_mttr"),
         ({"node_mttf": 30, "node_mttr": 2}, "Plain numbers are seconds"),
         ({**RARE, "response_time": -1}, "response_time must be"),
-        ({**RARE, "node_mttr": "4h"}, "node_mttr must be"),
+        ({**RARE, "node_mttr": "4 hours"}, "node_mttr must be"),
         ({**RARE, "node_mttr": [HOUR, float("nan")]}, "node_mttr must be"),
         ({**RARE, "duration": 0}, "duration must be"),
         ({**RARE, "node_count": []}, "is empty"),

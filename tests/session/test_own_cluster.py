@@ -14,6 +14,7 @@ from hasim import INFINITY, Cluster, Session
 from hasim.core.settings import get_settings
 from hasim.lab import Board
 from hasim.replay.editing.settings import read_setting
+from hasim.replay.log.verbs import get_actions
 
 VALUES = {
     "migration_threshold": (1, INFINITY),
@@ -244,6 +245,6 @@ def test_tab_completion_shows_only_user_api(create: Callable[[], Session]) -> No
     session = create()
     names = {name for name in dir(session) if not name.startswith("_")}
     machinery = {name for name in dir(session.replay) if not name.startswith("_")}
-    assert len(names) <= 71
+    assert len(names - get_actions().keys()) <= 65
     assert names.isdisjoint(machinery)
     assert {"tick", "seek", "adopt", "redo_stack"} <= machinery

@@ -41,21 +41,21 @@ def parse_duration(text: str | None) -> int:
 
 
 @lru_cache(maxsize=1024)
-def read_duration(text: str | None) -> int | None:
+def read_duration(text: str | None, limit_ms: int = _MAX_DURATION_MS) -> int | None:
     """Parse a duration as `parse_duration` does, but return None for invalid text."""
     if not text:
         return None
     if text[0] == "P":
-        return _parse_iso_duration(text)
+        return _parse_iso_duration(text, limit_ms)
     match = _PLAIN.match(text)
     factor = _MILLISECONDS.get(match[2].lower()) if match else None
     if match is None or factor is None:
         return None
     amount = int(match[1][:18])  # Further digits would only exceed the limit.
-    return min(int(amount * factor), _MAX_DURATION_MS)
+    return min(int(amount * factor), limit_ms)
 
 
-def _parse_iso_duration(text: str) -> int | None:
+def _parse_iso_duration(text: str, limit_ms: int) -> int | None:
     """Parse a duration such as ``P1DT30M`` into milliseconds. M means months before the T, and minutes after it."""
     seconds, in_time, position = 0, False, 1
     while position < len(text):
@@ -71,7 +71,7 @@ def _parse_iso_duration(text: str) -> int | None:
         if unit is None:
             return None
         seconds += int(amount[:15]) * unit
-    return min(seconds * 1000, _MAX_DURATION_MS) if position > 1 else None
+    return min(seconds * 1000, limit_ms) if position > 1 else None
 
 
 def to_seconds(milliseconds: int) -> int:

@@ -175,7 +175,7 @@ def _describe_input(command: Schema, **extras: Schema) -> Schema:
 
     A table is identified by one of its keys, as in ``{ wait = 5 }``. `command` is the schema of the key ``run``.
     """
-    actions = {name: _describe_action(verb) for name, verb in reversed(get_actions().items())}
+    actions = {name: _describe_action(verb) for name, verb in reversed(list(get_actions().items()))}
     actions |= {
         "settle": describe_table({"settle": {"const": True}}),
         "wait": describe_table({"wait": _NUMBER}),

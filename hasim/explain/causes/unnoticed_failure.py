@@ -150,7 +150,9 @@ def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
     names = (leaf.id, leaf.attribute_name, leaf.configured_id)
     intervals_ms = [request.interval for request in requests if request.resource in names]
     fields = {"resource": leaf.name}
-    if intervals_ms:  # A monitor is active, and its next run is still to come.
+    if leaf.failure_ignored:  # The monitor has found it, so its interval is not to blame.
+        key = "monitor-ignored"
+    elif intervals_ms:  # A monitor is active, and its next run is still to come.
         key = "monitor-interval"
         fields["seconds"] = f"{min(intervals_ms) / 1000:g}"
     elif configured_monitors:  # Monitors are configured, but none is active.

@@ -132,7 +132,7 @@ class BoardController(ObservableBoardState):
         if verb.line:
             self._run_click(target, verb.line, name, target)
         else:
-            self._apply(lambda: self.session._perform(name, target, settle=False, **arguments, tools=self.tools))
+            self._apply(lambda: getattr(self.session, name)(target, **arguments, settle=False, tools=self.tools))
 
     def freeze(self, node: str, program: str, resource: str | None = None) -> None:
         """Make the processes of a program hang, by sending them SIGSTOP. They may belong to a `resource`."""

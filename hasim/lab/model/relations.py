@@ -4,7 +4,6 @@ from typing import Final
 
 from hasim.core.cib import Cib
 from hasim.core.cib.score import INFINITY, format_score
-from hasim.core.configuration import choose_id, extend_group
 from hasim.core.settings import PREFERENCE_SCORE
 from hasim.i18n import format_list, translate
 from hasim.replay.editing.config_summary import ConstraintSummary
@@ -17,27 +16,16 @@ _DEFAULT_ATTRIBUTES: Final = {"kind": "Mandatory", "first-action": "start", "the
 
 
 def add_relation(session: Session, subject: str, relation: str, target: str) -> None:
-    """Add the constraint or the group for one of `RELATIONS`. `target` is a node for a location, and otherwise a resource."""
+    """Add one of `RELATIONS`. `target` is a node for a location, and otherwise a resource."""
     if relation in LOCATION_SCORES:
         session.add_location(subject, target, LOCATION_SCORES[relation])
     elif relation == "after":
         session.add_order(target, subject)
     elif relation == "group":
-        _join_group(session, subject, target)
+        with session._edit() as editor:
+            editor.join_group(subject, target)
     else:
         session.add_colocation(subject, target, INFINITY if relation == "with" else -INFINITY)
-
-
-def _join_group(session: Session, resource: str, other: str) -> None:
-    """Make a resource the last member of the group that is or contains `other`, and create that if there is none."""
-    cib = session.cib() or Cib.empty()
-    for group in cib.resources.all("group"):
-        if other in (element.id for element in group.walk()):
-            with session._edit() as editor:
-                editor.begin({"verb": "group", "target": group.id})
-                editor.commit(extend_group(editor.cib, group.id, resource, session.lang))
-            return
-    session.add_group(choose_id(cib, f"{other}-group"), [other, resource])
 
 
 def read_relation(constraint: ConstraintSummary, cib: Cib) -> tuple[str, str, str] | None:

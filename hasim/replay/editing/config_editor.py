@@ -22,6 +22,7 @@ from hasim.replay.editing.config_summary import summarize_constraints
 from hasim.replay.editing.settings import add_fence_device, has_fence_device
 from hasim.replay.log.admin_node import require_admin_node
 from hasim.replay.log.board_actions import (
+    build_admin_command,
     build_command,
     choose_installed_tools,
     get_movable,
@@ -192,25 +193,49 @@ class ConfigEditor:
             cib = write_setting(self.cib, _TARGET_ROLE, "Started", id)
         self.commit(cib)
 
+    def _run_template(self, key: str, **arguments: str) -> None:
+        session = self._session
+        self.run(*build_admin_command(session.world, key, session.replay.tools or CRM, session.lang, **arguments))
+
+    def join_group(self, resource: str, other: str) -> None:
+        """Make a primitive the last member of the group that is or contains `other`, or else of a new one with it."""
+        cib, lang = self.cib, self._session.lang
+        configuration.get_ungrouped(cib, resource, lang)
+        for group in cib.resources.all("group"):
+            if any(element.id == other for element in group.walk()):
+                self.begin({"verb": "group", "target": group.id})
+                self._run_template("build.group-add", id=group.id, target=resource)
+                return
+        configuration.get_ungrouped(cib, other, lang)
+        id = configuration.choose_id(cib, f"{other}-group")
+        self.begin({"verb": "group", "target": id})
+        self._run_template("build.group", id=id, other=other, target=resource)
+
     def add_clone(self, id: str, resource: str, values: Mapping[str, Any], *, promotable: bool) -> None:
         """Clone a resource, and apply validated settings to the clone."""
-        lang = self._session.lang
-        cib = configuration.add_clone(self.cib, id, resource, lang, promotable=promotable)
-        if promotable:
-            cib = self._give_roles(cib, resource)
+        session = self._session
+        configuration.check_clone(self.cib, id, resource, session.lang)
+        replaced = self._replace_dummies(resource) if promotable else []
+        self._run_template("build.promotable" if promotable else "build.clone", id=id, target=resource)
+        cib = self.cib
+        role = "Master" if session.world.dialect.has_master_role_names else "Promoted"
+        for name in replaced:
+            primitive = configuration.get_resource_element(cib, name, session.lang)
+            cib = configuration.add_promoted_monitor(cib, primitive, role)
         self.commit(write_settings(cib, values, id))
 
-    def _give_roles(self, cib: Cib, resource: str) -> Cib:
-        """Replace Dummy with Stateful in a resource. Raises VerbError for Delay, which has no such counterpart."""
-        lang = self._session.lang
+    def _replace_dummies(self, resource: str) -> list[str]:
+        """Give the Dummy primitives of a resource the agent Stateful, which has roles, and return their IDs."""
+        cib, lang = self.cib, self._session.lang
         element = configuration.get_resource_element(cib, resource, lang)
         primitives = [each for each in element.walk() if each.tag == "primitive"]
         if any(each.get("type") == "Delay" for each in primitives):
             raise VerbError(translate("session.not_promotable", lang, resource=resource))
-        for primitive in primitives:
-            if primitive.get("type") == "Dummy":
-                cib = cib.edit(primitive, configuration.make_promotable(primitive))
-        return cib
+        dummies = [each for each in primitives if each.get("type") == "Dummy"]
+        for dummy in dummies:
+            cib = cib.edit(dummy, dummy.with_attributes({"provider": "pacemaker", "type": "Stateful"}))
+        self.commit(cib)
+        return [dummy.id for dummy in dummies]
 
     def remove_resource(self, id: str) -> None:
         """Delete a resource and its constraints. The members of a top-level group are kept."""

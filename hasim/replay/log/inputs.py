@@ -10,11 +10,10 @@ import json
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from numbers import Integral, Real
 from typing import TYPE_CHECKING, Any
 
+from hasim.core.durations import read_seconds
 from hasim.core.errors import SessionError
-from hasim.util.numpy_values import convert_timedelta64
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.shell.tty import Reply
@@ -297,12 +296,10 @@ def repair_surrogates(text: str) -> str:
 
 def _parse_seconds(value: Any) -> float:
     """Return the length of a wait as a built-in number. Raises SessionError if it is invalid."""
-    value = convert_timedelta64(value)
-    if isinstance(value, Real) and not isinstance(value, bool):  # NumPy's numbers cannot be saved as JSON.
-        value = int(value) if isinstance(value, Integral) else float(value)
-    if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value <= MAX_WAIT_SECONDS:
+    seconds = None if isinstance(value, str) else read_seconds(value)  # A session file has only numbers.
+    if seconds is None or not 0 <= seconds <= MAX_WAIT_SECONDS:
         raise SessionError(f'"wait" is {value!r}, expected a number of seconds from 0 to 10000000')
-    return value
+    return seconds
 
 
 def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]]:

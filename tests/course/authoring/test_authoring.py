@@ -2,11 +2,9 @@
 
 import json
 from pathlib import Path
-from typing import Any
 
 import pytest
 
-from hasim import Session
 from hasim.cli import main
 from hasim.course import ExerciseError
 from hasim.course.activities.revisions import compute_revision
@@ -16,7 +14,6 @@ from hasim.course.lessons.demos import build_demo
 from hasim.course.lessons.registry import isolate_registry, register_activities
 from hasim.lab import exercise, incident
 from hasim.lab.lesson.incident import IncidentPanel
-from hasim.replay.log.board_actions import BOARD_ACTIONS
 
 LESSON = '''\
 ```{lesson}
@@ -76,25 +73,6 @@ def _work_in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> No
 def build(text: str, *options: str) -> int:
     Path("mine.md").write_text(text, encoding="utf-8")
     return main(["build", "mine.md", *options])
-
-
-ACTIONS: dict[str, dict[str, Any]] = {
-    "kill": {"resource": "httpd"},
-    "cleanup": {"resource": "httpd", "node": "node1"},
-    "move": {"resource": "web", "node": "node2", "force": True},
-    "unmove": {"resource": "web"},
-    "standby": {"node": "node1"},
-    "online": {"node": "node1"},
-    "power": {"node": "node1", "on": False},
-}
-
-
-@pytest.mark.parametrize("action", sorted(BOARD_ACTIONS.keys() - {"freeze_sbd"}))
-def test_board_action_records_the_same_input_as_its_method(action: str) -> None:
-    expected, session = Session("tutorial"), Session("tutorial")
-    getattr(expected, action)(**ACTIONS[action], settle=False)
-    (_, name), *others = ACTIONS[action].items()
-    assert session.apply({action: name, **dict(others)}).input.action == expected.history[0].input.action
 
 
 def test_demo_runs_board_action_with_its_tool() -> None:

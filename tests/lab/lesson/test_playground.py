@@ -393,3 +393,24 @@ def test_hostile_link_affects_only_simulation(tmp_path: Path) -> None:
 def test_link_with_numbers_as_node_names_fills_form() -> None:
     playground = open_playground(session=encode_link('{"hasim": 1, "scenario": "bare", "nodes": [5, 6]}'))
     assert playground.servers.fields["nodes"].value == "5 6"
+
+
+@pytest.mark.parametrize("tools", ["crm", "pcs"])
+def test_resources_are_grouped_without_typing(tools: str) -> None:
+    playground = open_playground(lang="en")
+    playground.board.controller.tools = tools
+    builder = playground.builder
+    for _ in range(3):
+        builder.resource_button.click()
+    for subject, target in (("app", "db"), ("cache", "db"), ("db-group", "web")):
+        builder.subject.value = subject
+        builder.relation.value = "group"
+        builder.target.value = target
+        builder.constraint_button.click()
+        if subject != "db-group":
+            assert "group" in builder.message.value
+            assert "cibadmin" not in builder.message.value
+    assert "db-group is a group" in builder.message.value
+    session = playground.board.session
+    assert session.resources["db-group"].members == ("db", "app", "cache")
+    assert session.running()["db"] == session.running()["cache"] != []
