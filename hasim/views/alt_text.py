@@ -64,7 +64,8 @@ def _describe_resource(resource: ResourceView, lang: str) -> Iterator[str]:
         elif state == "running" and resource.roles[node] in ("Promoted", "Master"):
             yield translate("placement.sentence.promoted", lang, resource=resource.id, node=node)
     for node in sorted(resource.dead):
-        yield translate("placement.sentence.dead", lang, resource=resource.id, node=node)
+        key = "placement.sentence.ignored" if resource.failure_ignored else "placement.sentence.dead"
+        yield translate(key, lang, resource=resource.id, node=node)
     for node in sorted(resource.blocked):
         yield translate("placement.sentence.blocked", lang, resource=resource.id, node=node)
     for node in sorted(resource.failed):

@@ -97,6 +97,8 @@ class ResourceView:
         The operations in progress.
     managed, orphan : bool
         Whether the cluster manages it, and whether it is active although it is no longer configured.
+    failure_ignored : bool
+        Whether the cluster has detected a failure, and ignores it because of ``on-fail=ignore``.
     kind : str
         `ADDRESS`, `FENCE`, `CLONE`, `CONNECTION`, or "" for any other primitive.
     cloned : bool
@@ -120,6 +122,7 @@ class ResourceView:
     pending: Mapping[str, str] = field(default_factory=dict)
     managed: bool = True
     orphan: bool = False
+    failure_ignored: bool = False
     kind: str = ""
     cloned: bool = False
     group: str = ""

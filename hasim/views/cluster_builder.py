@@ -48,6 +48,7 @@ class ResourceConditions:
     managed: bool = True
     bundle: str = ""
     orphan: bool = False
+    failure_ignored: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,6 +81,7 @@ def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
         if leaf.failed:
             condition.failed |= active
     condition.managed = condition.managed and leaf.managed
+    condition.failure_ignored = condition.failure_ignored or leaf.failure_ignored
     # An orphan is no longer configured. A surplus clone instance, which has an instance number, does not count.
     condition.orphan = leaf.removed and leaf.instance is None
     bundle = leaf.bundle
@@ -427,6 +429,7 @@ def _collect_resources(
             pending=pending,
             managed=flags.managed,
             orphan=flags.orphan,
+            failure_ignored=flags.failure_ignored,
             kind=kind,
             cloned=is_cloned,
             group=group,

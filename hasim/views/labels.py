@@ -75,8 +75,9 @@ def _label_state(instance: InstanceView, lang: str) -> str:
     if instance.state == "pending":
         return translate(f"caption.pending.{resource.pending[node.name]}", lang)
     if instance.state == "dead":  # The cluster believes that it runs, but it does not.
-        is_node_lost = node.state in ABSENT_STATES or node.state == "unclean"
-        return translate("caption.dead" if is_node_lost else "caption.dead.undetected", lang)
+        if node.state in ABSENT_STATES or node.state == "unclean":
+            return translate("caption.dead", lang)
+        return translate("caption.dead.ignored" if resource.failure_ignored else "caption.dead.undetected", lang)
 
     # The instance is running, so what remains to be said is whether it has failed here before.
     count = resource.fail_counts.get(node.name, 0)

@@ -213,7 +213,7 @@ def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[s
     # It runs nowhere. On the dead nodes, the cluster still believes that it does.
     dead = [node for node, state in states.items() if state == "dead"]
     has_quorum = any(node.quorate for node in view.nodes)
-    if dead and (resource.is_unmanaged or (unclean and not has_quorum)):
+    if dead and (resource.is_unmanaged or resource.failure_ignored or (unclean and not has_quorum)):
         return ResourceStatus("result.unrecovered")  # Detection or fencing alone may not bring it back.
     return _classify_absence(dead, unclean)
 

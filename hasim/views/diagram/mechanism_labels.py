@@ -87,7 +87,7 @@ def _serialize_monitors(view: ClusterView, lang: str) -> dict[str, CountdownData
     countdowns = {}
     for instance in view.instances:
         key = (instance.resource.id, instance.node.name)
-        if instance.state == "dead" and key in view.mechanisms.monitors:
+        if instance.state == "dead" and not instance.resource.failure_ignored and key in view.mechanisms.monitors:
             countdowns[str(Selection("resource", key))] = serialize_countdown(view.mechanisms.monitors[key], lang)
     return countdowns
 
