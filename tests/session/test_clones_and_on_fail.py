@@ -3,6 +3,9 @@
 import pytest
 
 from hasim import Cluster, Session
+from hasim.views.captions.headline import build_headline
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.labels import label_instance
 
 pytestmark = pytest.mark.slow
 
@@ -67,3 +70,28 @@ def test_on_fail_overrides_the_default_for_operations() -> None:
     session.configure("db", on_fail="restart")
     session.kill("db")
     assert session.running()["db"]
+
+
+def test_ignored_failure_is_not_called_undetected() -> None:
+    cluster = Cluster(["a", "b"], on_fail="ignore")
+    cluster.add_resource("web")
+    before, step_count = cluster.world, len(cluster.history)
+    cluster.kill("web")
+    shown = build_headline(before, cluster.history[step_count:], "en")
+    assert "stays down" in shown
+    assert "detected" not in shown
+    assert [label_instance(each, "en") for each in build_cluster_view(cluster).instances] == ["down, failure ignored"]
+
+
+@pytest.mark.parametrize("tools", ["crm", "pcs", "low"])
+def test_group_is_stopped_and_started_whatever_was_done_to_its_members(tools: str) -> None:
+    configuration = "property stonith-enabled=false\nprimitive one Dummy\nprimitive two Dummy\ngroup both one two"
+    session = Session("two-servers", configure=configuration)
+    session.replay.tools = tools
+    session.stop("one")
+    session.start("one")
+    session.stop("both")
+    assert not any(session.running().values())
+    session.stop("two")
+    session.start("both")
+    assert all(session.running().values())

@@ -19,7 +19,7 @@ from hasim.lab.model.kill_and_move_targets import (
 from hasim.lab.model.partition_choices import MAX_ENUMERATED_NODES, list_partitions
 from hasim.lab.model.target_states import read_node_states, read_resource_states
 from hasim.replay.log.admin_node import read_resources
-from hasim.replay.log.board_actions import is_placed
+from hasim.replay.log.board_actions import get_movable, is_placed
 from hasim.replay.log.partitions import Sides, read_sides
 from hasim.replay.log.verbs import VerbSpec, get_verb_specs
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, get_parent_disk
@@ -118,10 +118,12 @@ def _iter_resource_verb_items(
     for name in names:
         if not verb.applies_to(read_resource_states(session, name)):
             continue
+        # The label must name the clone if that is what the command changes.
+        target = get_movable(session.world, name, controller.lang).id if verb.scope == "clone" else name
         if "node" not in verb.required:
-            yield _create_verb_item(controller, verb, name)
+            yield _create_verb_item(controller, verb, target)
         elif node:
-            yield _create_verb_item(controller, verb, name, node=node)
+            yield _create_verb_item(controller, verb, target, node=node)
         return
 
 

@@ -61,8 +61,10 @@ def find_web_server(session: Session, resource: str, node: str) -> Process | Non
 
 
 def find_active_nodes(session: Session, resource: str) -> set[str]:
-    """Return the nodes on which the resource or any of its members runs."""
+    """Return the nodes on which the resource or any of its members runs, in the promoted role if it has one."""
     definition = read_resources(session.world).get(resource)
+    if definition and definition.top.promotable:
+        return {node for node in session.nodes if is_placed(definition.top, node)}
     running = session.running()
     names = [leaf.configured_id for leaf in definition.leaves()] if definition else [resource]
     return {node for name in names for node in running.get(name, ())}

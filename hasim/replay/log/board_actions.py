@@ -122,6 +122,8 @@ def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str
     else:
         movable = get_movable(world, name, lang)
         name = name if verb.scope == "resource" else movable.id
+        if verb.forced_command and "force" not in verb.arguments and _has_member_with_role(world, name, lang):
+            template = verb.forced_command
         for_promoted_role = template.replace("resource.", "promotable.")
         if movable.promotable and has_verb(for_promoted_role):
             template = for_promoted_role
@@ -133,6 +135,13 @@ def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str
         check_name("node", call.get("node"), world.machines, lang)
     arguments = {key: str(call.get(key) or "") for key in verb.arguments}
     return build_admin_command(world, template, call.get("tools", LOW), lang, target=name, **arguments)
+
+
+def _has_member_with_role(world: World, name: str, lang: str) -> bool:
+    """Return whether a member of a group or a clone has a target-role of its own."""
+    element = get_resource(world, name, lang).element
+    members = [*element.all("group"), *element.all("primitive")]
+    return any(pair.get("name") == "target-role" for member in members for pair in member.walk())
 
 
 def _build_kill(world: World, resource: str, node: str | None, lang: str) -> tuple[str, str]:

@@ -32,7 +32,8 @@ class VerbSpec:
     required, optional : tuple of str
         The names of the other arguments.
     command, forced_command : str
-        The keys of the command templates without and with the argument `force`.
+        The keys of the command templates without and with force. A verb without the argument `force` is forced when a
+        member of its target has a ``target-role`` of its own.
     line : str
         In place of `command`, a shell line that runs on the target node.
     scope : {"resource", "clone", "group"}

@@ -49,7 +49,7 @@ def test_node_menu_depends_on_node_state(board: Board) -> None:
 
 @pytest.mark.slow
 def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
-    expected = ["why", "kill:httpd", "fail-stop", "cleanup:node1", "move:node2", "scores"]
+    expected = ["why", "kill:httpd", "fail-stop", "cleanup:node1", "move:node2", "ban", "stop", "scores"]
     assert keys(board, "resource:httpd@node1") == expected
     board.view.run_menu_item("resource:httpd@node1", "move:node2")
     board.view.run_menu_item("resource:httpd@node1", "force:node2")

@@ -68,3 +68,14 @@ def test_move_proposes_a_node_that_the_scheduler_accepts(obstacle: str) -> None:
     session.settle()
     assert session.running()["web"] == ["a"]
     assert choose_move_target(session, "web") == "c"
+
+
+def test_move_of_a_promotable_clone_proposes_a_node_that_can_be_promoted() -> None:
+    session = Session("two-servers", nodes=["a", "b", "c"], configure="property stonith-enabled=false")
+    session.add_resource("db")
+    session.add_clone("dbs", "db", promotable=True)
+    promoted = next(node for node, role in session.view().resources["db"].items() if role == "Promoted")
+    excluded, allowed = (node for node in session.nodes if node != promoted)
+    session.run("a", f"crm configure location no dbs rule role=Promoted -inf: '#uname' eq {excluded}")
+    session.settle()
+    assert choose_move_target(session, "dbs") == allowed
