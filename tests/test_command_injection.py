@@ -44,7 +44,7 @@ def assert_safe(lines: Iterable[str]) -> None:
 @pytest.mark.differential
 @pytest.mark.parametrize("text", MALICIOUS_NAMES)
 def test_board_actions_are_safe(text: str) -> None:
-    words = dict.fromkeys(("target", "node", "name", "value", "lifetime", "operation"), text)
+    words = dict.fromkeys(("target", "id", "other", "node", "name", "value", "lifetime", "operation"), text)
     assert_safe(
         verb.format(tools, words, dialect)
         for verb in BOARD_VERBS

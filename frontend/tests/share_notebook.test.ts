@@ -11,7 +11,7 @@ test("a link becomes a set-up cell", () => {
   const cell = build(ENCODED)?.cells[1];
   const source = String(cell?.source);
   assert.ok(source.includes(ENCODED));
-  assert.equal(classifyCode(source, cell?.metadata.hasim as CellMetadata), "setup");
+  assert.equal(classifyCode(source, cell?.metadata.hasim as unknown as CellMetadata), "setup");
 });
 
 test("every truncation is rejected", () => {

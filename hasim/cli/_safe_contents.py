@@ -30,6 +30,6 @@ class LocalCheckpoints(AsyncFileCheckpoints):
 
     def checkpoint_path(self, checkpoint_id: str, path: str) -> str:
         """Return the file of a checkpoint."""
-        file = Path(super().checkpoint_path(checkpoint_id, path))
+        file = Path(super().checkpoint_path(checkpoint_id, path))  # type: ignore[no-untyped-call]
         is_linked = file.is_symlink() or file.parent.is_symlink()
         return str(Path(jupyter_runtime_dir(), file.name) if is_linked else file)

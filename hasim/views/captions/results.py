@@ -212,10 +212,15 @@ def _classify_resource(resource: ResourceView, view: ClusterView, unclean: set[s
         return ResourceStatus("running", active)
     # It runs nowhere. On the dead nodes, the cluster still believes that it does.
     dead = [node for node, state in states.items() if state == "dead"]
-    has_quorum = any(node.quorate for node in view.nodes)
-    if dead and (resource.is_unmanaged or resource.failure_ignored or (unclean and not has_quorum)):
-        return ResourceStatus("result.unrecovered")  # Detection or fencing alone may not bring it back.
+    if dead and _is_left_down(resource, view, unclean):
+        return ResourceStatus("result.unrecovered")
     return _classify_absence(dead, unclean)
+
+
+def _is_left_down(resource: ResourceView, view: ClusterView, unclean: set[str]) -> bool:
+    """Return whether detection or fencing alone may not bring a dead resource back."""
+    has_quorum = any(node.quorate for node in view.nodes)
+    return resource.is_unmanaged or resource.failure_ignored or (bool(unclean) and not has_quorum)
 
 
 def _count_partitions(view: ClusterView, names: Sequence[str]) -> int:
