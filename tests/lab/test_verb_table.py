@@ -26,7 +26,7 @@ PREPARATIONS: dict[str, dict[str, Any]] = {
 """The input that makes a verb apply."""
 ARGUMENTS: dict[str, dict[str, Any]] = {"move": {"node": "b"}, "power": {"on": False}}
 """The required arguments, unless they are only the node on which the resource runs."""
-VERBS = [verb for verb in get_actions().values() if "runs_sbd" not in verb.when]  # test_fault_menus.py has sbd.
+VERBS = list(get_actions().values())
 
 
 @pytest.fixture(scope="module")
@@ -43,6 +43,15 @@ def observe(session: Session) -> object:
     return summarize_status(session.world), bans, session.replay.timeline().actions[-1].verb
 
 
+def start_sbd(session: Session, node: str) -> None:
+    """Restart the cluster on a node, with sbd and a software watchdog."""
+    session.run(node, "modprobe softdog; systemctl enable sbd")
+    for line in ("systemctl stop pacemaker corosync", "systemctl start pacemaker"):
+        session.run(node, line)
+        session.settle()
+    assert session.world.stacks[node].sbd is not None
+
+
 def iter_items(items: list[MenuItem], verb: VerbSpec) -> Iterator[MenuItem]:
     key = {"power": "power-off"}.get(verb.name, verb.name.replace("_", "-"))
     return (item for item in items if item.key.partition(":")[0] == key)
@@ -52,6 +61,8 @@ def iter_items(items: list[MenuItem], verb: VerbSpec) -> Iterator[MenuItem]:
 @pytest.mark.parametrize("verb", VERBS, ids=lambda verb: verb.name)
 def test_every_form_of_a_verb_has_the_same_effect(initial: Cluster, verb: VerbSpec) -> None:
     before = initial.fork()
+    if "runs_sbd" in verb.when:
+        start_sbd(before, "a")
     if verb.name in PREPARATIONS:
         before.apply(PREPARATIONS[verb.name])
         before.settle()
