@@ -175,8 +175,9 @@ export function attachNotebookState(
   followDisplayUpdates(panel);
   keepPosition(panel, flow).catch(console.warn); // the browser may block its storage
   // Without a kernel, the cards above are replaced by their saved copies, whose heights differ.
+  // The hold stays with one cell: a restart may be noticed during Run All, after which an earlier exercise is current.
   connection.kernelEnded.connect(() => {
     const current = flow.findCurrent();
-    if (current && flow.isOnScreen(current)) holdInView(panel, () => flow.findCurrent());
+    if (current && flow.isOnScreen(current)) holdInView(panel, () => current);
   });
 }

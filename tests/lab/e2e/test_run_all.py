@@ -33,6 +33,16 @@ SCROLL_TO_TEXT = """async (text) => {
     await new Promise((resolve) => setTimeout(resolve, 300));
   }
 }"""
+IS_LAST_CODE_CELL_IN_VIEW = """async () => {
+  for (const _ of [1, 2]) await new Promise(requestAnimationFrame); // resize observers run after the first
+  const { top, bottom } = [...document.querySelectorAll('.jp-CodeCell')].at(-1).getBoundingClientRect();
+  return top < innerHeight && bottom > 0;
+}"""
+RESTART_ELSEWHERE = """async () => {
+  const { serviceManager, shell } = window.jupyterapp;
+  const { model } = shell.currentWidget.sessionContext.session.kernel;
+  await serviceManager.kernels.connectTo({ model, handleComms: false }).restart();
+}"""
 
 
 @pytest.mark.exhaustive(sample=1)
@@ -64,6 +74,18 @@ def test_run_all_shows_plots_and_board_follows_text(
         page.wait_for_selector(".hasim-dock .hasim-plot svg:visible")
         lab_page.save_screenshot(f"run-all-{lesson}-{tab}")
     assert page.locator("figure.hasim-result img:visible").count() == figure_count
+
+
+def test_run_all_stays_at_the_end_if_a_restart_is_noticed_late(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    browser.run_cell(page, "start")
+    lab_page.wait_for_board()
+    page.evaluate(RESTART_ELSEWHERE)  # This page finds out from the first output, while the other cells are queued.
+    browser.run_all(page)
+    page.wait_for_selector(".jp-CodeCell >> nth=-1 >> img")
+    assert page.evaluate(IS_LAST_CODE_CELL_IN_VIEW)
 
 
 @pytest.mark.exhaustive
