@@ -26,7 +26,7 @@ INPUT_COUNTS = (10, 1000)
 CLICKS = 12
 RUNS = 3
 SERVICES = ("web", "db", "mail")
-REQUEST = {"width": 640, "height": 245, "dark": False, "only": "", "version": 0}
+REQUEST = {"width": 640, "height": 245, "dark": False, "only": "", "version": 0, "page": None}
 """The size of the plots on a laptop."""
 
 

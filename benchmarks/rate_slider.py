@@ -24,7 +24,7 @@ from hasim.lab.model.downtime import COMPARISONS
 
 MOVES = 20
 REPAIR_SECONDS = (3600, 4 * 3600)
-REQUEST: Any = {"width": 640, "height": 245, "dark": False, "only": "", "version": 0}
+REQUEST: Any = {"width": 640, "height": 245, "dark": False, "only": "", "version": 0, "page": None}
 """The size of the plots on a laptop."""
 
 

@@ -43,7 +43,9 @@ def apply_ten_actions(target: Board | Session) -> None:
 def kill_and_plot(board: Board) -> None:
     """Do the work of a click on Kill."""
     board.kill("httpd")
-    assert board.view.plots.create_reply({"width": 640, "height": 245, "dark": False, "only": "", "version": 0})["svg"]
+    assert board.view.plots.create_reply(
+        {"width": 640, "height": 245, "dark": False, "only": "", "version": 0, "page": None}
+    )["svg"]
 
 
 def move_slider(panel: WhatIfPanel, label: str) -> list[float]:

@@ -105,8 +105,8 @@ class Comparison(Generic[ReplayT]):
     def plot(self, *, figsize: tuple[float, float] | None = None) -> Figure:
         """Plot the two fail count timelines one above the other, followed by the `explanation` and the `notes`.
 
-        The last ten actions are shown. Corresponding actions are aligned, so the time axis is not to scale. An action
-        that was not possible has a dashed line and a cross.
+        Both have the same columns, one for each step. A step that only one of them has leaves a column of the other
+        without a label. An action that was not possible has the symbol ∅.
 
         Parameters
         ----------

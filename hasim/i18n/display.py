@@ -1,5 +1,6 @@
 """Plain-text display of objects in IPython and Jupyter."""
 
+from collections.abc import Callable
 from typing import Any, Final
 from unicodedata import east_asian_width
 
@@ -54,3 +55,24 @@ def format_duration(seconds: float, lang: str) -> str:
     seconds = float(format_seconds(seconds))  # Captions pass rounded values, and must agree with the plots.
     unit = choose_time_unit(seconds)
     return translate(f"duration.{unit}", lang, number=format_seconds(seconds / UNIT_SECONDS[unit]))
+
+
+def format_downtime_parts(
+    seconds: float, duplicated: float, lang: str, format_part: Callable[[float, str], str] = format_duration
+) -> str:
+    """Format a downtime of `seconds`, for `duplicated` of which the service was not down but on too many nodes.
+
+    Examples
+    --------
+    >>> [format_downtime_parts(*pair, "en") for pair in [(5, 0), (52, 52), (57, 52)]]
+    ['down 5 s', 'on two nodes 52 s', '57 s: down 5 s, on two nodes 52 s']
+    """
+    down = round(seconds - duplicated, 3)
+    down_text = translate("duration.down", lang, duration=format_part(down, lang))
+    if not duplicated:
+        return down_text
+    duplicated_text = translate("duration.duplicated", lang, duration=format_part(duplicated, lang))
+    if down <= 0:
+        return duplicated_text
+    total = format_part(seconds, lang)
+    return translate("duration.parts", lang, total=total, down=down_text, duplicated=duplicated_text)

@@ -35,6 +35,8 @@ class DockState(TypedDict):
     boards: list[DockedBoard]
     front: str
     large: bool
+    wide: bool
+    """Whether the visible Board takes most of the window, because there is no text to read beside it."""
     cells: dict[str, str]
     """The key of the Board that each cell used last, by cell ID."""
     has_boards: bool
@@ -120,6 +122,7 @@ class BoardDock:
             "boards": boards,
             "front": self._front,
             "large": front is not None and front.controller.large,
+            "wide": front is not None and front.is_wide,
             "cells": {cell: key for cell, key in self._cells.items() if key in self._views},
             "has_boards": bool(kernel.VIEWS),
         }

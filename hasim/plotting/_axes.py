@@ -122,11 +122,11 @@ def finish_axes(ax: Axes, title: str, alt_text: str) -> Axes:
     return ax
 
 
-def select_fonts(texts: Iterable[Text]) -> None:
-    """Turn off math parsing in texts, and give them fonts that have their characters."""
+def select_fonts(texts: Iterable[Text], sample: str = "") -> None:
+    """Turn off math parsing in texts, and give them fonts that have their characters and those of `sample`."""
     for text in texts:
         text.set_parse_math(False)  # Names come from the user and may contain "$".
-        content = text.get_text()
+        content = text.get_text() + sample
         if not content.isascii():
             text.set_fontfamily(_add_symbol_font(text.get_fontfamily()))
         # A Japanese character is two columns wide.

@@ -18,8 +18,9 @@ import networkx as nx
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.lines import Line2D
-from matplotlib.patches import FancyBboxPatch
-from matplotlib.transforms import Transform, TransformedPatchPath
+from matplotlib.patches import FancyBboxPatch, PathPatch
+from matplotlib.path import Path
+from matplotlib.transforms import Affine2D, Transform, TransformedPatchPath
 
 from hasim.plotting._axes import SMALL_FONT_SCALE, get_font_size, measure_text, mix_colors
 from hasim.plotting._sugiyama import Point
@@ -41,11 +42,6 @@ class Rect(NamedTuple):
     y: float
     width: float
     height: float
-
-    @classmethod
-    def for_label(cls, left: float, right: float, y: float) -> Rect:
-        """Return the space for one line of text between two x coordinates."""
-        return cls((left + right) / 2, y, right - left, 1)
 
     @property
     def left(self) -> float:
@@ -190,7 +186,27 @@ class Hatch(NamedTuple):
         return points
 
 
-Mark: TypeAlias = Label | Box | VertexLabel | Edge | Rule | Hatch
+class Shapes(NamedTuple):
+    """Rectangles or discs of one style. One artist for all is much faster than one for each."""
+
+    rects: tuple[Rect, ...]
+    fill: str
+    outline: str = "none"
+    is_round: bool = False
+    zorder: float = 2
+    gid: str = "shapes"
+
+    def build_path(self) -> Path:
+        """Return the outlines as one path."""
+        unit = Path.circle((0.5, 0.5), 0.5) if self.is_round else Path.unit_rectangle()
+        paths = [
+            unit.transformed(Affine2D().scale(rect.width, rect.height).translate(rect.left, rect.top))
+            for rect in self.rects
+        ]
+        return Path.make_compound_path(*paths)
+
+
+Mark: TypeAlias = Label | Box | VertexLabel | Edge | Rule | Hatch | Shapes
 
 
 def list_state_marks(box: Box, style: StateStyle) -> list[Mark]:
@@ -217,18 +233,21 @@ class Scene:
         self.marks.append(label)
         self._taken.append(label.rect)
 
-    def is_free(self, label: Label, *, margin: float = 0) -> bool:
-        """Return whether a label is inside the scene, and `margin` away from other labels on both sides."""
+    def reserve(self, rect: Rect) -> None:
+        """Keep later labels out of a rectangle."""
+        self._taken.append(rect)
+
+    def is_free(self, label: Label) -> bool:
+        """Return whether a label is inside the scene, and clear of other labels."""
         rect = label.rect
         is_within_height = abs(2 * rect.y - self._height) + rect.height <= self._height
         is_inside = is_within_height and rect.is_within_width(self._width)
-        padded = Rect(rect.x, rect.y, rect.width + 2 * margin, rect.height)
-        return is_inside and not any(map(padded.overlaps, self._taken))
+        return is_inside and not any(map(rect.overlaps, self._taken))
 
-    def place(self, candidates: Iterable[Label], *, margin: float = 0) -> bool:
-        """Add the first label that has free space, with `margin` on both sides, and return whether there was one."""
+    def place(self, candidates: Iterable[Label]) -> bool:
+        """Add the first label that has free space, and return whether there was one."""
         for label in candidates:
-            if self.is_free(label, margin=margin):
+            if self.is_free(label):
                 self.add(label)
                 return True
         return False
@@ -265,7 +284,7 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
     return artists
 
 
-def _create_artist(mark: Label | Box | Rule | Hatch, em: float) -> Artist:
+def _create_artist(mark: Label | Box | Rule | Hatch | Shapes, em: float) -> Artist:
     """Return the matplotlib artist for a mark. `em` is the font size in points."""
     if isinstance(mark, Label):
         baseline_y = mark.y + 0.33 * mark.scale  # `mark.y` is the middle of the text.
@@ -283,6 +302,10 @@ def _create_artist(mark: Label | Box | Rule | Hatch, em: float) -> Artist:
         x_data = [x for x, _ in points]
         y_data = [y for _, y in points]
         return Line2D(x_data, y_data, linewidth=0.12 * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
+    if isinstance(mark, Shapes):
+        return PathPatch(
+            mark.build_path(), facecolor=mark.fill, edgecolor=mark.outline, lw=0.07 * em, zorder=mark.zorder
+        )
     rect = mark.rect
     shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
     style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "linestyle": mark.style}

@@ -1,14 +1,16 @@
 """The positions and texts that all moments of a placement plot share.
 
 The resources form a column. Two nodes stand on both sides of it, and any other number on its left. The positions depend
-on which nodes and resources exist, so a failover moves nothing but edges.
+on which nodes and resources exist, so a failover moves nothing but edges. Only a plot that is not one of a series
+(`is_still`) orders its nodes to avoid crossings.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from itertools import pairwise
+from itertools import combinations, pairwise
+from statistics import mean
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import networkx as nx
@@ -43,7 +45,8 @@ PlacementGraph: TypeAlias = "nx.DiGraph[str]"
 # These lengths are multiples of the font size.
 _MIN_ROW, _MAX_ROW, _MIN_NODE_ROW, _BOX_HEIGHT = 1.2, 5.2, 2.9, 1.7
 NOTE_WIDTH, STATE_WIDTH, NOTE_HEIGHT, FOOTER_HEIGHT, _MIN_EDGE_SPAN = 6.8, 7.3, 1.08, 1.2, 2.4
-BADGE_WIDTH = 1.2
+_BADGES_WIDTH = 1.9
+"""The room for the letter of a partition, and as much on the other side of the centered name."""
 MAX_WIDTH = 34
 _INSTANCE_KINDS: Final = ("duplicate", "blocked", "failed", "dead", "untracked", "pending", "promoted", "running")
 INSTANCE_STATES: Final = {kind: RESOURCE_STATES[kind] for kind in _INSTANCE_KINDS} | {
@@ -132,6 +135,25 @@ def _select_resources(graphs: Sequence[PlacementGraph], names: list[str], capaci
     return sorted(ranked[:capacity], key=names.index)
 
 
+def _order_nodes(graph: PlacementGraph, nodes: list[str], resources: list[str]) -> list[str]:
+    """Return the nodes by the mean row of the resources that they run, if fewer edges then cross."""
+    edges = []
+    for row, name in enumerate(resources):
+        instances = list_instances(graph, name) if not graph.nodes[name]["cloned"] else []
+        edges += [(row, node) for node, _ in instances if node in nodes]
+
+    def count_crossings(order: list[str]) -> int:
+        pairs = combinations(edges, 2)
+        return sum(
+            row < other_row and order.index(node) > order.index(other) for (row, node), (other_row, other) in pairs
+        )
+
+    hosts = {node for _, node in edges}
+    by_row = iter(sorted(sorted(hosts), key=lambda host: mean(row for row, node in edges if node == host)))
+    ordered = [next(by_row) if node in hosts else node for node in nodes]  # Idle nodes keep their places.
+    return min(nodes, ordered, key=count_crossings)
+
+
 def wrap_text(text: str, width: float) -> list[str]:
     """Break small text into lines of at most `width`, after spaces and Japanese commas."""
     lines = [""]
@@ -151,7 +173,7 @@ def _format_score(score: int) -> str:
 class GraphLayout:
     """The positions, names and colors of the vertices, which all moments share."""
 
-    def __init__(self, ax: Axes, graphs: Sequence[PlacementGraph], lang: str, *, legend: bool) -> None:
+    def __init__(self, ax: Axes, graphs: Sequence[PlacementGraph], lang: str, *, legend: bool, is_still: bool) -> None:
         self.lang = lang
         self.legend = legend
         self.palette = get_palette(ax)
@@ -170,6 +192,8 @@ class GraphLayout:
         resource_capacity = max(1, int(height / _MIN_ROW))
         nodes = _select_nodes(graphs, all_nodes, node_capacity)
         resources = _select_resources(graphs, list(group_of), resource_capacity)
+        if is_still and not self.has_sides:
+            nodes = _order_nodes(graphs[0], nodes, resources)
         self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(group_of) - len(resources)}
         self.groups = {name: group_of[name] for name in resources}
 
@@ -185,7 +209,7 @@ class GraphLayout:
         self.node_names = shorten_names(nodes, 0.27 * width - 0.3, 1, bold=True)
         name_width = max(measure_text(name, 1, bold=True) for name in self.node_names.values())
         # Two nodes stand on both sides of the resources. In a column, each box has room for its partition's letter.
-        badge_width = 0 if self.has_sides else BADGE_WIDTH
+        badge_width = 0 if self.has_sides else _BADGES_WIDTH
         # The edges start at the box of a node, so a wide box keeps them away from the notes under it.
         share = 0.22 if self.has_sides else 0.29
         preferred_width = min(NOTE_WIDTH, share * width)

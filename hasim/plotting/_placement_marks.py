@@ -33,7 +33,6 @@ from hasim.plotting._marks import (
     list_state_marks,
 )
 from hasim.plotting._placement_layout import (
-    BADGE_WIDTH,
     FOOTER_HEIGHT,
     INSTANCE_STATES,
     NOTE_HEIGHT,
@@ -134,13 +133,11 @@ class Drawing:
         style = NODE_STATES[node["shown_state"]]
         fill = layout.background if style.tone == "ok" else layout.pale_fills[style.tone]
         self._add_box(Box(rect, fill, style.get_color(self._palette), gid=gid), style)
-        x = rect.x
-        if not layout.has_sides:  # A column of nodes reserves room for a letter, so that a split moves no name.
-            x += BADGE_WIDTH / 2
-            partition_letter = node.get("side")
-            if partition_letter:
-                self.marks.append(Label(rect.left + 0.7, rect.y, partition_letter, gid=f"partition:{name}"))
-        self.marks.append(VertexLabel(self._graph, name, Label(x, rect.y, layout.node_names[name], scale=1, bold=True)))
+        label = Label(rect.x, rect.y, layout.node_names[name], scale=1, bold=True)
+        partition_letter = node.get("side")
+        if partition_letter and not layout.has_sides:
+            self.marks.append(Label(rect.left + 0.7, rect.y, partition_letter, gid=f"partition:{name}"))
+        self.marks.append(VertexLabel(self._graph, name, label))
         return rect
 
     def _add_boundaries(self) -> None:

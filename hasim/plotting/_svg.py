@@ -13,6 +13,7 @@ from matplotlib.font_manager import FontProperties
 from matplotlib.text import Text
 from matplotlib.textpath import text_to_path
 
+_ANCHORS = {"left": "start", "center": "middle", "right": "end"}
 _measure_text = lru_cache(maxsize=1024)(text_to_path.get_text_width_height_descent)
 
 
@@ -30,14 +31,15 @@ class BaselineText(Text):
         if not isinstance(renderer, _CachingRenderer):
             super().draw(renderer)
         else:
-            self._draw_anchored(renderer, renderer.height)
+            self._write_element(renderer)
 
-    def _draw_anchored(self, renderer: RendererBase, height: float) -> None:
-        x, y = self.get_transform().transform(self.get_unitless_position())
-        context = renderer.new_gc()
-        context.set_foreground(self.get_color())
+    def _write_element(self, renderer: Any) -> None:
+        x, y = self.get_transform().transform_point(self.get_unitless_position())
+        weight = "font-weight: 700; " if self.get_fontweight() == "bold" else ""
+        anchor = _ANCHORS[self.get_horizontalalignment()]
+        style = f"{weight}font-size: {self.get_fontsize():g}px; text-anchor: {anchor}; fill: {self.get_color()}"
         renderer.open_group("text", self.get_gid())
-        renderer.draw_text(context, x, height - y, self.get_text(), self.get_fontproperties(), 0, mtext=self)
+        renderer.writer.element("text", self.get_text(), style=style, x=f"{x:.2f}", y=f"{renderer.height - y:.2f}")
         renderer.close_group("text")
 
 

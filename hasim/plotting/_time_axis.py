@@ -24,15 +24,26 @@ from hasim.plotting._axes import (
 from hasim.replay.history.timeline import Timeline
 
 _MIN_SECONDS: Final = 20
-_LEAD_IN_FRACTION: Final = 0.06
+_LEAD_FRACTION: Final = 0.03
 
 
-def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> None:
-    """Set up an x axis in seconds. It extends `margin` ems past the present, to make room for the current state."""
+def set_column_limits(ax: Axes, first: int, last: int, width: float, margin: float) -> None:
+    """Show some columns, followed by `margin` ems for labels, on an Axes that is `width` ems wide."""
+    left = first - 0.5
+    ax.set_xlim(left, left + (last + 1 - first) / max(0.5, 1 - margin / width))
+
+
+def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> float:
+    """Set up an x axis in seconds, followed by `margin` ems for labels. Return where the bars end.
+
+    That is a little after the present, so that a state that has just begun is visible.
+    """
     width, _ = get_size_in_ems(ax)
     session_share = max(0.5, 1 - margin / width)
-    left = timeline.start - _LEAD_IN_FRACTION * max(timeline.end - timeline.start, _MIN_SECONDS)
-    right = left + (timeline.end - left) / session_share
+    lead = _LEAD_FRACTION * max(timeline.end - timeline.start, _MIN_SECONDS)
+    left = timeline.start - lead
+    end = timeline.end + lead
+    right = left + (end - left) / session_share
     limits = [left, right]
     if not ax.get_autoscalex_on():  # Another plot may share the axis, so keep its range visible.
         limits += ax.get_xlim()
@@ -54,7 +65,7 @@ def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> Non
     ax.set_xlabel(translate("plot.time", lang))
     ax.set_yticks([])
     ax.spines[["top", "right", "left"]].set_visible(False)
-    ax.spines["bottom"].set_in_layout(False)  # Its bounds follow new limits only when it is drawn.
+    return end
 
 
 class _SessionLocator(MaxNLocator):

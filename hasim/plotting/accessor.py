@@ -49,7 +49,7 @@ class PlotAccessor:
     >>> import matplotlib.pyplot as plt
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> figure, (upper, lower) = plt.subplots(2, sharex=True, layout="constrained")
+    >>> figure, (upper, lower) = plt.subplots(2, layout="constrained")
     >>> session.plot.history(ax=upper) is upper
     True
     >>> session.plot.failcounts(resource="web", title="Web server", figsize=(5, 3)).get_title()
@@ -77,9 +77,10 @@ class PlotAccessor:
         legend: bool = True,
         lang: str | None = None,
         resource: _Names = None,
+        x: str | None = None,
         **kwargs: Any,
     ) -> Figure | Axes:
-        """Plot the placement graph beside the fail count timeline of the whole session.
+        """Plot the placement graph and the fail count timeline of the whole session.
 
         Parameters
         ----------
@@ -95,6 +96,8 @@ class PlotAccessor:
             The language of the labels. Defaults to the session's language.
         resource : str or list of str, optional
             The resources that the timeline shows. By default, it shows every service that failed or was down.
+        x : {"step", "time"}, optional
+            The x axis of the timeline; see `failcounts`.
         **kwargs
             The other common keywords of `PlotAccessor`, which apply to the timeline. With `kind`, any argument of that
             method, such as `ax`.
@@ -109,6 +112,8 @@ class PlotAccessor:
             check_name("plot", kind, PLOT_KINDS, self._session.lang)
             if resource is not None:  # Not every plot accepts this keyword.
                 kwargs["resource"] = resource
+            if x is not None:
+                kwargs["x"] = x
             ax: Axes = getattr(self, kind)(figsize=figsize, title=title, legend=legend, lang=lang, **kwargs)
             return ax
         for name in kwargs.keys() - set(_STYLE_KEYWORDS):
@@ -125,6 +130,7 @@ class PlotAccessor:
             lang=lang,
             legend=legend,
             resources=self._check_resources(resource),
+            x=x,
         )
         if kwargs:
             timeline = figure.axes[-1]
@@ -164,15 +170,18 @@ class PlotAccessor:
             view = replace(view, resources=tuple(item for item in view.resources if item.id in names))
         return self._draw("placement", view, ax, **kwargs)
 
-    def failcounts(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
-        """Plot the timeline, with a block for each service that failed or was down.
+    def failcounts(
+        self, ax: Axes | None = None, *, resource: _Names = None, x: str | None = None, **kwargs: Any
+    ) -> Axes:
+        """Plot the timeline, with a column for each step and a block for each service that failed or was down.
 
-        A block has a strip that shows when the service was down, and a lane for each of its nodes. A lane shows when
-        the resource ran on that node, its fail count there against the migration threshold, and the state of the node.
-        The labels below the blocks are the actions, and the margin after the last tick shows the current state.
+        A step is an action, a wait, or something that the cluster did by itself, such as an expiry. Its column shows
+        the state in which it ended. A block has a strip that shows when the service was down, and a lane for each of
+        its nodes. A lane shows whether the resource ran on that node, its fail count there against the migration
+        threshold, the state of the node, and the symbols of the steps that concerned it.
 
-        A new figure grows with the number of lanes. A smaller Axes drops idle lanes, then reduces blocks to their
-        strips, and then omits blocks. A note counts the omitted services and fail counts.
+        A new figure grows until every step has its words and every lane fits. A smaller Axes has symbols and a key.
+        Notes count the steps, services, lanes and fail counts that still do not fit.
 
         Parameters
         ----------
@@ -180,22 +189,25 @@ class PlotAccessor:
             The Axes to draw on. By default, a new figure is created.
         resource : str or list of str, optional
             Show only these resources. Members of the same group share a block, whose strip is that of the group.
+        x : {"step", "time"}, optional
+            Whether the x axis has equal columns, or is linear in time. The default is "step" for up to 40 columns.
         **kwargs
-            The common keywords of `PlotAccessor`. Use ``xlim`` to enlarge a period.
+            The common keywords of `PlotAccessor`. Use ``xlim`` to enlarge a part.
 
         Returns
         -------
         matplotlib.axes.Axes
-            x is in simulated seconds, even if the ticks show minutes, hours, or days.
+            Column n is centered on x = n, and column 0 is the start. Five or more identical steps share a column.
+            On a time axis, x is in simulated seconds, even if the ticks show minutes, hours, or days.
             The y axis has no scale; `Session.failcounts` returns the numbers.
             The plot replaces its artists when the Axes is resized or zoomed, which discards changes made to them.
 
         Raises
         ------
         ValueError
-            If the resource was never configured.
+            If the resource was never configured, or `x` is unknown.
         """
-        return self._draw("failcounts", self._session, ax, resources=self._check_resources(resource), **kwargs)
+        return self._draw("failcounts", self._session, ax, resources=self._check_resources(resource), x=x, **kwargs)
 
     def history(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot where each primitive actually ran over time.

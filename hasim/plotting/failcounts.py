@@ -1,55 +1,97 @@
-"""The fail count timeline: a whole session on a linear axis, or its last actions on a compressed one."""
+"""The fail count timeline: a whole session by step or by time, or pages of steps on the Board."""
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Sequence
 from math import inf
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 import matplotlib as mpl
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 
+from hasim.core.errors import check_name
 from hasim.i18n import translate
 from hasim.plotting._axes import (
+    SMALL_FONT_SCALE,
     check_axes,
     create_axes,
     finish_axes,
     get_font_size,
     get_size_in_ems,
     measure_text,
+    select_fonts,
     shorten_text,
 )
-from hasim.plotting._block_chart import BlockChart, measure_height
-from hasim.plotting._marks import Mark
-from hasim.plotting._time_axis import ChartUpdater, set_time_axis
-from hasim.plotting._time_chart import resolve_source
-from hasim.plotting._time_scale import MILLISECOND, TimeScale
-from hasim.plotting.rendering import OutageDetails
+from hasim.plotting._block_chart import (
+    BlockChart,
+    format_column,
+    label_columns,
+    measure_height,
+    measure_margin,
+    measure_names,
+    measure_symbols,
+    measure_words,
+)
+from hasim.plotting._marks import LINE_HEIGHT, Mark, Scene
+from hasim.plotting._page_details import describe_page
+from hasim.plotting._time_axis import ChartUpdater, set_column_limits, set_time_axis
+from hasim.plotting._time_chart import PADDING_EM, KeyEntry, resolve_source
+from hasim.plotting.rendering import TimelinePage
 from hasim.replay.history.timeline import Timeline
+from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
-from hasim.views.cluster import ClusterView
-from hasim.views.timeline_blocks import RECENT_ACTIONS, ServiceBlock, build_blocks
-from hasim.views.timeline_series import (
-    Moment,
-)
+from hasim.views.timeline_blocks import ServiceBlock, build_blocks
+from hasim.views.timeline_columns import StepLabel, merge_repeats
+from hasim.views.timeline_series import Moment
+
+MAX_PAGE_STEPS: Final = 20
+_MAX_DEFAULT_STEPS: Final = 40
+"""A longer history gets a time axis by default."""
+_MAX_WIDTH_EM, _TIME_WIDTH_EM = 400, 38
+_TITLE_EM: Final = 2.6
+_MILLISECOND: Final = 0.001
 
 
-class Page(NamedTuple):
-    """The scale of some moments on the Board, and the extent of its blocks and actions as fractions of the Axes."""
+class Layout(NamedTuple):
+    """What the timeline of a whole session shows, and the room that it needs in ems.
 
-    scale: TimeScale
-    moments: list[int]
-    top: float
-    bottom: float
-    outages: list[OutageDetails]
+    `steps` is None on a time axis. `indent` is the width of the names, and `footer` the height of the tick labels.
+    """
+
+    blocks: tuple[ServiceBlock, ...]
+    steps: list[TimelineStep] | None
+    indent: float
+    width: float
+    height: float
+    footer: float
 
 
-def suggest_size(source: Replay | Timeline, blocks: Sequence[ServiceBlock] = ()) -> tuple[float, float]:
-    """Return a figure size in inches that fits `blocks`, or else the default ones."""
-    timeline, _ = resolve_source(source, None)
-    return 6.4, 1 + measure_height(blocks or build_blocks(timeline)) * max(10, get_font_size()) / 72
+def plan_layout(timeline: Timeline, lang: str, resources: Sequence[str] | None = None, x: str | None = None) -> Layout:
+    """Return the layout in which every column has its words. `x` is "step", "time", or None to choose."""
+    check_name("axis", x or "step", ("step", "time"), lang)
+    blocks = build_blocks(timeline, resources)
+    (steps,) = merge_repeats(timeline.steps)
+    indent = measure_names(timeline.nodes, blocks, lang)
+    height = measure_height(blocks)
+    if x == "time" or (x is None and len(steps) > _MAX_DEFAULT_STEPS):
+        return Layout(blocks, None, indent, _TIME_WIDTH_EM, height + 2 * LINE_HEIGHT, footer=3.4)
+    labels = label_columns(steps, blocks, timeline.nodes, lang)
+    column = measure_words(labels)
+    width = (len(steps) + 1) * column + measure_margin(blocks, lang)
+    line_count = max((len(format_column(label, column)) for label in labels), default=0)
+    return Layout(
+        blocks, steps, indent, min(max(width, _TIME_WIDTH_EM), _MAX_WIDTH_EM), height, 1.25 * line_count + 0.8
+    )
+
+
+def suggest_size(source: Replay | Timeline, lang: str = "en", layout: Layout | None = None) -> tuple[float, float]:
+    """Return a figure size in inches that fits `layout`, or else the default one."""
+    layout = layout or plan_layout(resolve_source(source, None)[0], lang)
+    em_inches = get_font_size() / 72
+    return (layout.indent + layout.width + 1.5) * em_inches, (_TITLE_EM + layout.height + layout.footer) * em_inches
 
 
 def plot_failcounts(
@@ -59,37 +101,87 @@ def plot_failcounts(
     lang: str | None = None,
     legend: bool = True,
     resources: Sequence[str] | None = None,
-    indent: float | None = None,
+    x: str | None = None,
+    indent: float = 0,
 ) -> Axes:
-    """Plot a whole session on a linear axis. See `PlotAccessor.failcounts`, and `TimeChart` for `indent`."""
+    """Plot a whole session. See `PlotAccessor.failcounts`, and `TimeChart` for `indent`."""
     timeline, lang = resolve_source(source, lang)
-    blocks = build_blocks(timeline, resources)
-    axes = create_axes(suggest_size(timeline, blocks)) if ax is None else check_axes(ax)
-    present_width = BlockChart(axes, timeline, lang, indent, blocks).measure_present()
-    set_time_axis(axes, timeline, lang, margin=present_width)
+    layout = plan_layout(timeline, lang, resources, x)
+    blocks, steps = layout.blocks, layout.steps
+    axes = create_axes(suggest_size(timeline, lang, layout)) if ax is None else check_axes(ax)
+    margin = measure_margin(blocks, lang)
+    end = inf
+    if steps is None:
+        end = set_time_axis(axes, timeline, lang, margin)
+    else:
+        # The layout engine has not yet widened the Axes of a new figure.
+        width = layout.width if ax is None else get_size_in_ems(axes)[0]
+        _set_step_axis(axes, label_columns(steps, blocks, timeline.nodes, lang), width, margin)
 
     def draw_chart() -> list[Artist]:
-        chart = BlockChart(axes, timeline, lang, indent, blocks, legend=legend)
+        chart = BlockChart(axes, timeline, lang, blocks, steps, end=end, indent=indent)
         chart.has_counts = True  # Show the fail counts even if all are zero, because they are the subject of this plot.
-        scale = chart.get_linear_scale()
-        state = chart.crop()
-        chart.arrange_rows(scale, [state])
-        return chart.draw([chart.list_marks(scale, state, chart.find_highest_counts(scale))])
+        if steps is None:
+            return chart.draw([_list_time_marks(chart, legend=legend)])
+        earlier = [step for number, step in enumerate(steps, 1) if number < chart.scale.left]
+        key = chart.arrange(chart.height, count_hidden_steps(earlier, "earlier", lang), legend=legend)
+        return chart.draw([key + chart.list_marks() + chart.list_column_marks()])
 
     axes.add_artist(ChartUpdater(axes, draw_chart))
-    return _add_title(axes, _name_subject(blocks), describe_failcounts(timeline, lang, blocks), lang, indent or 0)
+    return _add_title(axes, _name_subject(blocks), describe_failcounts(timeline, lang, blocks), lang, indent)
+
+
+def _set_step_axis(ax: Axes, labels: Sequence[StepLabel], width: float, margin: float) -> None:
+    """Give each column a tick, whose label has as many words as the current width allows."""
+    capacity = max(1, int((width - margin) / measure_symbols(labels)) - 1)
+    set_column_limits(ax, max(0, len(labels) - capacity), len(labels), width, margin)
+
+    def format_tick(x: float, _: object) -> str:
+        left, right = ax.get_xlim()
+        column = get_size_in_ems(ax)[0] / (right - left)
+        is_step = x == round(x) and 1 <= x <= len(labels)
+        return "\n".join(format_column(labels[round(x) - 1], column)) if is_step else ""
+
+    ax.xaxis.set_major_locator(mpl.ticker.FixedLocator(range(1, len(labels) + 1)))
+    ax.xaxis.set_major_formatter(format_tick)
+    ax.tick_params("x", length=0, labelsize=SMALL_FONT_SCALE * get_font_size())
+    # Any label may later become a symbol, so each needs the fonts of all.
+    sample = "".join(f"{label.symbol}{label}" for label in labels)
+    texts = [tick.label1 for tick in ax.xaxis.get_major_ticks()]
+    select_fonts(texts, sample)
+    left, right = ax.get_xlim()
+    for text, label in zip(texts, labels, strict=True):  # Otherwise they are empty until the figure is drawn.
+        text.set_text("\n".join(format_column(label, width / (right - left))))
+    ax.set_yticks([])
+    ax.spines[:].set_visible(False)
+
+
+def _list_time_marks(chart: BlockChart, *, legend: bool) -> list[Mark]:
+    """Return the marks of a chart over time, with the symbols of the steps below the blocks."""
+    symbol_rows = chart.list_symbol_rows(chart.steps)
+    key = chart.arrange(chart.height - len(symbol_rows) * LINE_HEIGHT - PADDING_EM, legend=legend)
+    scene = Scene(chart.width, chart.height)
+    chart.add_symbol_rows(scene, chart.steps, symbol_rows, chart.rows[0].top, chart.bottom)
+    return key + chart.list_marks() + scene.marks
+
+
+def count_hidden_steps(steps: Sequence[TimelineStep], direction: str, lang: str) -> list[KeyEntry]:
+    """Return the note that counts some "earlier" or "later" steps, if there are any."""
+    count = sum(step.repeats for step in steps)
+    return [KeyEntry(translate(f"plot.page.{direction}", lang, count=count), gid=direction)] if count else []
+
+
+def _read_since(session: Replay, start: float) -> Timeline:
+    """Return a timeline that covers the time since `start` seconds. A recent part is faster in a long session."""
+    recent = session.replay.timeline(actions=MAX_PAGE_STEPS + 1)
+    return recent if not recent.is_partial or recent.start < start else session.replay.timeline()
 
 
 def build_recent_blocks(session: Replay, selected: str) -> tuple[ServiceBlock, ...]:
-    """Return the blocks of the services that were down or had a fail count during the last actions."""
-    timeline = session.replay.timeline(actions=RECENT_ACTIONS + 1)
-    return build_blocks(timeline, selected=selected, since=_find_recent_start(timeline, inf))
-
-
-def _find_recent_start(timeline: Timeline, end: float) -> float:
-    """Return the earliest time at which a page that ends at `end` seconds can begin."""
-    times = [action.time for action in timeline.actions if action.time <= end]
-    return times[-RECENT_ACTIONS] if len(times) > RECENT_ACTIONS else -inf
+    """Return the blocks of the services that the last steps affected."""
+    (steps,) = merge_repeats(_read_since(session, inf).steps)
+    since = steps[-MAX_PAGE_STEPS].time if len(steps) > MAX_PAGE_STEPS else -inf
+    return build_blocks(_read_since(session, since), selected=selected, since=since)
 
 
 def plot_recent_failcounts(
@@ -101,72 +193,69 @@ def plot_recent_failcounts(
     *,
     selected: str = "",
     moments: Sequence[Moment] = (),
+    page: int | None = None,
     controls: float = 0,
-) -> list[Page]:
-    """Plot the last actions on a compressed axis, as they appear at each of the `moments` or else at the present.
+) -> list[TimelinePage]:
+    """Plot the steps that fit, as they appear at each of the `moments` or else at the present.
 
-    The history is divided into pages from the present backward, and each moment is shown on its own page. `controls` is
-    the width that the title leaves free, as a multiple of the font size. `blocks` are from `build_recent_blocks`.
+    The steps are divided into pages from the present backward. Each moment is shown on its own page, unless `page`
+    gives the number of one. `controls` is the width that the title leaves free, in ems. `blocks` are from
+    `build_recent_blocks`.
     """
-    timeline = session.replay.timeline(actions=RECENT_ACTIONS + 1)
     ax.set_axis_off()
-    chart = BlockChart(ax, timeline, lang, indent, blocks, selected=selected)
-    latest_scale = chart.compress_latest()
-    alt_text = describe_failcounts(timeline, lang, blocks, latest_scale.start)
+    recent = _read_since(session, inf)
+    (steps,) = merge_repeats(recent.steps)
+    width, _ = get_size_in_ems(ax)
+    margin = measure_margin(blocks, lang)
+    column = measure_symbols(label_columns(steps[-MAX_PAGE_STEPS:], blocks, recent.nodes, lang))
+    capacity = min(max(1, int((width - margin) / column) - 1), MAX_PAGE_STEPS)
+    last_page = max(len(steps) - 1, 0) // capacity
 
-    earliest = min((moment.time / 1000 for moment in moments), default=inf)
-    needs_whole_history = len(timeline.actions) > RECENT_ACTIONS and earliest < latest_scale.start
-    if needs_whole_history:
-        timeline = session.replay.timeline()
-        blocks = build_blocks(timeline, selected=selected, since=_find_recent_start(timeline, earliest))
-        chart = BlockChart(ax, timeline, lang, indent, blocks, selected=selected)
-    pages = _draw_pages(chart, latest_scale, moments)
+    changes = sorted({time for block in blocks for time in block.list_changes()})
+    times = [min(moment.locate(changes, recent.actions), recent.end) for moment in moments] or [recent.end]
+    indexes_by_page: dict[int, list[int]] = {}
+    for index, time in enumerate(times):
+        later_count = len(steps) - bisect_right(steps, time, key=lambda step: step.time)
+        number = later_count // capacity if page is None else page
+        indexes_by_page.setdefault(min(number, last_page), []).append(index)
+
+    marks: list[list[Mark]] = [[] for _ in times]
+    pages = []
+    for number, indexes in sorted(indexes_by_page.items(), reverse=True):
+        stop = len(steps) - number * capacity
+        first = max(0, stop - capacity)
+        start = steps[first].time if first else -inf
+        end = steps[stop].time - _MILLISECOND / 2 if number else inf
+        timeline = _read_since(session, start)
+        if number:
+            blocks = build_blocks(timeline, selected=selected, since=start, until=end)
+        elif len(indexes_by_page) > 1:
+            blocks = build_recent_blocks(session, selected)
+        shown = [block.crop(start, end) for block in blocks]
+        set_column_limits(ax, 0, stop - first, width, measure_margin(blocks, lang))
+        chart = BlockChart(ax, timeline, lang, shown, steps[first:stop], indent=indent, selected=selected)
+
+        links = count_hidden_steps(steps[:first], "earlier", lang) + count_hidden_steps(steps[stop:], "later", lang)
+        if moments:
+            links = [_create_link(link, number, chart.palette.accent) for link in links]
+        shared = chart.arrange(chart.height, links) + chart.list_column_marks()
+        for index in indexes:
+            time = min(max(times[index], start - _MILLISECOND / 2), end)
+            view = moments[index].view if moments and time == times[index] else None
+            marks[index] = shared + chart.list_marks(time, view) + chart.list_cursor(time)
+        pages.append(describe_page(chart, indexes, end))
+
+    chart.draw(marks)
+    alt_text = describe_failcounts(timeline, lang, shown, steps[first:stop])
     _add_title(ax, _name_subject(blocks), alt_text, lang, indent, controls, has_counts=chart.has_counts)
     return pages
 
 
-def _paginate(
-    chart: BlockChart, latest_scale: TimeScale, times: Sequence[float]
-) -> tuple[list[TimeScale], dict[int, list[int]]]:
-    """Return the scales of the pages from the present backward, and the indexes of the `times` by page number."""
-    scales = [latest_scale]
-    while min(times) < scales[-1].start and chart.has_earlier(scales[-1]):
-        scales.append(chart.compress(end=scales[-1].start - MILLISECOND / 2))
-    indexes_by_page: dict[int, list[int]] = {}
-    for index, time in enumerate(times):
-        # The number of a page is the count of later pages. The oldest one also takes all earlier times.
-        number = sum(time < scale.start for scale in scales[:-1])
-        indexes_by_page.setdefault(number, []).append(index)
-    return scales, indexes_by_page
-
-
-def _draw_pages(chart: BlockChart, latest_scale: TimeScale, moments: Sequence[Moment]) -> list[Page]:
-    """Draw each moment on the page that contains it, or else only the present. Return the pages that are used.
-
-    A moment is a frame of the animation, and a page is a part of the history that fits the axis. Page 0 is the latest.
-    """
-    times = chart.locate_moments(moments) or [chart.timeline.end]
-    views: Sequence[ClusterView | None] = [moment.view for moment in moments] or [None]
-    scales, indexes_by_page = _paginate(chart, latest_scale, times)
-    marks_by_moment: list[list[Mark]] = [[] for _ in times]
-    pages = []
-    for number, indexes in sorted(indexes_by_page.items()):
-        scale = scales[number]
-        later_scale = scales[number - 1] if number else None
-        states = [chart.crop(scale.start, times[index], views[index]) for index in indexes]
-        distinct_states = set(states)  # Many moments look the same, and are laid out only once.
-        chart.arrange_rows(scale, distinct_states)
-
-        links = chart.list_links(scale, later_scale, is_clickable=bool(moments))
-        highest = chart.find_highest_counts(scale)  # The heights of the counts must not change during a step.
-        marks_by_state = {state: chart.list_marks(scale, state, highest) + links for state in distinct_states}
-        for index, state in zip(indexes, states, strict=True):
-            marks_by_moment[index] = marks_by_state[state] + chart.list_cursor(scale, times[index])
-
-        top, bottom = chart.get_extent()
-        pages.append(Page(scale, indexes, top / chart.height, bottom / chart.height, chart.list_outages(scale)))
-    chart.draw(marks_by_moment)
-    return pages
+def _create_link(note: KeyEntry, page: int, color: str) -> KeyEntry:
+    """Turn the note about earlier or later steps into a link. Its gid has the number of the page to show."""
+    if note.gid == "earlier":
+        return KeyEntry(f"‹ {note.text}", color=color, gid=f"page:{page + 1}")
+    return KeyEntry(f"{note.text} ›", color=color, gid=f"page:{page - 1}")
 
 
 def _name_subject(blocks: Sequence[ServiceBlock]) -> str:

@@ -20,22 +20,22 @@ from hasim.plotting._axes import (
     shorten_text,
     show_message,
 )
-from hasim.plotting._marks import LINE_HEIGHT, Label, Mark, Scene
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Scene, list_state_marks
 from hasim.plotting._time_axis import ChartUpdater, set_time_axis
 from hasim.plotting._time_chart import (
-    MAX_PRESENT_EM,
     NAME_GAP_EM,
-    STRIP_HEIGHT_EM,
+    PADDING_EM,
     TimeChart,
+    format_total,
     measure_label,
     resolve_source,
     shorten_node_names,
 )
-from hasim.plotting._time_scale import TimeScale
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_history
 from hasim.views.states import RESOURCE_STATES
+from hasim.views.timeline_blocks import accumulate_downtime
 from hasim.views.timeline_series import (
     PlacementSegment,
     StepSeries,
@@ -44,7 +44,7 @@ from hasim.views.timeline_series import (
     is_exclusive,
 )
 
-_MIN_ROW_EM, _MAX_NAME_EM, _MIN_PRESENT_EM = 1.3, 9, 6
+_MIN_ROW_EM, _STRIP_EM, _MAX_NAME_EM, _MIN_MARGIN_EM, _MAX_MARGIN_EM = 1.3, 1.5, 9, 6, 12
 _ROW_FILL: Final = 0.86
 """The height of a bar, as a fraction of its row."""
 
@@ -73,11 +73,11 @@ def plot_history(
     names = shorten_node_names(timeline.nodes)
     # The margin after the present fits the longest label of a current bar.
     current_labels = [_list_labels(row.series.current, names, lang)[0] for row in rows]
-    present_width = max(map(measure_label, current_labels)) + 1
-    set_time_axis(axes, timeline, lang, margin=clamp(present_width, _MIN_PRESENT_EM, MAX_PRESENT_EM))
+    margin = clamp(max(map(measure_label, current_labels)) + 1, _MIN_MARGIN_EM, _MAX_MARGIN_EM)
+    end = set_time_axis(axes, timeline, lang, margin)
 
     def draw_chart() -> list[Artist]:
-        chart = _HistoryChart(axes, timeline, lang)
+        chart = _HistoryChart(axes, timeline, lang, end)
         return chart.draw([chart.list_marks(rows, legend=legend)])
 
     axes.add_artist(ChartUpdater(axes, draw_chart))
@@ -88,38 +88,35 @@ class _HistoryChart(TimeChart):
     """The layout of the history: the strip for the client above one row per primitive."""
 
     def list_marks(self, rows: list[_Row], *, legend: bool) -> list[Mark]:
-        """Return the marks of the key, the strip, the rows and the actions. A small Axes gets fewer details."""
+        """Return the marks of the key, the strip, the rows and the steps. A small Axes gets fewer details."""
         scene = Scene(self.width, self.height)
-        scale = self.get_linear_scale()
         client = build_client_series(self.timeline)
-        min_rows_height = _MIN_ROW_EM * min(len(rows), 3)
-        is_small = self.height < 9 + min_rows_height
-        has_strip = self.height > 5 + min_rows_height and any(client.status.values)
+        outages = client.split_outages(self.timeline.start)
+        steps = self.list_visible_steps()
+        spare_height = self.height - _MIN_ROW_EM * min(len(rows), 3)
+        has_strip = spare_height > 5 and any(client.status.values)
 
-        entries = self.format_downtime(scale, client) if legend and not is_small else []
-        key_rows = self.wrap_key(entries)
-        self.add_key(scene, key_rows, top=0)
-        key_bottom = len(key_rows) * LINE_HEIGHT + 0.1
-        lines_top = key_bottom  # Where the vertical lines of the actions begin.
-        rows_top = key_bottom
+        entries = self.count_symbols(steps) + (self.list_outage_key(client, outages) if has_strip else [])
+        key = self.wrap_key(entries) if legend and spare_height > 2 else []
+        scene.marks += self.list_key_marks(key, top=0)
+        top = rows_top = len(key) * LINE_HEIGHT + 0.2
         if has_strip:
-            duration_rows = 1 if is_small else 2
-            self.add_client(scene, scale, client, key_bottom, duration_rows, is_named=False)
-            lines_top = key_bottom + duration_rows * LINE_HEIGHT
-            rows_top = lines_top + STRIP_HEIGHT_EM + 0.3
+            y = top + _STRIP_EM / 2
+            scene.marks.append(Label(-NAME_GAP_EM, y, translate("plot.client", self.lang), align="right", gid="name"))
+            self.add_strip(scene, client, outages, top, top + _STRIP_EM)
+            total = format_total(accumulate_downtime(self.timeline, client).current, self.lang)
+            scene.marks += self.list_margin_label(y, total, self.palette.error, "total")
+            rows_top += _STRIP_EM + PADDING_EM
 
-        if is_small or self.is_crowded(scale):
-            max_action_rows = 1
-        else:
-            max_action_rows = 3 if self.height > 14 else 2
-        action_rows = min(len(self.timeline.actions), max_action_rows)
-        bottom = self.height - action_rows * LINE_HEIGHT - 0.4
-        self._add_rows(scene, scale, rows, rows_top, bottom)
-        self.add_present(scene, scale, (lines_top, bottom))
-        self.add_actions(scene, scale, self.timeline.actions, changes=(), heights=(lines_top, bottom), rows=action_rows)
+        symbol_rows = self.list_symbol_rows(steps)
+        if len(symbol_rows) * LINE_HEIGHT > spare_height - rows_top:
+            symbol_rows = []
+        bottom = self.height - len(symbol_rows) * LINE_HEIGHT - PADDING_EM
+        self._add_rows(scene, rows, rows_top, bottom)
+        self.add_symbol_rows(scene, steps, symbol_rows, top, bottom)
         return scene.marks
 
-    def _add_rows(self, scene: Scene, scale: TimeScale, rows: list[_Row], top: float, bottom: float) -> None:
+    def _add_rows(self, scene: Scene, rows: list[_Row], top: float, bottom: float) -> None:
         """Add the rows that fit between `top` and `bottom`, and a note that counts the others."""
         capacity = max(2, int((bottom - top) / _MIN_ROW_EM))
         shown = _select_rows(rows, self.timeline, capacity)
@@ -133,12 +130,12 @@ class _HistoryChart(TimeChart):
             name, *others = row.names
             text = f"{labels[name]} +{len(others)}" if others else labels[name]
             scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, text, align="right", gid="name"))
-            self._add_periods(scene, scale, row, heights)
+            self._add_periods(scene, row, heights)
         if hidden:
             note = shorten_text(translate("plot.history.hidden", self.lang, count=hidden), self.width, SMALL_FONT_SCALE)
             scene.add(Label(0, bottom - row_height / 2, note, self.palette.muted, "left"))
 
-    def _add_periods(self, scene: Scene, scale: TimeScale, row: _Row, heights: tuple[float, float]) -> None:
+    def _add_periods(self, scene: Scene, row: _Row, heights: tuple[float, float]) -> None:
         """Add a labeled bar for each period of a row. An outline separates the bars of different nodes."""
         name = row.names[0]
         for start, end, segment in row.series.list_periods():
@@ -153,9 +150,14 @@ class _HistoryChart(TimeChart):
                 text_color = None
                 zorder = 2 if segment.nodes else 1
             gid = f"placement:{name}" if segment.nodes else "stopped"
-            rect = self.add_bar(scene, scale, (start, end), heights, fill, gid, zorder, style, has_outline=True)
+            rect = self.locate_bar(start, end, *heights)
             labels = _list_labels(segment, self.node_names, self.lang)
-            self.label_bar(scene, rect, labels, text_color, gid=f"current:{name}" if end == inf else "label")
+            if rect:
+                box = Box(rect, fill, style.get_color(self.palette), zorder=zorder, gid=gid)
+                scene.marks += list_state_marks(box, style)
+                self.label_bar(scene, rect, labels, text_color, "label")
+        fitting = (text for text in labels if measure_label(text) <= self.width - self.margin_x + 0.5)
+        scene.marks += self.list_margin_label(sum(heights) / 2, next(fitting, labels[-1]), None, f"current:{name}")
 
     def _classify(self, name: str, segment: PlacementSegment) -> str:
         """Return the key of a bar's state in `RESOURCE_STATES`."""

@@ -22,7 +22,6 @@ if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
     from hasim.plotting.comparison import ComparisonLike
-    from hasim.plotting.failcounts import Page
     from hasim.replay.replay import Replay
     from hasim.views.timeline_series import Moment
 
@@ -46,34 +45,39 @@ class PhaseDetails(TypedDict):
     meaning: str
 
 
-class OutageDetails(TypedDict):
-    """An outage that began at `start` seconds, with its edges as fractions of the `TimeAxis` from the top left."""
+class Area(TypedDict):
+    """The edges of a rectangle, as fractions of the image from the top left."""
 
-    start: float
     left: float
     right: float
     top: float
     bottom: float
+
+
+class OutageDetails(TypedDict):
+    """An outage that began at `start` seconds."""
+
+    start: float
+    area: Area
     title: str
     trigger: str
     responses: str
     phases: list[PhaseDetails]
 
 
-class TimeAxis(TypedDict):
-    """The time axis of some moments, which are given by their indexes.
+class ColumnDetails(TypedDict):
+    """The time and the words of a step, and its last simulated millisecond, or None if it lasts until now."""
 
-    The axis is linear between consecutive `times`, which are simulated seconds at `positions` from 0 to 1. Its edges
-    are fractions of the image from the top left.
-    """
+    area: Area
+    text: str
+    last_ms: int | None
+
+
+class TimelinePage(TypedDict):
+    """The steps that the timeline shows at some moments, which are given by their indexes."""
 
     moments: list[int]
-    times: list[float]
-    positions: list[float]
-    left: float
-    right: float
-    top: float
-    bottom: float
+    columns: list[ColumnDetails]
     outages: list[OutageDetails]
 
 
@@ -154,21 +158,6 @@ def encode_figure(
     return RenderedPlot(file.getvalue(), "image/png", alt_text, width, height)
 
 
-def _locate_time_axis(figure: Figure, page: Page) -> TimeAxis:
-    """Return where a page of the timeline lies in the image. y points up in matplotlib, and down in the result."""
-    left, bottom, right, top = map(float, figure.axes[-1].get_position().extents)
-    return {
-        "moments": page.moments,
-        "times": list(page.scale.times),
-        "positions": [float(position / page.scale.width) for position in page.scale.positions],
-        "left": left,
-        "right": right,
-        "top": 1 - top + page.top * (top - bottom),
-        "bottom": 1 - top + page.bottom * (top - bottom),
-        "outages": page.outages,
-    }
-
-
 def _convert_to_inches(size_px: tuple[float, float]) -> tuple[float, float]:
     width, height = size_px
     return width / CSS_DPI, height / CSS_DPI
@@ -183,8 +172,9 @@ def render_moments(
     lang: str,
     only: str = "",
     selected: str = "",
-) -> tuple[str, str, list[TimeAxis]]:
-    """Return an inline SVG element of `size` CSS pixels, the alternative text of its result, and its time axes.
+    page: int | None = None,
+) -> tuple[str, str, list[TimelinePage]]:
+    """Return an inline SVG element of `size` CSS pixels, the alternative text of its result, and its pages.
 
     An element that belongs to only some `moments` has a ``data-moments`` attribute with a 0 or 1 for each of them.
     The keywords are passed to `plot_recent`.
@@ -202,14 +192,13 @@ def render_moments(
         cache_key = (palette, lang, only)
         figure = _LAST_FIGURE.pop(cache_key, blank)
         figure.set_dpi(72)  # A reused figure has the resolution of SVG, and a new one must round in the same way.
-        pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only)
+        pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only, page=page)
         figure.set_frameon(False)
         svg = render_svg(figure)
         _LAST_FIGURE.clear()
         _LAST_FIGURE[cache_key] = figure
         alt_text = get_alt_text(figure)
-        axes = [_locate_time_axis(figure, page) for page in pages]
-    return _prepare_inline(svg), alt_text, axes
+    return _prepare_inline(svg), alt_text, pages
 
 
 def render_comparison(comparison: ComparisonLike, size_px: tuple[float, float], palette: Palette) -> str:
@@ -273,7 +262,7 @@ def render_plot(
     with open_figure(palette=palette) as figure:
         module = import_module(f"hasim.plotting.{kind}")
         # The size of these plots does not depend on text.
-        options = {} if kind in ("placement", "history", "failcounts") else {"lang": lang}
+        options = {} if kind in ("placement", "history") else {"lang": lang}
         figure.set_size_inches(module.suggest_size(*args, **options))
         if kind == "placement":
             ax = module.add_fixed_axes(figure)

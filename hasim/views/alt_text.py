@@ -6,14 +6,15 @@ from typing import Final
 
 from hasim.core.cib import INFINITY
 from hasim.i18n import format_list, has_message, join_sentences, translate
-from hasim.replay.history.actions import HistoryAction
+from hasim.i18n.display import format_duration
 from hasim.replay.history.timeline import Timeline
-from hasim.replay.log.verbs import format_verb
+from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
 from hasim.views.labels import format_fail_count, join_with_commas
 from hasim.views.states import NODE_STATES, RESOURCE_STATES
-from hasim.views.timeline_blocks import Lane, ServiceBlock, build_blocks, crop_actions
+from hasim.views.timeline_blocks import Lane, ServiceBlock, build_blocks
+from hasim.views.timeline_columns import label_steps, merge_repeats
 from hasim.views.timeline_series import (
     ClientSeries,
     PlacementSegment,
@@ -21,13 +22,13 @@ from hasim.views.timeline_series import (
     build_client_series,
     build_placement,
     build_placement_series,
-    format_outage,
     format_reason,
     format_service,
     format_threshold,
 )
 
 _MAX_DESCRIBED: Final = 8
+_MAX_DESCRIBED_STEPS: Final = 20
 
 
 def describe_placement(view: ClusterView, lang: str) -> str:
@@ -133,13 +134,13 @@ def describe_client_result(result: str, lang: str) -> str:
     return format_list([translate(f"client.{word}", lang) for word in result.split(", ")], lang)
 
 
-def describe_failcounts(timeline: Timeline, lang: str, blocks: Sequence[ServiceBlock] = (), start: float = -inf) -> str:
-    """Return the alternative text of the timeline from `start` seconds, with `blocks` or else the default ones."""
-    blocks = [block.crop(start, timeline.end) for block in blocks or build_blocks(timeline)]
-    clauses = []
-    actions = [_describe_action(action, lang) for action in crop_actions(timeline.actions, start, timeline.end)]
-    if actions:
-        clauses.append(translate("plot.alt.actions", lang, steps=_join_steps(actions)))
+def describe_failcounts(
+    timeline: Timeline, lang: str, blocks: Sequence[ServiceBlock] = (), steps: Sequence[TimelineStep] | None = None
+) -> str:
+    """Return the alternative text of the timeline, with some `blocks` and `steps` or else the default ones."""
+    blocks = blocks or build_blocks(timeline)
+    start = steps[0].time if steps else timeline.start
+    clauses = _describe_steps(timeline, steps, lang)
     for block in blocks[:_MAX_DESCRIBED]:
         placement = build_placement(timeline, block.primitive).crop(start, timeline.end)
         clauses += _describe_lanes(block, placement, lang)
@@ -171,9 +172,15 @@ def _describe_states(lane: Lane, lang: str) -> str:
     return f"{lane.node}: {_join_steps(states)}"
 
 
-def _describe_action(action: HistoryAction, lang: str) -> str:
-    text = " ".join([format_verb(action.verb, lang), *action.targets])
-    return translate("plot.alt.skipped", lang, action=text) if action.is_skipped else text
+def _describe_steps(timeline: Timeline, steps: Sequence[TimelineStep] | None, lang: str) -> list[str]:
+    """Return a clause that lists the latest of some steps, by default those of the whole session, if there are any."""
+    if steps is None:
+        (steps,) = merge_repeats(timeline.steps)
+    words = [str(label) for label in label_steps(steps, lang) if label.verb]
+    earlier_count = sum(step.repeats for step in steps[:-_MAX_DESCRIBED_STEPS])
+    if earlier_count:
+        words[:-_MAX_DESCRIBED_STEPS] = [translate("plot.page.earlier", lang, count=earlier_count)]
+    return [translate("plot.alt.actions", lang, steps=" → ".join(words))] if words else []
 
 
 def _describe_counts(lane: Lane, lang: str) -> str:
@@ -182,7 +189,7 @@ def _describe_counts(lane: Lane, lang: str) -> str:
     for time, count in lane.fail_count.changes:
         text = format_fail_count(count)
         if time in lane.expiries:
-            text += f" ({translate('plot.expired', lang)})"
+            text += f" ({translate('plot.action.expired', lang)})"
         steps.append(text)
     return translate("plot.alt.fail_count", lang, resource=lane.resource, node=lane.node, steps=_join_steps(steps))
 
@@ -198,15 +205,19 @@ def _describe_placements(series: StepSeries[PlacementSegment], lang: str) -> str
 
 def _describe_outages(client: ClientSeries, start: float, lang: str) -> Iterator[str]:
     """Yield a clause with the durations of the finished outages, and one with the current status."""
-    *finished, current = client.status.list_periods()
-    durations = [format_outage(period, start, lang) for period in finished if period.value == "down"]
+    durations = []
+    for outage in client.split_outages(start):
+        if outage.end < inf:
+            text = format_duration(outage.seconds, lang)
+            is_conflict = outage.state == "conflict"
+            durations.append(translate("duration.duplicated", lang, duration=text) if is_conflict else text)
     if durations:
         text = join_with_commas(_keep_latest(durations), lang)
         yield translate("plot.alt.outages", lang, durations=text)
-    if current.value:  # The status is "" while the service is not offered.
+    if client.status.current:  # The status is "" while the service is not offered.
         service = format_service(client.service, lang)
         reason = format_reason(client.reason.current, lang)
-        yield translate(f"plot.alt.{client.current_state}", lang, service=service, reason=reason)
+        yield translate(f"plot.alt.{client.get_state()}", lang, service=service, reason=reason)
 
 
 def describe_history(timeline: Timeline, lang: str) -> str:
@@ -215,8 +226,7 @@ def describe_history(timeline: Timeline, lang: str) -> str:
     for name, series in build_placement_series(timeline).items():
         clauses.append(f"{name}: {_describe_placements(series, lang)}")
     clauses = _truncate(clauses, lang) or [translate("plot.history.empty", lang)]
-    skipped = [_describe_action(action, lang) for action in timeline.actions if action.is_skipped]
-    clauses += _truncate(skipped, lang)
+    clauses += _describe_steps(timeline, None, lang)
     clauses += _describe_outages(build_client_series(timeline), timeline.start, lang)
     return _join_clauses(translate("plot.history.title", lang), clauses, lang)
 

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from math import inf
-from operator import attrgetter
 from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
-from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE
 from hasim.replay.history.timeline import WEBSITE, Timeline
+from hasim.replay.history.timeline_steps import TimelineStep
+from hasim.replay.log.verbs import get_verb_specs
 from hasim.views.cluster import ClusterView, ResourceView
 from hasim.views.timeline_series import (
     LOST_STATES,
@@ -27,8 +26,6 @@ from hasim.views.timeline_series import (
     list_by_importance,
 )
 
-RECENT_ACTIONS: Final = 12
-"""The largest number of actions that the Board's timeline shows at once."""
 _BLANK: Final = StepSeries.from_changes("", [])
 
 
@@ -52,17 +49,6 @@ class Lane(NamedTuple):
     def has_failed(self) -> bool:
         """Whether the fail count was ever above zero."""
         return any(self.fail_count.values)
-
-    @property
-    def is_idle(self) -> bool:
-        """Whether the primitive never failed, started or stopped here, and this is not its only node."""
-        is_host = self.is_exclusive and self.role.current
-        return not (self.has_failed or self.role.times or is_host)
-
-    @property
-    def was_ever_at_threshold(self) -> bool:
-        """Whether the fail count has banned the primitive from the node at any time."""
-        return any(map(self.is_at_threshold, (-inf, *self.list_changes())))
 
     def is_at_threshold(self, time: float = inf) -> bool:
         """Return whether the fail count bans the primitive from the node at a time, by default the last."""
@@ -152,21 +138,17 @@ class ServiceBlock(NamedTuple):
             times.update(lane.list_changes())
         return sorted(times)
 
-    def select_actions(self, actions: Sequence[HistoryAction]) -> list[HistoryAction]:
-        """Return the actions that concern the service: they name it, or it changes before the next action.
-
-        A fail count that expires is not the effect of an action.
-        """
-        changes = [*self.list_changes(), inf]
-        expiries = {time for lane in self.lanes for time in lane.expiries}
-        next_action_times = [action.time for action in actions[1:]] + [inf]
-        selected = []
-        for action, next_action_time in zip(actions, next_action_times, strict=False):
-            next_change = changes[bisect_left(changes, action.time)]
-            has_effect = next_change < next_action_time and next_change not in expiries
-            if has_effect or any(map(self.includes, action.targets)):
-                selected.append(action)
-        return selected
+    def find_lanes(self, step: TimelineStep, resources: Collection[str]) -> list[Lane]:
+        """Return the lanes that a step concerned, given the names of all `resources`."""
+        named = [name for name in step.targets if name in resources]
+        if named and not any(map(self.includes, named)):
+            return []
+        lanes = []
+        for node in step.nodes:
+            on_node = [lane for lane in self.lanes if lane.node == node]
+            on_node.sort(key=lambda lane: (lane.resource not in named, lane.resource != self.primitive))
+            lanes += on_node[:1]
+        return lanes
 
     def crop(self, start: float, end: float) -> ServiceBlock:
         """Return the history from `start` as it was known at `end`."""
@@ -193,23 +175,24 @@ class ServiceBlock(NamedTuple):
         return self._replace(client=ClientSeries(service, status, reason), lanes=tuple(lanes))
 
 
-def crop_actions(actions: tuple[HistoryAction, ...], start: float, end: float) -> tuple[HistoryAction, ...]:
-    """Return the actions between two times, or else the last one before them."""
-    stop = bisect_right(actions, end, key=attrgetter("time"))
-    first = bisect_left(actions, start, key=attrgetter("time"), hi=max(stop - 1, 0))
-    return actions[first:stop]
-
-
-def list_affected_services(timeline: Timeline, selected: str = "", since: float = -inf) -> list[str]:
-    """Return the services that were down or had a fail count after `since` seconds, and that of `selected`.
+def list_affected_services(
+    timeline: Timeline, selected: str = "", since: float = -inf, until: float = inf
+) -> list[str]:
+    """Return the services that were down, had a fail count, or were acted on in a period, and that of `selected`.
 
     A primitive without clients is listed only if it failed. If no service with clients is listed, the one that changed
     last is added, so that the result is never empty.
     """
-    names = {find_service(timeline, primitive) for primitive, _ in _find_failures(timeline, since)}
+    names = {find_service(timeline, primitive) for primitive, _ in _find_failures(timeline, since, until)}
     for outage in timeline.select_outages(timeline.services):
-        if timeline.resolve_end(outage.end) >= since:
+        if timeline.resolve_end(outage.end) >= since and outage.start <= until:
             names.add(outage.resource)
+    for step in _select_steps(timeline, since, until):
+        verb = get_verb_specs().get(step.verb.removeprefix("force-"))
+        if verb and verb.target == "resource":
+            names |= {find_service(timeline, name) for name in step.targets}.intersection(
+                timeline.configuration.services
+            )
     selected_service = find_service(timeline, selected)
     if selected_service in timeline.configuration.services:
         names.add(selected_service)
@@ -218,22 +201,34 @@ def list_affected_services(timeline: Timeline, selected: str = "", since: float 
     return sorted(names - {""}) or [""]  # "" stands for the block of a cluster without resources.
 
 
+def _select_steps(timeline: Timeline, since: float, until: float) -> list[TimelineStep]:
+    return [step for step in timeline.steps if since <= step.time <= until]
+
+
 def build_blocks(
-    timeline: Timeline, resources: Collection[str] | None = None, *, selected: str = "", since: float = -inf
+    timeline: Timeline,
+    resources: Collection[str] | None = None,
+    *,
+    selected: str = "",
+    since: float = -inf,
+    until: float = inf,
 ) -> tuple[ServiceBlock, ...]:
     """Return the blocks of some resources in the order of the configuration, with those that have clients first.
 
     `resources` defaults to `list_affected_services`. A single block has a lane for every node, and several have lanes
-    where they ran or failed. The lanes of a group show the `selected` member, or else the one that stopped most often.
+    where they ran, failed or were acted on between `since` and `until` seconds. The lanes of a group show the
+    `selected` member, or else the one that stopped most often.
     """
-    resources = resources or list_affected_services(timeline, selected, since)
+    resources = resources or list_affected_services(timeline, selected, since, until)
     members = _group_by_service(timeline, resources)
-    failures = _find_failures(timeline, since)
+    failures = _find_failures(timeline, since, until)
     ranking = _rank_primitives(timeline, {name for name, _ in failures}, selected, since)
     states = {node: build_states(timeline, node) for node in timeline.nodes}
     placed = {(row.resource, row.node) for row in timeline.placement if timeline.resolve_end(row.end) >= since}
     ran_or_failed = placed | failures
     is_single = len(members) == 1
+    steps = _select_steps(timeline, since, until)
+    unplaced = _find_unplaced_nodes(timeline, steps, members, ran_or_failed)
 
     blocks = []
     # The first two lists only set the order.
@@ -242,11 +237,13 @@ def build_blocks(
             continue
         ranked_members = [name for name in ranking if name in members[service]]
         primitive, *others = ranked_members or [""]  # A cluster without resources still has a lane for each node.
+        concerned = unplaced | _find_concerned_nodes(steps, {service, *members[service]})
+        unplaced = set()  # The first block has taken them.
         lanes = []
         for node, state in states.items():
             # The other members have a lane only where they failed.
             names = [name for name in others if (name, node) in failures]
-            if is_single or (primitive, node) in ran_or_failed:
+            if is_single or node in concerned or (primitive, node) in ran_or_failed:
                 names.append(primitive)
             lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
 
@@ -259,6 +256,20 @@ def build_blocks(
         block = ServiceBlock(service, all_members, primitive, client, downtime, tuple(lanes))
         blocks.append(block.crop(since, inf))
     return tuple(blocks)
+
+
+def _find_concerned_nodes(steps: Sequence[TimelineStep], resources: set[str]) -> set[str]:
+    """Return the nodes of the steps that name any of the resources."""
+    return {node for step in steps if resources.intersection(step.targets) for node in step.nodes}
+
+
+def _find_unplaced_nodes(
+    timeline: Timeline, steps: Sequence[TimelineStep], services: Collection[str], lanes: Collection[tuple[str, str]]
+) -> set[str]:
+    """Return the nodes of the steps that name no resource, unless a (primitive, node) lane of the services has them."""
+    resources = set(timeline.resources)
+    nodes = {node for step in steps if resources.isdisjoint(step.targets) for node in step.nodes}
+    return nodes - {node for name, node in lanes if find_service(timeline, name) in services}
 
 
 def _group_by_service(timeline: Timeline, resources: Collection[str]) -> dict[str, set[str]]:
@@ -280,9 +291,9 @@ def accumulate_downtime(timeline: Timeline, client: ClientSeries, initial: float
     return StepSeries.from_changes(initial, changes)
 
 
-def _find_failures(timeline: Timeline, since: float) -> set[tuple[str, str]]:
-    """Return the (primitive, node) pairs that had a fail count at any time after `since` seconds."""
-    latest = {(row.resource, row.node): row for row in timeline.fail_counts}
+def _find_failures(timeline: Timeline, since: float, until: float) -> set[tuple[str, str]]:
+    """Return the (primitive, node) pairs that had a fail count at any time of a period."""
+    latest = {(row.resource, row.node): row for row in timeline.fail_counts if row.time <= until}
     return {pair for pair, row in latest.items() if row.fail_count or row.time >= since}
 
 

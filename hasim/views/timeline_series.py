@@ -11,7 +11,6 @@ from operator import itemgetter
 from typing import Final, Generic, NamedTuple, Self, TypeVar
 
 from hasim.i18n import has_message, translate
-from hasim.i18n.display import format_duration
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.simulator.stack.status.service_availability import ServicePartKind
@@ -118,6 +117,23 @@ class StepSeries(Generic[_V]):
         return [Period(start, end, value) for (start, value), end in zip(self.changes, ends, strict=True)]
 
 
+class Outage(NamedTuple):
+    """A bar from `start` to `end` on the x axis, for one or more `periods` in seconds. An open one ends at inf.
+
+    `state` is "down", or "conflict" if the service ran on too many nodes.
+    """
+
+    start: float
+    end: float
+    state: str
+    periods: tuple[tuple[float, float], ...]
+
+    @property
+    def seconds(self) -> float:
+        """The total length of the periods."""
+        return round(sum(end - start for start, end in self.periods), 3)
+
+
 class ClientSeries(NamedTuple):
     """The history of a service: whether it is "served", "down" or not offered (""), and why it is down.
 
@@ -128,12 +144,20 @@ class ClientSeries(NamedTuple):
     status: StepSeries[str]
     reason: StepSeries[str]
 
-    @property
-    def current_state(self) -> str:
-        """The key of the current state in `SERVICE_STATES`."""
-        if self.status.current == "down" and self.reason.current in _CONFLICTS:
+    def get_state(self, time: float = inf) -> str:
+        """Return the key in `SERVICE_STATES` of the state at a time, by default the last."""
+        status = self.status.get(time)
+        if status == "down" and self.reason.get(time) in _CONFLICTS:
             return "conflict"
-        return self.status.current or "none"
+        return status or "none"
+
+    def split_outages(self, origin: float) -> list[Outage]:
+        """Return the outages since `origin` seconds, divided where a conflict begins or ends."""
+        times = sorted({time for time, _ in (*self.status.changes, *self.reason.changes)})
+        since, _ = self.status.changes[0]  # The series of a page begins with the status that precedes it.
+        states = StepSeries.from_changes("", [(time, self.get_state(time)) for time in times if time >= since])
+        periods = [period for period in states.list_periods() if period.value in ("down", "conflict")]
+        return [Outage(max(start, origin), end, state, ((max(start, origin), end),)) for start, end, state in periods]
 
     def list_outages(self) -> list[Period[str]]:
         """Return the periods in which the service was down."""
@@ -199,22 +223,6 @@ def list_with_clients(timeline: Timeline) -> set[str]:
     """Return the primitives that belong to a service, unlike a fence device or a ping."""
     configuration = timeline.configuration
     return {name for service in configuration.services for name in configuration.members[service]}
-
-
-def find_latest_outage(timeline: Timeline, client: ClientSeries) -> tuple[float, float] | None:
-    """Return the start and end of a service's last outage, unless a later episode has acted on any service."""
-    outages = client.list_outages()
-    if not outages:
-        return None
-    with_clients = list_with_clients(timeline)
-    latest = outages[-1]
-    # Check the reactions of the cluster that began after the outage. Their times are in milliseconds.
-    for episode in reversed(timeline.episodes):
-        if episode.start / 1000 <= latest.end:
-            break
-        if any(outcome.resource in with_clients for outcome in episode.outcomes):
-            return None
-    return latest.start, latest.end
 
 
 def list_by_importance(timeline: Timeline) -> list[str]:
@@ -401,11 +409,6 @@ def _create_segment(roles: dict[str, str]) -> PlacementSegment:
 def select_primitives(timeline: Timeline, names: Collection[str]) -> Timeline:
     """Limit the placement history to some primitives."""
     return replace(timeline, primitives=tuple(name for name in timeline.primitives if name in names))
-
-
-def format_outage(period: Period[str], start: float, lang: str) -> str:
-    """Return the length of a finished outage in a timeline that begins at `start` seconds."""
-    return format_duration(period.end - max(period.start, start), lang)
 
 
 def format_reason(reason: str, lang: str) -> str:

@@ -47,9 +47,10 @@ def get_widget_states(board: Board) -> set[str]:
     return {json.dumps(state, default=str, ensure_ascii=False) for state in plain}
 
 
-def request_plot(board: Board) -> dict[str, Any]:
+def request_plot(board: Board, page: int | None = None) -> dict[str, Any]:
     """Request the plots at the size that they have on a laptop, and return the reply."""
-    return dict(board.view.plots.create_reply({"width": 640, "height": 245, "dark": False, "only": "", "version": 0}))
+    request = {"width": 640, "height": 245, "dark": False, "only": "", "version": 0, "page": page}
+    return dict(board.view.plots.create_reply(request))
 
 
 def iter_visible(element: Element, index: int) -> Iterator[Element]:

@@ -98,9 +98,15 @@ def compare_strips(
     if strips.get(WEBSITE, "served") != expected:  # Only a website that is up may be left out.
         yield f"the strips show {strips}, but the website is {expected}"
 
-    spans = [span for service in strips for span in timeline.spans.get(service, ())]
-    finished = [span for span in spans if not span.nodes and not span.is_current and span.end <= view.time]
-    known = {format_duration((span.end - span.start) / 1000, lang) for span in finished}
+    # A bar stands for consecutive outages of one kind that have ended.
+    known = set()
+    for service in strips:
+        client = build_client_series(timeline, service or timeline.configuration.website)
+        finished = [
+            outage.seconds for outage in client.split_outages(timeline.start) if 1000 * outage.end < view.time + 1
+        ]
+        ranges = combinations(range(len(finished) + 1), 2)
+        known |= {format_duration(round(sum(finished[first:stop]), 3), lang) for first, stop in ranges}
     plotted = set(read_labels(svg, index, "duration")[""])
     if not plotted <= known:
         yield f"the plot shows outages of {plotted}, not {known}"
@@ -175,16 +181,11 @@ def find_disagreements(board: Board) -> Iterator[str]:
         problems += compare_lanes(svg, index, view, is_resting=index == len(frames) - 1)
         problems += compare_strips(svg, index, scene, view, timeline, data["lang"])
         yield from (f"{scene['time']} ms, {scene['text']}: {problem}" for problem in problems)
-    left = 1000 * reply["axes"][0]["times"][0]
     remark = re.escape(translate("caption.impact.downtime", data["lang"], duration="@")).replace("@", f"({DURATION})")
     outages = [span for span in timeline.service_spans if not span.nodes and span.end > frames[0]["time"]]
-    if (
-        (stated := re.search(remark, data["summary"]))
-        and len(outages) == 1
-        and outages[0].start >= max(frames[0]["time"], left)
-    ):
-        labels = read_labels(svg, len(frames) - 1, "duration")[""]
-        if stated[1] not in labels:
+    if (stated := re.search(remark, data["summary"])) and len(outages) == 1 and outages[0].start >= frames[0]["time"]:
+        labels = [outage["title"] for outage in reply["pages"][-1]["outages"]]
+        if not any(stated[1] in label for label in labels):
             yield f"{data['summary']}: the plot shows {labels}"
 
 

@@ -13,7 +13,6 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from matplotlib.text import Text
 
-from hasim import Session
 from hasim.views.states import NODE_STATES, RESOURCE_STATES
 
 TOLERANCE_PX = 3
@@ -58,29 +57,26 @@ def find_defects(figure: Figure, min_text_pixels: float = 0) -> list[str]:
     return defects
 
 
-def find_omissions(ax: Axes, session: Session, lang: str) -> Iterator[str]:
-    """Yield what the Board's timeline draws without a label or a key, or does not draw although it must."""
-    texts = [(text.get_gid(), text.get_text()) for text in ax.texts]
-    gids, words = [gid for gid, _ in texts], [word for _, word in texts]
-    shapes = [str(patch.get_gid()) for patch in ax.patches]
-    key = " / ".join(word for gid, word in texts if gid == "key")
+def read_columns(ax: Axes) -> list[list[str]]:
+    """Return the lines under each labeled column of an Axes without ticks."""
+    columns: dict[str, list[str]] = {}
+    for text in ax.texts:
+        if text.get_gid().startswith("column:"):
+            columns.setdefault(text.get_gid(), []).append(text.get_text())
+    return list(columns.values())
+
+
+def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
+    """Yield what the Board's timeline draws without a word in its key."""
+    key = [text.get_text() for text in ax.texts if text.get_gid() in ("key", "verb")]
+    shapes = {str(patch.get_gid()).removeprefix("current-") for patch in ax.patches}
     for kind, styles in (("state", NODE_STATES), ("role", RESOURCE_STATES)):
-        values = [gid.partition("=")[2] for gid in shapes if gid.removeprefix("current-").startswith(f"{kind}:")]
-        for value in set(values):
-            label = styles[value].format_word(lang)
-            if label not in key and words.count(label) < (values.count(value) if kind == "state" else 1):
+        for value in {gid.partition("=")[2] for gid in shapes if gid.startswith(f"{kind}:")}:
+            if styles[value].format_word(lang) not in " ".join(key):
                 yield f"the {kind} {value} has no label"
-    if "status" not in gids:
-        yield "the client has no label"
-    if session.replay.timeline().actions and "last-action" not in gids:
-        yield "the last action has no label"
-    if any(gid.startswith("select:") for gid in gids):  # Several services have totals, and fewer lanes.
-        if gids.count("status") != sum(gid.startswith("current-client:") for gid in shapes):
-            yield "a service has no total"
-        return
-    if gids.count("duration") != shapes.count("client:down"):
-        yield "an outage has no duration"
-    counts = {gid for gid in gids if gid.startswith("current-count:")}
-    has_counts = counts or "threshold" in gids or any(gid.startswith("failcount:") for gid in shapes)
-    if has_counts and ("threshold" not in gids or len(counts) < len(session.world.machines)):
-        yield "the threshold or a current fail count is missing"
+    for first_line, *_ in read_columns(ax):
+        if len(first_line) == 1 and not any(entry.startswith(f"{first_line} ") for entry in key):
+            yield f"the symbol {first_line} has no word"
+    has_outage = any(gid.startswith("outage:") for gid in shapes)
+    if has_outage and not any(text.get_gid() == "total" for text in ax.texts):
+        yield "the outages have no total"

@@ -26,7 +26,9 @@ def kill_httpd(count: int, lang: str = "en") -> Session:
 
 
 def locate_actions(ax: Axes) -> list[float]:
-    return [line.get_path().get_extents().x0 for line in ax.lines if line.get_gid() == "action"]
+    """Return where each column begins, first in the upper chart and then in the lower one."""
+    paths = [patch.get_path() for patch in ax.patches if patch.get_gid() == "gaps"]
+    return [x for path in paths for x in path.vertices[path.codes == path.MOVETO, 0]]
 
 
 def test_actions_are_aligned_and_longer_outages_are_wider() -> None:
@@ -35,7 +37,7 @@ def test_actions_are_aligned_and_longer_outages_are_wider() -> None:
     (ax,) = comparison.plot().axes
     positions = locate_actions(ax)
     assert positions[:3] == positions[3:] == sorted(set(positions))
-    widths = [patch.get_window_extent().width for patch in ax.patches if patch.get_gid() == "client:down"]
+    widths = [patch.get_window_extent().width for patch in ax.patches if patch.get_gid() == "outage:down"]
     assert min(widths[3:]) > 2.5 * max(widths[:3])
 
 
@@ -74,13 +76,12 @@ def test_equal_fail_counts_have_equal_heights() -> None:
 def test_impossible_action_is_marked_in_every_time_plot() -> None:
     comparison = kill_httpd(3).what_if(migration_threshold=1)
     figure, plot = comparison.plot(), comparison.alternative.plot
-    for ax in (figure.axes[0], plot.failcounts(), plot.history()):
-        assert sum(text.get_text().startswith("✕ kill") for text in ax.texts) == 1
-        assert sum(line.is_dashed() for line in ax.lines if line.get_gid() == "action") == 1
-        assert "kill httpd (not possible)" in str(ax.get_label())
+    for ax in (figure.axes[0], plot.failcounts(), plot.failcounts(x="time"), plot.history()):
+        assert " ".join(" ".join(read_texts(ax.figure)).split()).count("kill (not possible)") == 1
+        assert "kill (not possible) httpd" in str(ax.get_label())
     assert " ".join([comparison.explanation, *comparison.notes]) in " ".join(read_texts(figure))
     svg = ElementTree.fromstring(render_comparison(comparison, (640, 380), DARK))
-    assert "kill httpd (not possible)" in svg.attrib["aria-label"]
+    assert "kill (not possible) httpd" in svg.attrib["aria-label"]
 
 
 @pytest.mark.exhaustive(sample=1)
@@ -95,5 +96,16 @@ def test_small_figures_are_legible(kills: int, nodes: int, lang: str) -> None:
         assert tuple(figure.get_size_inches()) == pytest.approx(size)
         titles = "".join(text.get_text() for text in ax.texts if text.get_gid() == "title")
         assert titles.replace(" ", "") == "".join(comparison.titles).replace(" ", "")
-        assert locate_actions(ax)[: min(total, 10)] == locate_actions(ax)[min(total, 10) :]
-        assert any(text.get_gid() == "recent" for text in ax.texts) == (total > 10)
+        assert locate_actions(ax)[:total] == locate_actions(ax)[total:]
+
+
+def test_step_of_only_one_session_has_a_column_in_both() -> None:
+    cluster = Cluster(["a", "b"])
+    cluster.add_resource("web")
+    cluster.kill("web")
+    cluster.wait(100)
+    cluster.standby("b")
+    (ax,) = cluster.what_if(failure_timeout=30).plot().axes
+    labels = [(text.get_text(), text.get_gid()) for text in ax.texts if text.get_gid().startswith("column:")]
+    assert [gid for word, gid in labels if word == "expired"] == ["column:3"]
+    assert [gid for word, gid in labels if word == "standby"] == ["column:4"] * 2

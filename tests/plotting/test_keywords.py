@@ -75,10 +75,10 @@ def test_invalid_keyword_leaves_no_figure() -> None:
 @pytest.mark.parametrize("kind", ["failcounts", "history"])
 def test_labels_follow_new_limits(kind: str) -> None:
     session = get_sample_session("failover")
-    ax = getattr(session.plot, kind)()
+    ax = session.plot.history() if kind == "history" else session.plot.failcounts(x="time")
     second = session.replay.timeline().actions[1].time
     ax.set_xlim(second - 1, second + 1)
     assert find_defects(ax.figure) == []
-    actions = [text for text in ax.texts if "action" in text.get_gid()]
-    assert [text.get_text() for text in actions] == ["kill httpd"]
-    assert actions[0].get_window_extent().x0 == pytest.approx((ax.bbox.x0 + ax.bbox.x1) / 2, abs=8)
+    assert "✖ kill" in read_texts(ax.figure)
+    (symbol,) = [text for text in ax.texts if text.get_gid() == "symbol"]
+    assert symbol.get_window_extent().x0 == pytest.approx((ax.bbox.x0 + ax.bbox.x1) / 2, abs=8)

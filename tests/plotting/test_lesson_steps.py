@@ -41,7 +41,7 @@ def find_overview_defects(session: Session, lang: str, size: tuple[int, int]) ->
     with open_figure() as figure:
         figure.set_dpi(CSS_DPI)
         plot_recent(session, figure, (size[0] / CSS_DPI, size[1] / CSS_DPI), lang)
-        return [*find_defects(figure, min_text_pixels=MIN_TEXT_PIXELS), *find_omissions(figure.axes[-1], session, lang)]
+        return [*find_defects(figure, min_text_pixels=MIN_TEXT_PIXELS), *find_omissions(figure.axes[-1], lang)]
 
 
 @pytest.mark.slow
@@ -83,7 +83,7 @@ def test_symbols_are_drawn_if_the_only_font_is_japanese() -> None:
     """Importing matplotlib_fontja, as some lessons do, makes it the only font."""
     with rc_context({"font.family": _load_japanese_font()}):
         figure = Figure()
-        text = figure.text(0.1, 0.5, translate("plot.page.earlier", "ja"))
+        text = figure.text(0.1, 0.5, "✖ " + translate("plot.action.kill", "ja"))
         assert find_defects(figure) != []
         select_fonts([text])
         assert find_defects(figure) == []

@@ -8,16 +8,18 @@ from matplotlib.axes import Axes
 from matplotlib.colors import to_hex
 
 from hasim import Session, plot_placement
-from hasim.i18n.display import format_duration
+from hasim.i18n.display import format_downtime_parts, format_duration
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
 from hasim.views.palette import DARK, LIGHT, Palette
 from hasim.views.states import NODE_STATES, RESOURCE_STATES, SERVICE_STATES
 from tests.plotting.inspection import find_defects, read_texts
+from tests.support.plot_oracle import read_current
 
 pytestmark = pytest.mark.slow
 
 NODES = ["node1", "node2", "node3", "node4"]
+KINDS = ("down", "conflict")
 
 
 def create_session() -> Session:
@@ -69,7 +71,7 @@ def test_fenced_node_looks_alike_in_both_plots(palette: Palette) -> None:
     boxes = {patch.get_gid(): patch for patch in (*placement.patches, *timeline.patches)}
     box, block = boxes["node:node1=off"], boxes["current-state:node1=fenced"]
     assert to_hex(box.get_edgecolor()) == to_hex(block.get_edgecolor()) == palette.error
-    assert (box.get_facecolor(), box.get_linestyle()) == (block.get_facecolor(), block.get_linestyle())
+    assert box.get_linestyle() == block.get_linestyle()
     assert read_labels(placement, "note:node1") == ["fenced"]
     assert "fenced" in read_labels(timeline, "state")
     healthy = [boxes[f"node:{name}=online"] for name in NODES[1:]]
@@ -77,14 +79,13 @@ def test_fenced_node_looks_alike_in_both_plots(palette: Palette) -> None:
     assert colors == {(palette.ok, palette.background)}
 
 
-def test_even_split_says_no_quorum_once_in_each_plot() -> None:
+def test_even_split_says_no_quorum_in_each_plot() -> None:
     session = create_session()
     session.partition(NODES[:2])
     placement, timeline = plot_board(session)
     assert read_labels(placement, "inquorate") == ["A, B: no quorum"]
-    text = " ".join(read_texts(timeline.figure))
-    assert text.count("no quorum") == 2
-    assert len([word for word in text.split() if any(map(str.isalpha, word))]) <= 50
+    assert read_current(timeline, "state") == dict.fromkeys(NODES, "inquorate")
+    assert "no quorum" in read_labels(timeline, "key")
 
 
 def test_nodes_that_enter_standby_in_turn_keep_their_own_periods() -> None:
@@ -92,16 +93,16 @@ def test_nodes_that_enter_standby_in_turn_keep_their_own_periods() -> None:
     session.standby("node4")
     session.standby("node3")
     _, timeline = plot_board(session)
-    assert read_labels(timeline, "state") == ["standby", "standby"]
+    third, fourth = (patch.get_x() for patch in timeline.patches if patch.get_gid().endswith("=standby"))
+    assert fourth < third
 
 
 def test_lane_says_that_its_node_is_back() -> None:
     session = Session("tutorial")
     session.standby("node2")
-    assert read_labels(session.plot.failcounts(), "return") == []
+    assert read_labels(session.plot.failcounts(), "state") == ["standby"]
     session.online("node2")
-    session.wait(60)
-    assert read_labels(session.plot.failcounts(), "return") == ["online"]
+    assert read_labels(session.plot.failcounts(), "state") == ["standby", "online"]
 
 
 def test_boxes_and_names_keep_their_places() -> None:
@@ -144,20 +145,26 @@ def test_split_brain_is_downtime() -> None:
     assert session.downtime()["reason"].tolist() == ["multiple active"]
     assert session.availability() < 1
     _, timeline = plot_board(session)
-    assert read_labels(timeline, "status") == read_labels(session.plot.history(), "status") == ["web: conflict"]
+    assert read_labels(timeline, "status") == read_labels(session.plot.history(), "status") == ["on two nodes"]
     assert "web: conflict, active on several nodes" in timeline.get_label()
 
 
-def test_durations_after_split_brain_are_those_of_downtime() -> None:
-    session = create_split_brain()
+def test_split_brain_is_told_apart_from_an_outage() -> None:
+    session = Session.from_config(
+        "property stonith-enabled=false\nprimitive web ocf:pacemaker:Dummy op monitor interval=10s"
+    )
+    session.kill("web")
+    session.partition(["node1"])
+    session.wait(20)
     session.heal()
-    expected = {format_duration(seconds, "en") for seconds in session.downtime()["seconds"]}
+    summary = session.what_if("web", stickiness=100).summary().iloc[0]
     _, timeline = plot_board(session)
-    assert set(read_labels(timeline, "duration")) == expected
-    assert "outage or multiple active" in read_labels(timeline, "key")
-    comparison = session.what_if("web", stickiness=100)
-    expected |= {format_duration(seconds, "en") for seconds in comparison.alternative.downtime()["seconds"]}
-    assert set(read_labels(comparison.plot().axes[0], "duration")) == expected
+    down, conflict = (next(bar for bar in timeline.patches if bar.get_gid() == f"outage:{kind}") for kind in KINDS)
+    assert down.get_facecolor() != conflict.get_facecolor()
+    assert format_duration(summary["duplicated"], "en") in read_labels(timeline, "duration")
+    total = session.downtime()["seconds"].sum()
+    assert read_labels(timeline, "total") == [f"total {format_duration(total, 'en')}"]
+    assert read_labels(timeline, "downtime") == [f"web {format_downtime_parts(total, summary['duplicated'], 'en')}"]
 
 
 @pytest.mark.parametrize("line", ["crm -F node fence node2", "pcs stonith fence node2", "stonith_admin -B node2"])

@@ -12,17 +12,17 @@ from matplotlib.axes import Axes
 from hasim import Cluster, Session
 from hasim.i18n import has_message, translate
 from hasim.plotting.accessor import PLOT_KINDS
+from hasim.plotting.failcounts import MAX_PAGE_STEPS
 from hasim.plotting.history import plot_history
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure, render_moments
-from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
+from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.simulator.stack.faults.injection import FAULTS
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
-from hasim.views.timeline_blocks import RECENT_ACTIONS
 from hasim.views.timeline_series import Moment
-from tests.plotting.inspection import find_defects, find_omissions, read_texts
+from tests.plotting.inspection import find_defects, find_omissions, read_columns, read_texts
 from tests.support.input_strategies import start_session
 from tests.support.plot_oracle import assert_plots_match, read_current
 from tests.support.sample_sessions import KILL, get_sample_session
@@ -33,7 +33,7 @@ def approx(seconds: Any) -> Any:
 
 
 def read_extents(ax: Axes, gid: str) -> list[list[float]]:
-    """Return the start and end in seconds of each bar whose gid ends with `gid`, in chronological order."""
+    """Return the start and end on the x axis of each bar whose gid ends with `gid`, in chronological order."""
     bars = (patch.get_window_extent() for patch in ax.patches if patch.get_gid().endswith(gid))
     return sorted(bar.transformed(ax.transData.inverted()).intervalx.tolist() for bar in bars)
 
@@ -49,20 +49,20 @@ def plot_board(session: Session, **options: Any) -> Axes:
     with open_figure() as figure:
         figure.set_dpi(CSS_DPI)
         plot_recent(session, figure, (640 / CSS_DPI, 245 / CSS_DPI), "en", **options)
-        assert [*find_defects(figure, 11), *find_omissions(figure.axes[-1], session, "en")] == []
+        assert [*find_defects(figure, 11), *find_omissions(figure.axes[-1], "en")] == []
     return figure.axes[-1]
 
 
 def test_bars_match_tables() -> None:
     session = get_sample_session("failover").fork()
     session.wait(10)
-    timeline, history = session.plot.failcounts(figsize=(30, 3)), session.plot.history(figsize=(30, 3))
-    assert read_extents(timeline, "client:down") == approx(session.downtime()[["start", "end"]].to_numpy())
+    timeline, history = session.plot.failcounts(x="time", figsize=(30, 3)), session.plot.history(figsize=(30, 3))
+    assert read_extents(timeline, "outage:down") == approx(session.downtime()[["start", "end"]].to_numpy())
     assert [start for start, _ in read_extents(timeline, "failcount:node1")] == approx(session.failcounts()["time"])
     rows = session.placement().query("resource == 'httpd'")
     for bars in (read_extents(timeline, "=running"), read_extents(history, "placement:httpd")):
         assert [max(0, start) for start, _ in bars] == approx(rows["start"])
-    assert {"Simulated time", "0 s", "Fail count timeline: httpd", "threshold 3"} <= set(read_texts(timeline.figure))
+    assert {"Simulated time", "0 s", "Fail count timeline: httpd", "3 of 3"} <= set(read_texts(timeline.figure))
 
 
 @pytest.mark.slow
@@ -73,11 +73,10 @@ def test_infinite_fail_count_is_plotted_without_threshold_line() -> None:
     removed = session.time
     session.run("node1", "echo Nonsense >> /etc/httpd/conf/httpd.conf")
     session.kill("httpd")
-    ax = session.plot.failcounts()
+    ax = session.plot.failcounts(x="time")
     assert read_current(ax, "count") == {"node1": "INFINITY"}
     lines = [line.get_transform().transform(line.get_xydata()) for line in ax.lines if line.get_gid() == "threshold:3"]
     assert [20 <= ax.transData.inverted().transform(line)[-1, 0] <= removed + 0.01 for line in lines] == [True, True]
-    assert "threshold ∞" in read_texts(ax.figure)
 
 
 @pytest.mark.slow
@@ -89,7 +88,6 @@ def test_open_outage_has_reason_and_no_duration() -> None:
     ax = plot_board(session)
     assert read_labels(ax, "duration") == [f"{session.downtime()['seconds'][0]:.1f} s"]
     assert read_labels(ax, "status")[0].endswith("still down")
-    assert read_labels(ax, "reason") == ["connection refused"]
     assert "still down, connection refused" in ax.get_label()
 
 
@@ -100,7 +98,7 @@ def test_site_without_page_shows_reason_and_moves() -> None:
         session.run(node, "rm /var/www/html/index.html")
     session.standby("node1")
     ax = plot_board(session)
-    assert read_labels(ax, "reason") == ["error page"]
+    assert "still down, error page" in ax.get_label()
     assert read_current(ax, "role") == {"node2": "running"}
     assert len(read_extents(ax, "role:httpd@node1=running")) == 1
 
@@ -166,7 +164,7 @@ def test_longer_outage_is_wider_on_board() -> None:
     for seconds in (0, 9, 2):
         session.wait(seconds)
         session.kill("httpd")
-    widths = [end - start for start, end in read_extents(plot_board(session), "client:down")]
+    widths = [end - start for start, end in read_extents(plot_board(session), "outage:down")]
     assert numpy.argsort(widths).tolist() == session.downtime()["seconds"].argsort().tolist()
 
 
@@ -177,9 +175,9 @@ def test_shared_axis_does_not_extend_shorter_session() -> None:
     long.wait(1000)
     figure, axes = plt.subplots(2, sharex=True, figsize=(12, 6), layout="constrained")
     for session, ax in zip((short, long), axes, strict=True):
-        session.plot.failcounts(ax)
+        session.plot.failcounts(ax, x="time")
     assert find_defects(figure) == []
-    assert read_extents(axes[0], "client:down")[0][1] < 250
+    assert read_extents(axes[0], "outage:down")[0][1] < 250
 
 
 @pytest.mark.slow
@@ -208,7 +206,7 @@ def test_fenced_node_is_labeled_after_it_has_rejoined() -> None:
     session.wait(120)
     ax = plot_board(session)
     assert "node2: online → fenced" in ax.get_label()
-    assert "fenced" in read_labels(ax, "state")
+    assert "fenced" in read_labels(ax, "key")
 
 
 @pytest.mark.slow
@@ -224,7 +222,7 @@ def test_long_names_differ_in_lanes_and_actions() -> None:
     session.standby("server2.example.com")
     ax = plot_board(session)
     assert read_labels(ax, "name")[1:] == ["server1", "server2"]
-    assert read_labels(ax, "last-action")[:2] == ["standby", "server2"]
+    assert read_columns(ax) == [["standby", "server2"]]
 
 
 @pytest.mark.slow
@@ -235,7 +233,7 @@ def test_large_cluster_keeps_lanes_of_failover() -> None:
     ax = figure.axes[-1]
     assert [*read_current(ax, "role")] == get_sample_session("sixteen").running()["httpd"]
     assert read_current(ax, "state") == {"node1": "off"}
-    assert read_labels(ax, "omitted") == [f"more nodes: {17 - len(read_labels(ax, 'name'))}"]
+    assert read_labels(ax, "omitted") == [f"rows not shown: {17 - len(read_labels(ax, 'name'))}"]
 
 
 @pytest.mark.slow
@@ -250,9 +248,10 @@ def test_instance_started_outside_cluster_is_plotted() -> None:
 def test_recent_view_keeps_earlier_fail_counts_and_whole_length_of_outage() -> None:
     session = get_sample_session("failover").fork()
     session.run("node1", "crm resource stop httpd")
-    for _ in range(2 * RECENT_ACTIONS):
+    for _ in range(MAX_PAGE_STEPS):
         session.wait(20)
         session.fault("plug", node="node1")
+        session.fault("plug", node="node2")
     session.run("node1", "crm resource start httpd")
     session.settle()
     ax = plot_board(session)
@@ -261,13 +260,13 @@ def test_recent_view_keeps_earlier_fail_counts_and_whole_length_of_outage() -> N
 
 
 @pytest.mark.slow
-def test_events_without_action_do_not_crowd_board() -> None:
+def test_loop_of_kills_does_not_crowd_board() -> None:
     session = Session("tutorial")
     session.run("node1", "crm resource meta httpd set migration-threshold 100")
     session.run("node1", "for i in $(seq 25); do pkill -9 httpd; sleep 15; done")
     ax = plot_board(session)
     assert read_current(ax, "count") == {"node1": "25"}
-    assert read_labels(ax, "last-action")[0] == "… kill"
+    assert read_columns(ax)[-1] == ["kill ×25", "node1"]
 
 
 @pytest.mark.exhaustive(sample=2)
@@ -343,30 +342,23 @@ def test_small_figure_shows_changed_and_failed_resources() -> None:
 
 
 @pytest.mark.slow
-def test_close_actions_have_their_own_labels() -> None:
-    commands = [HistoryAction(time, "cleanup") for time in (300, 301)]
-    actions = (*commands, HistoryAction(500, "cut"), HistoryAction(503, "standby", ("node1",)))
-    figure = plot_history(Timeline(1, 505, primitives=("vip",), actions=actions)).figure
-    assert {"cleanup ×2", "link down", "standby node1"} <= set(read_texts(figure))
-    assert find_defects(figure) == []
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("lang", ["en", "ja"])
-def test_crowded_history_labels_last_action(lang: str) -> None:
-    actions = [HistoryAction(10 * index, ("move", "cleanup", "ban")[index % 3]) for index in range(50)]
-    ax = plot_history(Timeline(1, 505, primitives=("vip",), actions=(*actions, HistoryAction(500, "cut"))), lang=lang)
+@pytest.mark.parametrize(("count", "symbol_count"), [(3, 3), (50, 0)])
+def test_close_steps_have_their_own_symbols_or_are_all_counted(count: int, symbol_count: int) -> None:
+    steps = tuple(TimelineStep(300 + index, "cleanup") for index in range(count))
+    ax = plot_history(Timeline(1, 505, primitives=("vip",), steps=steps))
     assert find_defects(ax.figure) == []
-    assert read_labels(ax, "last-action") == [translate("plot.action.cut", lang)]
+    assert read_labels(ax, "symbol") == ["✓"] * symbol_count
+    assert read_labels(ax, "verb") == [f"✓ cleanup ×{count}"]
 
 
 def test_history_and_timeline_describe_service_alike() -> None:
-    session = get_sample_session("failover")
-    history, timeline = session.plot.history(), session.plot.failcounts()
+    session = get_sample_session("failover").fork()
+    session.wait(10)
+    history, timeline = session.plot.history(), session.plot.failcounts(x="time")
     assert len(read_labels(history, "duration")) == 3
-    for gid in ("duration", "downtime"):
+    for gid in ("duration", "total"):
         assert read_labels(history, gid) == read_labels(timeline, gid)
-    assert read_labels(history, "downtime") == [f"Website downtime: {session.downtime()['seconds'].sum():.1f} s"]
+    assert read_labels(history, "total") == [f"total {session.downtime()['seconds'].sum():.1f} s"]
 
 
 @pytest.mark.slow
@@ -394,9 +386,9 @@ def test_long_session_uses_larger_units(seconds: int, lang: str, tick: str, dura
     session.run("node1", "crm -w resource stop httpd")
     session.wait(seconds - 2)
     session.run("node1", "crm -w resource start httpd")
-    for ax in (session.plot.failcounts(lang=lang), session.plot.history(lang=lang)):
+    for ax in (session.plot.failcounts(x="time", lang=lang), session.plot.history(lang=lang)):
         assert {tick, duration} <= set(read_texts(ax.figure))
-        assert read_labels(ax, "downtime")[0].endswith(duration)
+        assert read_labels(ax, "total")[0].endswith(duration)
         assert find_defects(ax.figure) == []
         ax.set_xlim(0, 50)
         assert translate("duration.seconds", lang, number=20) in read_texts(ax.figure)
@@ -413,7 +405,7 @@ def test_standby_ends_when_its_failure_expires(dialect: str) -> None:
     session.kill("job", settle=False)
     probe = session.fork()
     session.wait(300)
-    ((_, end),) = read_extents(session.plot.failcounts(), "=standby")
+    ((_, end),) = read_extents(session.plot.failcounts(x="time"), "=standby")
     for time in (end - 1, end + 1):
         probe.wait(round(time - probe.time, 3))
         assert ("standby" in probe.run("node1", "crm_mon -1").stdout) == (time < end)
@@ -432,12 +424,12 @@ def test_long_history_is_summarized_until_zoomed(kind: str) -> None:
     for _ in range(15):
         cluster.wait(day)
         cluster.kill("web")
-    ax = getattr(cluster.plot, kind)()
+    ax = cluster.plot.history() if kind == "history" else cluster.plot.failcounts(x="time")
     ax.figure.canvas.draw()
     assert find_defects(ax.figure) == []
-    assert read_labels(ax, "action-label") == ["kill ×15, standby ×1, online ×1"]
+    assert read_labels(ax, "verb") == ["‖ standby", "▷ online", "✖ kill ×15"]
     assert [label.split()[-1] for label in read_labels(ax, "duration")] == ["min"]
-    fills = Counter(patch.get_facecolor() for patch in ax.patches if patch.get_gid() == "client:down")
+    fills = Counter(patch.get_facecolor() for patch in ax.patches if patch.get_gid() == "outage:down")
     assert sorted(fills.values()) == [1, 15]
 
     ax.set_xlim(0.5 * day, 3.5 * day)

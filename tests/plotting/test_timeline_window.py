@@ -9,7 +9,7 @@ from tests.support.lesson_cards import DEMOS, LESSON_NAMES, Card, list_cards, li
 
 pytestmark = pytest.mark.slow
 
-SIZES_PX = {"failcounts": (280, 290), "": (640, 245)}
+SIZES_PX = {"failcounts": (676, 134), "": (640, 245)}
 """The timeline alone in projector mode, and both plots on a laptop."""
 
 
@@ -23,7 +23,7 @@ def assert_outage_is_shown(card: Card) -> None:
     for only, (width, height) in SIZES_PX.items():
         with open_figure() as figure:
             (page,) = plot_recent(session, figure, (width / CSS_DPI, height / CSS_DPI), "en", only=only)
-        assert page.outages, (card.name, only)
+        assert page["outages"], (card.name, only)
 
 
 @pytest.mark.exhaustive(sample=1)

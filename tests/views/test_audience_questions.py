@@ -7,13 +7,13 @@ from hasim.course.lessons.demos import build_demo
 from hasim.i18n import LANGUAGES, split_sentences, translate
 from hasim.lab import Board
 from hasim.lab.panels.explanation import render_answer
-from hasim.plotting._outage_details import list_outage_details
-from hasim.plotting._time_scale import TimeScale
+from hasim.plotting.overview import plot_recent
+from hasim.plotting.rendering import open_figure
 from hasim.session import Session
 from hasim.views.animation import build_headline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import serialize_view
-from hasim.views.timeline_series import build_client_series, build_roles
+from hasim.views.timeline_series import build_roles
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import CUT, create_session, list_states
 
@@ -40,9 +40,9 @@ def test_fenced_node_is_not_unclean_while_it_rejoins() -> None:
 def test_outage_details_name_the_response_and_add_up() -> None:
     session = create_session()
     animate(session, {"fault": "broken", "node": "node1"}, {"settle": True})
-    timeline = session.replay.timeline()
-    scale = TimeScale((timeline.start, timeline.end), (0, 1), width=1, end=timeline.end)
-    (outage,) = list_outage_details(timeline, build_client_series(timeline), scale, (0, 1), "en")
+    with open_figure() as figure:
+        (page,) = plot_recent(session, figure, (7, 3), "en")
+    (outage,) = page["outages"]
     assert outage["responses"].startswith("Clients saw: no response")
     total = sum(float(phase["duration"].removesuffix(" s")) for phase in outage["phases"])
     assert outage["title"] == f"Outage of {total:g} s"

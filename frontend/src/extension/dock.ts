@@ -21,7 +21,7 @@ const SCROLL_REST_MS = 150;
 const READ_FRACTION = 0.25; // a cell that ends in this upper part of the viewport has been read
 
 export class Dock {
-  private state: DockState = { boards: [], front: "", large: false, cells: {}, has_boards: false };
+  private state: DockState = { boards: [], front: "", large: false, wide: false, cells: {}, has_boards: false };
   /** Whether the kernel that had the Boards has ended. Their last view stays on the screen. */
   private hasEnded = false;
   private hasState = false;
@@ -139,7 +139,7 @@ export class Dock {
     const items = isOffline ? [] : this.createBarItems(); // backup.ts reports a lost server
     // Replacing a button while it is pressed would lose the click.
     if (items.map((item) => item.outerHTML).join("") !== this.bar.innerHTML) this.bar.replaceChildren(...items);
-    area.reveal();
+    area.reveal(state.wide);
     area.setFullscreen(isLive && state.large);
   }
 

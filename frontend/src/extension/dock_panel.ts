@@ -19,6 +19,7 @@ export class DockPanel {
   private readonly notebook = new BoxPanel({ spacing: 0 });
   private layout = computeDockLayout(Infinity); // the panel has no width yet
   private hasUserSize = false;
+  private isWide = false;
 
   constructor(
     private readonly app: JupyterFrontEnd,
@@ -43,7 +44,11 @@ export class DockPanel {
     });
   }
 
-  reveal(): void {
+  reveal(isWide: boolean): void {
+    if (isWide && !this.isWide) {
+      this.isWide = true; // It stays so, because the text must not move when another Board comes to the front.
+      this.updateOrientation();
+    }
     if (!this.sidebar.isHidden) return;
     this.panel.addClass("hasim-docked");
     if (this.panel.isVisible && this.panel.node.clientWidth < MIN_FILE_BROWSER_WIDTH_PX)
@@ -89,7 +94,7 @@ export class DockPanel {
   /** Place the Boards beside the text, or above it if the notebook is narrow. */
   private updateOrientation(): void {
     if (!this.split.parent || !this.panel.node.clientWidth || this.isFullscreen) return;
-    this.layout = computeDockLayout(this.panel.node.clientWidth);
+    this.layout = computeDockLayout(this.panel.node.clientWidth, this.isWide);
     const { orientation, dockIndex, sizes } = this.layout;
     this.sidebar.toggleClass("hasim-dock-top", orientation === "vertical");
     if (this.split.orientation !== orientation) {

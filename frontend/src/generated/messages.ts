@@ -22,6 +22,13 @@ export interface AnimationData {
   labels: DiagramLabels;
 }
 
+export interface Area {
+  left: number;
+  right: number;
+  top: number;
+  bottom: number;
+}
+
 export interface BackupNotice {
   file: string;
   can_switch: boolean;
@@ -101,6 +108,12 @@ export interface ClusterWidgetState {
   view_data: AnimationData | null;
 }
 
+export interface ColumnDetails {
+  area: Area;
+  text: string;
+  last_ms: number | null;
+}
+
 export interface CommandLabels {
   copy: string;
   copied: string;
@@ -169,6 +182,7 @@ export interface DockState {
   boards: DockedBoard[];
   front: string;
   large: boolean;
+  wide: boolean;
   cells: Record<string, string>;
   has_boards: boolean;
 }
@@ -298,10 +312,7 @@ export interface NodeData {
 
 export interface OutageDetails {
   start: number;
-  left: number;
-  right: number;
-  top: number;
-  bottom: number;
+  area: Area;
   title: string;
   trigger: string;
   responses: string;
@@ -330,7 +341,7 @@ export interface PlotReply {
   status: string;
   svg: string;
   alt: string;
-  axes: TimeAxis[];
+  pages: TimelinePage[];
 }
 
 export interface PlotRequest {
@@ -339,6 +350,7 @@ export interface PlotRequest {
   dark: boolean;
   only: string;
   version: number;
+  page: number | null;
 }
 
 export interface PlotWidgetState {
@@ -531,14 +543,9 @@ export interface TerminalTextRequest {
   text: string;
 }
 
-export interface TimeAxis {
+export interface TimelinePage {
   moments: number[];
-  times: number[];
-  positions: number[];
-  left: number;
-  right: number;
-  top: number;
-  bottom: number;
+  columns: ColumnDetails[];
   outages: OutageDetails[];
 }
 

@@ -164,6 +164,8 @@ class Playground:
         if shared is not None:  # The saved work is derived from it.
             initial._allowed_mode = shared._allowed_mode
         self.board = Board(initial, lang=lang, title=translate("playground.title", lang))
+        self.board.view.is_wide = True
+        DOCK.send_state()
         if shared is not None and DOCK.resuming and self.board.session is initial:  # Nothing was saved.
             self.board.open(shared)
         self._is_refreshing = False

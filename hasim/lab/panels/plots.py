@@ -16,18 +16,22 @@ from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import ObservingView
 from hasim.lab.widgets.cluster_view import ClusterAnimator
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
-from hasim.plotting.rendering import RENDER_LOCK, TimeAxis, render_moments
+from hasim.plotting.rendering import RENDER_LOCK, TimelinePage, render_moments
 from hasim.views.palette import DARK, LIGHT
 
 
 class PlotRequest(TypedDict):
-    """The page's request for an image. The size is in CSS pixels, and `only` names one of the plots or is ""."""
+    """The page's request for an image. The size is in CSS pixels, and `only` names one of the plots or is "".
+
+    `page` counts the pages of the timeline from the latest, or is None to follow the diagram.
+    """
 
     width: float
     height: float
     dark: bool
     only: str
     version: int
+    page: int | None
 
 
 class PlotReply(TypedDict):
@@ -39,7 +43,7 @@ class PlotReply(TypedDict):
     status: str
     svg: str
     alt: str
-    axes: list[TimeAxis]
+    pages: list[TimelinePage]
 
 
 class PlotWidget(FrontendWidget):
@@ -59,10 +63,11 @@ class PlotsPanel(ObservingView):
         lang = controller.lang
         # The session, and a snapshot of its last state that may be shown.
         self._source = (controller.session, controller.session.fork())
-        labels = {key: translate(f"diagram.step.{key}", lang) for key in ("back", "next", "start", "events", "now")}
+        labels = {key: translate(f"diagram.step.{key}", lang) for key in ("back", "next", "start", "now")}
         labels |= {
             "placement": translate("placement.title", lang),
             "failcounts": translate("plot.failcounts.title", lang),
+            "steps": translate("plot.steps", lang),
             "outage": translate("plot.outage.hint", lang),
         }
         self.widget = PlotWidget(labels=labels).add_class("hasim-plots")
@@ -100,13 +105,13 @@ class PlotsPanel(ObservingView):
                 status=get_plot_status(lang),
                 svg="",
                 alt="",
-                axes=[],
+                pages=[],
             )
             # A reply with neither an image nor a status makes the page ask again.
             if CELL.is_running or reply["status"]:
                 return reply
             try:
-                reply["svg"], reply["alt"], reply["axes"] = render_moments(
+                reply["svg"], reply["alt"], reply["pages"] = render_moments(
                     session if session.world is snapshot.world else snapshot,  # The session caches the timeline.
                     moments,
                     (request["width"], request["height"]),
@@ -114,6 +119,7 @@ class PlotsPanel(ObservingView):
                     lang=lang,
                     selected=self._controller.followed,
                     only=request["only"],
+                    page=request["page"],
                 )
             except Exception as error:  # Otherwise the plots would stay grayed out without an explanation.
                 reply["status"] = translate("report.failed", lang, error=report_error(error))

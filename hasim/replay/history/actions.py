@@ -15,12 +15,10 @@ from hasim.replay.history.record_fields import is_requested_by_cluster, strip_in
 from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import (
     CALL_KEY,
-    NEXT_EVENT_KEY,
     SKIPPED_KEY,
     FaultAction,
     RunAction,
     SessionInput,
-    WaitAction,
     WriteAction,
 )
 from hasim.replay.log.partitions import Sides, is_link_fault, read_sides
@@ -74,30 +72,6 @@ class HistoryAction(NamedTuple):
     is_skipped: bool = False
     steps: range = range(0)
     is_kill: bool = False
-
-
-class WaitInterval(NamedTuple):
-    """A period, in simulated seconds, that the user chose to wait."""
-
-    start: float
-    end: float
-
-
-def list_waits(before: World, step: Step, sampler: StateSampler) -> list[WaitInterval]:
-    """Return the periods of a step that the user chose to wait, with a call, a click, or a typed ``sleep``."""
-    recorded = step.input
-    # Skip the waits that hasim added, or whose length it chose.
-    if recorded.is_initial or recorded.is_tick or recorded.is_pause:
-        return []
-    if SKIPPED_KEY in recorded.metadata or NEXT_EVENT_KEY in recorded.metadata:
-        return []
-    waits = []
-    if isinstance(recorded.action, WaitAction):
-        waits.append(WaitInterval(before.time / 1000, step.world.time / 1000))
-    for program in sampler.list_programs(before, step):
-        if program.name == "sleep":
-            waits.append(WaitInterval(program.start, program.end))
-    return [wait for wait in waits if wait.start < wait.end]
 
 
 def find_action_steps(history: Sequence[Step], start: int) -> range:
@@ -287,6 +261,15 @@ def _name_command(before: World, step: Step, victims: Sequence[str], sampler: St
     if not label and any(program.name in _CLUSTER_TOOLS for program in programs):
         label = _name_effects(effects) or _name_configuration(effects, before, step.world) or _name_cleanup(step)
     return label or _name_program(last_program, last_command, victims)
+
+
+def name_later_program(before: World, step: Step, program: ProgramRun, sampler: StateSampler) -> Sequence[str]:
+    """Return the verb and targets of a program that a command line ran after a pause, from its words alone."""
+    command = format_command_name(program.name, program.arguments, before.dialect)
+    resources = sampler.sample_start(before, step).catalog.members
+    last_word = command.split()[-1]
+    is_known = program.name in _CLUSTER_TOOLS and last_word in get_verb_specs()
+    return last_word if is_known else command, *_list_operands(program, [*resources, *before.machines])
 
 
 def _name_program(program: ProgramRun, command: str, victims: Sequence[str]) -> Sequence[str]:

@@ -6,7 +6,7 @@ timeline, and prediction feedback select from the episodes and put them into wor
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final, NamedTuple, TypeVar
@@ -22,7 +22,7 @@ from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status import records
-from hasim.simulator.stack.status.cluster_status import get_current_cib, read_statuses
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_statuses
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 
 RecordT = TypeVar("RecordT", bound=EventRecord)
@@ -142,6 +142,11 @@ class Episode:
     def fencings(self) -> tuple[Fencing, ...]:
         """The completed fencings, oldest first."""
         return tuple(list_fencings(self.records))
+
+    @cached_property
+    def running_before(self) -> Mapping[str, Sequence[str]]:
+        """The nodes on which each primitive ran in `before`."""
+        return find_running(self.before)
 
     @property
     def is_empty(self) -> bool:

@@ -14,7 +14,6 @@ from hasim.replay.history.episodes import KILLS, QUIET_MS, Episode
 from hasim.replay.history.record_fields import strip_instance_number
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status import records
-from hasim.simulator.stack.status.cluster_status import find_running
 
 PHASES: Final = ("detection", "fencing", "recovery", "waiting")
 """The phases of an outage. Where they overlap, the time counts for the first."""
@@ -208,7 +207,7 @@ def _find_detection(
 
 def _find_hosts(episode: Episode, primitives: Collection[str], time_ms: int) -> set[str]:
     """Return the nodes that ran any of the primitives at a time in an episode."""
-    running = find_running(episode.before)
+    running = episode.running_before
     placements = {(name, node) for name in primitives for node in running.get(name, ())}
     # A crash loop can start and crash a primitive within one step, so the state before that step lacks it.
     for crash in episode.select(records.CrashRecord):

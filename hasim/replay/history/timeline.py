@@ -9,10 +9,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
-from hasim.replay.history.actions import HistoryAction, WaitInterval
+from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.episodes import Episode
 from hasim.replay.history.outage_phases import PHASES, OutagePhases, split_outage
 from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, SampledConfiguration
+from hasim.replay.history.timeline_steps import TimelineStep
 
 WEBSITE: Final = ""
 """The name of the website among the services, which no resource can have."""
@@ -124,8 +125,8 @@ class Timeline:
         The resource that `service_spans` describes, or `WEBSITE`.
     placement, fail_counts, thresholds, outages, actions, node_states, fencings : tuple
         The rows, ordered by time.
-    waits : tuple of WaitInterval
-        The waits that the user chose. Those that follow each other without an action in between are joined.
+    steps : tuple of TimelineStep
+        All steps of the session, even if the rows cover only a recent part.
     episodes : tuple of Episode
         All episodes of the session, even if the rows cover only a recent part. Their times are in milliseconds.
     initial_placement : frozenset of tuple of str
@@ -162,7 +163,7 @@ class Timeline:
     thresholds: tuple[ThresholdInterval, ...] = ()
     outages: tuple[OutageInterval, ...] = ()
     actions: tuple[HistoryAction, ...] = ()
-    waits: tuple[WaitInterval, ...] = ()
+    steps: tuple[TimelineStep, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
     episodes: tuple[Episode, ...] = field(default=(), compare=False)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import chain, groupby, pairwise
 from typing import Final, NamedTuple, TypeVar
 
-from hasim.replay.history.actions import HistoryAction, WaitInterval, describe_action, find_action_steps, list_waits
+from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps
 from hasim.replay.history.episodes import list_episodes
 from hasim.replay.history.record_fields import strip_instance_number
 from hasim.replay.history.state_sampling import SampledConfiguration, StateSample, StateSampler
@@ -23,6 +23,7 @@ from hasim.replay.history.timeline import (
     ThresholdInterval,
     Timeline,
 )
+from hasim.replay.history.timeline_steps import TimelineStep, join_steps, list_user_steps
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.http_client import OK
@@ -45,7 +46,7 @@ class _StepTrace(NamedTuple):
     earlier_downtime: Mapping[str, float] = {}
     """The seconds for which each resource was down before the first sample."""
     action: HistoryAction | None = None
-    waits: Sequence[WaitInterval] = ()
+    user_steps: Sequence[TimelineStep] = ()
     described: Step | None = None
     """The last step that `action` describes."""
 
@@ -88,13 +89,14 @@ class TimelineBuilder:
 
         # A trace holds the sampled states of one step.
         traces = self._update_traces(world, setup, history, first)
+        user_steps = [step for trace in traces for step in trace.user_steps]
         if actions is not None:
             traces = traces[_find_recent_start(traces, actions) :]
 
         # The episodes (disturbances and the cluster's reactions) exclude the setup, and are never cut.
         after_setup = setup[-1].world if setup else world
         episodes = list_episodes(after_setup, history[first:])
-        timeline = replace(_assemble(traces, last_world), episodes=episodes)
+        timeline = replace(_assemble(traces, last_world), episodes=episodes, steps=join_steps(user_steps, episodes))
         self._timelines_by_action_count[actions] = last_world, timeline
         return timeline
 
@@ -122,18 +124,22 @@ class TimelineBuilder:
             if position == next_action_at:
                 positions = find_action_steps(history, position)
                 next_action_at = positions.stop
-                traces[index] = self._add_action(traces[index], world, history, positions)
+                traces[index] = self._add_action(traces[index - 1], traces[index], world, history, positions)
             world = step.world
         return traces[: len(steps) + 1]
 
-    def _add_action(self, trace: _StepTrace, before: World, history: Sequence[Step], positions: range) -> _StepTrace:
-        """Return the trace of an action's first step with that action and its waits. `positions` are its steps."""
+    def _add_action(
+        self, previous: _StepTrace, trace: _StepTrace, before: World, history: Sequence[Step], positions: range
+    ) -> _StepTrace:
+        """Return the trace of an action's first step with that action or wait. `positions` are its steps."""
         last_step = history[positions[-1]]
         if trace.described is last_step:  # The action has gained no steps since it was described.
             return trace
         action = describe_action(before, history, positions, self._sampler)
-        waits = list_waits(before, history[positions.start], self._sampler)
-        return trace._replace(action=action, waits=waits, described=last_step)
+        user_steps = list_user_steps(before, history[positions.start : positions.stop], action, self._sampler)
+        if user_steps and trace.samples[0] == previous.samples[-1]:
+            user_steps[0] = user_steps[0]._replace(is_immediate=False)
+        return trace._replace(action=action, user_steps=user_steps, described=last_step)
 
     def _trace(self, before: World, step: Step, previous: _StepTrace) -> _StepTrace:
         """Return the trace of a step, without its action. `previous` is that of the previous step."""
@@ -210,7 +216,7 @@ def _read_response(sample: StateSample) -> dict[str, str]:
 
 
 def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
-    """Return the timeline of consecutive traces that end at `world`, without its episodes."""
+    """Return the timeline of consecutive traces that end at `world`, without its episodes and steps."""
     samples, configurations = _collect_samples(traces)
     first = samples[0]
     latest = configurations[0]
@@ -237,7 +243,6 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         outage_reasons=_find_rows(OutageInterval, _read_reasons(samples)),
         responses=_find_rows(ResponseInterval, responses),
         actions=tuple(trace.action for trace in traces[1:] if trace.action),
-        waits=_join_waits(traces[1:]),
         node_states=_find_rows(NodeStateInterval, node_states),
         fencings=tuple(chain.from_iterable(trace.fencings for trace in traces)),
         main_resource=WEBSITE if has_website or not ranked else ranked[0],
@@ -260,18 +265,6 @@ def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], l
     # Count a web server's earlier outages for its present group, and drop the time before each first start.
     backdated = _backdate_website(changed, latest=configurations[0])
     return list(_exclude_first_starts(backdated, traces[0].started)), configurations
-
-
-def _join_waits(traces: Sequence[_StepTrace]) -> tuple[WaitInterval, ...]:
-    """Return the waits of the traces, joining those that neither time nor an action separates."""
-    action_times = {trace.action.time for trace in traces if trace.action}
-    joined: list[WaitInterval] = []
-    for wait in chain.from_iterable(trace.waits for trace in traces):
-        if joined and joined[-1].end == wait.start and wait.start not in action_times:
-            joined[-1] = WaitInterval(joined[-1].start, wait.end)
-        else:
-            joined.append(wait)
-    return tuple(joined)
 
 
 def _join_names(groups: Iterable[Iterable[str]]) -> tuple[str, ...]:

@@ -117,7 +117,7 @@ def test_board_and_terminal_work_in_firefox(firefox: FirefoxTab, jupyter: browse
     firefox.click(".hasim-step-next")
     firefox.type(ENTER * 2)
     firefox.find(".hasim-log-line", "Result of monitor operation for httpd")
-    firefox.find(".hasim-scrubber[aria-valuenow='2']")
+    firefox.find(".hasim-step-counter", "3/")
 
     firefox.click(".hasim-action-terminal")
     firefox.click("[data-hasim-mode=prompt] .xterm")

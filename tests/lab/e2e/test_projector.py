@@ -37,11 +37,10 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     }
   };
   look();
-  const scrubber = board.querySelector(".hasim-scrubber");
-  for (let position = 0; position <= Number(scrubber.ariaValueMax); position++) {
+  do {
     board.querySelector(".hasim-step-next").click();
     look();
-  }
+  } while (board.querySelector(".hasim-step-counter").textContent.includes("/"));
   const names = new Set(cut.map((each) => each.textContent));
   // A crowded diagram may displace the plot, but the output of a command must not.
   if (all(".hasim-log").length && !all(".hasim-plots-pane").length) names.add("the plot");
@@ -95,7 +94,7 @@ def test_presenter_can_improvise(lab_page: Any, lang: str) -> None:
     lab_page.open_lab("from hasim.lab import demo")
     open_demo(lab_page, "01-failover", lang)
     page.press(".hasim-action-resource select", "PageDown")
-    page.wait_for_selector(".hasim-scrubber")  # Only the timeline has one.
+    page.wait_for_selector(".hasim-plot [data-gid=lane]", state="attached")  # Only the timeline has one.
     note = page.inner_text(".hasim-note")
     page.click(".hasim-action-kill")
     page.wait_for_selector(".hasim-note", state="detached")

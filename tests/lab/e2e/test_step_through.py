@@ -27,13 +27,12 @@ READ_STEP = """() => {
     messages: [...view.querySelectorAll('.hasim-message')].map(
       (each) => `${each.closest('[data-node]').dataset.node} ${each.textContent}`),
     time: Number(view.dataset.hasimTime),
-    cursor: shown('cursor').map((each) => locate(each)[0]),
     plotted: shown('node:node2').map((each) => each.dataset.gid),
     scale: [diagram.dataset.density, diagram.style.fontSize],
     places: [...view.querySelectorAll('.hasim-node')].flatMap(locate),
   };
 }"""
-"""JavaScript that returns what the cluster view shows, the time cursor, and the scale and places of the nodes."""
+"""JavaScript that returns what the cluster view shows, and the scale and places of the nodes."""
 
 
 @pytest.mark.exhaustive
@@ -49,8 +48,10 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
     result = page.evaluate(READ_STEP)
     page.focus(".hasim-step-next")
     steps = []
-    for number in range(int(page.get_attribute(".hasim-scrubber", "aria-valuemax"))):
-        page.keyboard.press("Enter")
+    page.keyboard.press("Enter")
+    for number in range(int(page.inner_text(".hasim-step-counter").removeprefix("1/"))):
+        if number:
+            page.keyboard.press("Enter")
         steps.append(page.evaluate(READ_STEP))
         lab_page.save_screenshot(f"fence-race-{number + 1}")
         client = page.locator(".hasim-client:visible").bounding_box()
@@ -74,10 +75,9 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
     for step in steps:
         assert (step["scale"], step["places"]) == (result["scale"], pytest.approx(result["places"], abs=1))
     assert result["scale"][0] == "full"
-    for name in ("time", "cursor"):
-        values = [step[name] for step in steps]
-        assert values == sorted(values)
-        assert values[0] < values[-1]
+    times = [step["time"] for step in steps]
+    assert times == sorted(times)
+    assert times[0] < times[-1]
     assert steps[0]["plotted"] == ["node:node2=online"]
     assert ["node:node2=fencing"] in [step["plotted"] for step in steps]
 
@@ -85,11 +85,39 @@ def test_fence_race_can_be_followed_with_next_by_keyboard(lab_page: Any) -> None
     assert page.evaluate(READ_STEP) == result
     page.keyboard.press("ArrowLeft")
     assert page.evaluate(READ_STEP) == steps[-1]
-    page.focus(".hasim-scrubber")
     page.keyboard.press("Home")
     assert page.evaluate(READ_STEP) == steps[0]
     page.keyboard.press("Escape")
     assert page.evaluate(READ_STEP) == result
-    box = page.locator(".hasim-scrubber").bounding_box()
-    page.mouse.click(steps[1]["cursor"][0] + 4, box["y"] + 50)  # The center of the cursor's knob.
-    assert page.evaluate(READ_STEP)["cursor"] == pytest.approx(steps[1]["cursor"], abs=4)
+
+
+LONG_STORY = """from hasim import Cluster
+from hasim.lab import Board
+cluster = Cluster(["a", "b"])
+cluster.add_resource("web")
+for _ in range(10):
+    cluster.kill("web")
+    cluster.cleanup("web")
+Board(cluster)"""
+
+
+def test_column_shows_its_step_and_paging_leaves_the_diagram(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    lab_page.open_lab(LONG_STORY)
+    page.wait_for_selector(browser.PLOT)
+    present = page.get_attribute("[data-hasim-stage]", "data-hasim-time")
+    page.click(".hasim-plot [data-gid='page:1'] text")
+    page.wait_for_selector(".hasim-plot [data-gid='page:0']")
+    assert page.get_attribute("[data-hasim-stage]", "data-hasim-time") == present
+
+    page.locator(".hasim-column").first.hover()
+    lab_page.wait_for_text(".hasim-column-tip", "kill web a")
+    page.locator(".hasim-column").first.click()
+    lab_page.wait_for_text(".hasim-headline", "web restarted")
+    page.wait_for_selector(".hasim-plot[aria-busy=false] [data-gid=cursor]:visible")
+    page.mouse.move(0, 0)
+    page.keyboard.press("ArrowRight")
+    lab_page.wait_for_text(".hasim-column-tip", "cleanup web a")
+    page.keyboard.press("End")
+    page.wait_for_selector(f"[data-hasim-stage][data-hasim-time='{present}']")

@@ -39,7 +39,13 @@ STEPS = [
 
 
 @pytest.mark.parametrize(
-    ("mode", "lang"), [pytest.param("laptop", "ja", marks=pytest.mark.exhaustive), ("projector", "en")]
+    ("mode", "lang"),
+    [
+        ("projector", "en"),
+        pytest.param("projector", "ja", marks=pytest.mark.exhaustive),
+        pytest.param("laptop", "en", marks=pytest.mark.exhaustive),
+        pytest.param("laptop", "ja", marks=pytest.mark.exhaustive),
+    ],
 )
 def test_failover_experiments_are_played_by_clicks(lab_page: LabPage, mode: str, lang: str) -> None:
     page = lab_page.page
@@ -62,6 +68,19 @@ def test_failover_experiments_are_played_by_clicks(lab_page: LabPage, mode: str,
             lab_page.wait_for_resource("httpd", node)
         assert page.locator(".hasim-unmove:visible").count() == len(constraints)
         assert [part.bounding_box() for part in still] == boxes
+
+    # The timeline has all actions, below their columns and in the block.
+    page.wait_for_selector(".hasim-plot[aria-busy=false]")
+    labels = page.locator(".hasim-plot [data-gid^='column:']:visible")
+    assert len(set(labels.evaluate_all("(all) => all.map((each) => each.dataset.gid)"))) == len(STEPS)
+    symbols = page.locator(".hasim-plot [data-gid^='symbol:']:visible")
+    assert sorted("".join(symbols.all_text_contents()).split()) == sorted("✖✖✖✖✖✖✓✓→⇒✖✖✖↩")
+    plot = page.locator(".hasim-plots-pane").bounding_box()
+    assert all(
+        box["y"] + box["height"] <= plot["y"] + plot["height"] + 1
+        for box in (each.bounding_box() for each in labels.all())
+    )
+    assert plot["width"] > (0.9 if mode == "projector" else 0.55) * page.viewport_size["width"]
 
 
 def test_stray_clicks_are_answered_and_force_nothing(lab_page: LabPage) -> None:

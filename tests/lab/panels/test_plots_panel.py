@@ -65,25 +65,26 @@ def test_timeline_adds_selected_member_to_failed_one(board: Board) -> None:
     board.view.open_menu("resource:httpd@node1")
     assert board.view.plots.widget.version > version
     assert read_followed(board) == "web"
-    assert "vip: 1 of 3" in request_plot(board)["svg"]
+    assert "vip node1" in request_plot(board)["svg"]
 
 
 @pytest.mark.slow
-def test_earlier_pages_reach_start_of_long_session(board: Board) -> None:
-    for _ in range(8):
+def test_page_follows_the_diagram_unless_one_is_chosen(board: Board) -> None:
+    for _ in range(10):
         board.kill("httpd")
         board.cleanup("httpd")
-    starts = []
-    for _ in range(8):
-        reply, data = request_plot(board), board.view.cluster_widget.view_data
-        index = len(data["frames"]) + data["position"] if starts else len(data["frames"]) - 1
-        (axis,) = (axis for axis in reply["axes"] if index in axis["moments"])
-        starts.append(axis["times"][0])
-        links = [each for each in iter_visible(fromstring(reply["svg"]), index) if "seek:" in each.get("data-gid", "")]
-        earlier = [link.attrib["data-gid"] for link in links if "earlier" in "".join(link.itertext())]
-        if not earlier:
-            break
-        board.view.animator.seek(board.session, time=int(earlier[0].removeprefix("seek:")))
-    assert starts == sorted(set(starts), reverse=True)
-    assert len(starts) > 2
-    assert starts[-1] < 0
+    (latest,) = request_plot(board)["pages"]
+    (earlier,) = request_plot(board, page=1)["pages"]
+    assert earlier["moments"] == latest["moments"]
+    assert len(earlier["columns"]) + len(latest["columns"]) == 20
+    assert [column["last_ms"] is None for column in (earlier["columns"][-1], latest["columns"][-1])] == [False, True]
+
+    board.view.animator.seek(board.session, time=earlier["columns"][0]["last_ms"])
+    reply, data = request_plot(board), board.view.cluster_widget.view_data
+    index = len(data["frames"]) + data["position"]
+    assert [page["columns"] for page in reply["pages"] if index in page["moments"]] == [earlier["columns"]]
+    gids = {
+        each.get("data-gid"): "".join(each.itertext()).strip() for each in iter_visible(fromstring(reply["svg"]), index)
+    }
+    assert gids["current-count:httpd@node1"] == "1 of 3"
+    assert gids["page:0"] == f"{len(latest['columns'])} later steps ›"

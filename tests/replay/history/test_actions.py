@@ -14,7 +14,7 @@ pytestmark = pytest.mark.slow
 
 
 def measure_waits(session: Session) -> list[float]:
-    return [round(wait.end - wait.start, 3) for wait in session.replay.timeline().waits]
+    return [step.seconds for step in session.replay.timeline().steps if step.verb == "wait"]
 
 
 def test_only_chosen_waits_are_listed() -> None:
@@ -32,14 +32,15 @@ def test_only_chosen_waits_are_listed() -> None:
     cluster.power("node2", on=False, settle=False)
     cluster.wait(40)
     assert measure_waits(cluster) == [30, 40]
-    assert cluster.replay.timeline().waits[-1].end == cluster.time
+    assert cluster.replay.timeline().steps[-1].time == pytest.approx(cluster.time - 40)
     assert len(cluster.replay.timeline().actions) == 3
 
 
 @pytest.mark.parametrize(
     ("line", "seconds"),
     [
-        ("crm node standby; sleep 1m; crm status", [60]),
+        ("sleep 1m; crm status", [60]),
+        ("crm node standby; sleep 1m", []),  # The column of the action shows its result.
         ("for n in 1 2; do sleep $n; done", [3]),
         ("ssh node2 sleep 7", [7]),
         ("echo sleep 5; false && sleep 5; ping -c 3 node2; sleep 9 &", []),

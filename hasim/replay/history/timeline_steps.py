@@ -1,0 +1,135 @@
+"""The steps of the timeline: what the user did, and what the cluster did by itself."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
+from operator import attrgetter
+from typing import Final, NamedTuple
+
+from hasim.replay.history.actions import HistoryAction, name_later_program
+from hasim.replay.history.episodes import Episode
+from hasim.replay.history.state_sampling import ProgramRun, StateSampler
+from hasim.replay.log.inputs import NEXT_EVENT_KEY, SKIPPED_KEY, WaitAction
+from hasim.replay.log.partitions import read_sides
+from hasim.replay.log.steps import Step
+from hasim.simulator.stack import World
+from hasim.simulator.stack.status.records import FailCountRecord
+
+_PAUSE_SECONDS: Final = 2
+"""A pause of this length divides a command line into several steps."""
+_VERBS_BY_TRIGGER: Final = {"expired": "expired", "crashed": "crash", "monitor_failed": "failure"}
+
+
+class TimelineStep(NamedTuple):
+    """An action, a wait that the user chose, or something that the cluster did by itself.
+
+    Attributes
+    ----------
+    time : float
+        Simulated seconds. The step lasts until the next one.
+    verb, targets, is_skipped
+        As in `HistoryAction`. The other verbs are "wait", "expired", "failure", and "reaction".
+    nodes : tuple of str
+        The nodes that it concerned, even if the user did not name them.
+    seconds : float
+        The length of a wait.
+    repeats : int
+        The number of identical steps that it stands for.
+    is_immediate : bool
+        Whether it changed the cluster at `time`. Otherwise, any change at that time belongs to the step before it.
+    """
+
+    time: float
+    verb: str
+    targets: tuple[str, ...] = ()
+    nodes: tuple[str, ...] = ()
+    seconds: float = 0
+    is_skipped: bool = False
+    repeats: int = 1
+    is_immediate: bool = True
+
+
+def list_user_steps(
+    before: World, steps: Sequence[Step], action: HistoryAction | None, sampler: StateSampler
+) -> list[TimelineStep]:
+    """Return the steps of the timeline for the inputs of one action, or for a wait if `action` is None."""
+    programs = sampler.list_programs(before, steps[0])
+    if action is None:
+        return _list_waits(before, steps[0], programs)
+    # Late in a long loop, programs are no longer watched, so a repeated one counts without a known change.
+    changing = {_strip_numbers(program) for program in programs if program.has_intervened}
+    changes = [program for program in programs if _strip_numbers(program) in changing]
+    first = TimelineStep(action.time, action.verb, action.targets, is_skipped=action.is_skipped)
+    named = tuple(name for name in action.targets if name in before.machines)
+    result = [first._replace(nodes=named or _find_nodes(action, steps, changes))]
+
+    for previous, program in pairwise(changes):
+        if program.start - previous.end < _PAUSE_SECONDS:
+            continue
+        if _strip_numbers(program) == _strip_numbers(changes[0]):
+            nodes = (program.node,) if action.is_kill else result[0].nodes
+            result.append(first._replace(time=program.start, nodes=nodes))
+        else:
+            verb, *targets = name_later_program(before, steps[0], program, sampler)
+            nodes = tuple(name for name in targets if name in before.machines)
+            result.append(TimelineStep(program.start, verb, tuple(targets), nodes))
+    return result
+
+
+def _strip_numbers(program: ProgramRun) -> tuple[str, ...]:
+    """Return the words of a program without numbers, such as the ID of a process."""
+    return program.name, *(word for word in program.arguments if not word.isdigit())
+
+
+def _find_nodes(action: HistoryAction, steps: Sequence[Step], changes: Sequence[ProgramRun]) -> tuple[str, ...]:
+    """Return the nodes of an action that names none."""
+    if action.is_kill and changes:
+        return (changes[0].node,)
+    if action.verb == "partition":
+        sides = read_sides(steps[-1].world)
+        return tuple(min(sides, key=len)) if sides else ()
+    counts = [record for step in steps for record in step.records if isinstance(record, FailCountRecord)]
+    return tuple(dict.fromkeys(record.node for record in counts if record.cause == "cleanup"))
+
+
+def _list_waits(before: World, step: Step, programs: Sequence[ProgramRun]) -> list[TimelineStep]:
+    """Return the waits of a call, a click, or a typed ``sleep``."""
+    recorded = step.input
+    # Skip the waits that hasim added, or whose length it chose.
+    if recorded.is_initial or recorded.is_tick or recorded.is_pause:
+        return []
+    if SKIPPED_KEY in recorded.metadata or NEXT_EVENT_KEY in recorded.metadata:
+        return []
+    periods = [(program.start, program.end) for program in programs if program.name == "sleep"]
+    if isinstance(recorded.action, WaitAction):
+        periods.append((before.time / 1000, step.world.time / 1000))
+    return [
+        TimelineStep(start, "wait", seconds=round(end - start, 3), is_immediate=False)
+        for start, end in periods
+        if start < end
+    ]
+
+
+def _list_cluster_steps(episode: Episode) -> Iterator[TimelineStep]:
+    """Yield the expiries and failures of an episode, or the episode itself if its cause is unknown."""
+    for trigger in episode.triggers:
+        # A failed monitor that is not the first trigger has only detected an earlier one.
+        is_consequence = trigger.kind == "monitor_failed" and trigger is not episode.triggers[0]
+        if trigger.kind in _VERBS_BY_TRIGGER and not is_consequence:
+            yield TimelineStep(trigger.time / 1000, _VERBS_BY_TRIGGER[trigger.kind], trigger.resources, trigger.nodes)
+    if not episode.triggers and episode.outcomes:
+        yield TimelineStep(episode.start / 1000, "reaction")
+
+
+def join_steps(user_steps: Iterable[TimelineStep], episodes: Iterable[Episode]) -> tuple[TimelineStep, ...]:
+    """Return the steps of the user and of the cluster in order of time. Consecutive waits become one."""
+    # An episode can repeat the trigger of an earlier one.
+    cluster_steps = dict.fromkeys(step for episode in episodes for step in _list_cluster_steps(episode))
+    joined: list[TimelineStep] = []
+    for step in sorted([*user_steps, *cluster_steps], key=attrgetter("time")):
+        if joined and joined[-1].verb == step.verb == "wait":
+            joined[-1] = joined[-1]._replace(seconds=round(joined[-1].seconds + step.seconds, 3))
+        else:
+            joined.append(step)
+    return tuple(joined)

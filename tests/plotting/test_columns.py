@@ -1,0 +1,180 @@
+"""The timeline has a column for each step, which shows the state in which that step ended."""
+
+import re
+from random import Random
+from typing import NamedTuple
+
+import pytest
+from matplotlib.axes import Axes
+
+from hasim import Cluster, Session
+from hasim.plotting.overview import plot_recent
+from hasim.plotting.rendering import CSS_DPI, open_figure
+from hasim.replay.log.verbs import format_verb
+from tests.plotting.inspection import find_defects, find_omissions, read_columns
+from tests.plotting.test_time_plots import plot_board, read_extents, read_labels
+from tests.support.input_strategies import start_session
+
+pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:.* did not move")]
+
+
+class Outcome(NamedTuple):
+    """An action, and what the cluster's own methods reported after it."""
+
+    words: list[str]
+    running: dict[str, list[str]]
+    counts: dict[tuple[str, str], int]
+
+
+def play_story(seed: int) -> tuple[Cluster, list[Outcome]]:
+    rng = Random(seed)
+    nodes = ["ash", "elm", "fir"][: rng.randint(2, 3)]
+    services = ["web", "db"][: rng.randint(1, 2)]
+    cluster = Cluster(nodes, migration_threshold=3, stickiness=rng.choice([0, 100]), fencing=rng.random() < 0.3)
+    for name in services:
+        cluster.add_resource(name)
+    outcomes = []
+    for _ in range(rng.randint(6, 14)):
+        name, node = rng.choice(services), rng.choice(nodes)
+        verb = rng.choice(["kill", "kill", "kill", "cleanup", "move", "ban", "unmove", "standby", "online"])
+        hosts = cluster.running()[name]
+        if not hosts:
+            verb = rng.choice(["cleanup", "unmove", "online"])
+        elif verb == "move" and node in hosts:
+            verb = "kill"
+        arguments = {"kill": [name, *hosts], "unmove": [name], "standby": [node], "online": [node]}.get(
+            verb, [name, node]
+        )
+        getattr(cluster, verb)(*arguments)
+        counts = {(each, host): cluster.fail_count(each, host) for each in services for host in nodes}
+        outcomes.append(Outcome([verb, *arguments], cluster.running(), counts))
+    return cluster, outcomes
+
+
+def read_ticks(ax: Axes) -> list[str]:
+    ax.figure.canvas.draw()
+    return [" ".join(label.get_text().split()) for label in ax.get_xticklabels()]
+
+
+def covers(ax: Axes, gid: str, x: float) -> bool:
+    return any(start < x < end for start, end in read_extents(ax, gid))
+
+
+@pytest.mark.exhaustive(sample=3)
+@pytest.mark.parametrize("seed", range(60))
+def test_each_column_has_the_words_and_the_result_of_its_action(seed: int) -> None:
+    cluster, outcomes = play_story(seed)
+    for name in {name for name, _ in outcomes[0].counts}:
+        ax = cluster.plot.failcounts(resource=name)
+        ticks = read_ticks(ax)
+        assert find_defects(ax.figure) == []
+        if any("×" in tick for tick in ticks):
+            return  # A long run shares a column.
+        assert [tick.split() for tick in ticks] == [[word for word in each.words if word != name] for each in outcomes]
+        numbers = [text for text in ax.texts if text.get_gid().startswith("count:")]
+        for node in cluster.nodes:
+            written = [text for text in numbers if text.get_gid() == f"count:{node}"]
+            to_column = ax.transData.inverted().transform
+            shown = {round(to_column(text.get_window_extent())[:, 0].mean()): text.get_text() for text in written}
+            counts = [0, *(outcome.counts[name, node] for outcome in outcomes)]
+            assert shown == {x: str(count) for x, count in enumerate(counts) if x and count != counts[x - 1]}
+        for x, outcome in enumerate(outcomes, 1):
+            hosts = [node for node in cluster.nodes if covers(ax, f"role:{name}@{node}=running", x + 0.48)]
+            assert hosts == outcome.running[name]
+            assert covers(ax, "outage:down", x + 0.48) == (not hosts)
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("seed", range(40))
+def test_board_shows_each_action_in_the_lane_of_its_node(seed: int) -> None:
+    cluster, outcomes = play_story(seed)
+    ax = plot_board(cluster)
+    lanes = {text.get_position()[1]: text.get_text() for text in ax.texts if text.get_gid() == "name"}
+    steps = cluster.replay.timeline().steps
+    if len(read_columns(ax)) < len(outcomes):
+        assert any("×" in "".join(lines) for lines in read_columns(ax))
+        return
+    for x, (outcome, step) in enumerate(zip(outcomes, steps, strict=True), 1):
+        heights = [text.get_position()[1] for text in ax.texts if text.get_gid() == f"symbol:{x}"]
+        nearest = {lanes[min(lanes, key=lambda y: abs(y - height + 0.3))] for height in heights if step.nodes}
+        assert nearest == set(cluster.nodes).intersection(outcome.words)
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_pages_have_every_step_once_and_count_the_others(lang: str) -> None:
+    cluster = Cluster(["a", "b"], lang=lang)
+    cluster.add_resource("web")
+    for _ in range(21):
+        cluster.kill("web")
+        cluster.cleanup("web")
+    texts: list[str] = []
+    for number in range(10):
+        with open_figure() as figure:
+            (page,) = plot_recent(cluster, figure, (640 / CSS_DPI, 245 / CSS_DPI), lang, page=number)
+            assert [*find_defects(figure), *find_omissions(figure.axes[-1], lang)] == []
+        notes = [read_labels(figure.axes[-1], gid) for gid in ("earlier", "later")]
+        earlier, later = (sum(map(int, re.findall(r"\d+", "".join(note)))) for note in notes)
+        assert (later, earlier + len(page["columns"]) + later) == (len(texts), 42)
+        texts[:0] = [column["text"] for column in page["columns"]]
+        if not earlier:
+            break
+    assert [text.split()[1] for text in texts] == [format_verb("kill", lang), "cleanup"] * 21
+
+
+@pytest.mark.parametrize(
+    ("line", "ticks"),
+    [
+        ("crm_mon -1; cat /etc/hosts", []),
+        ("for i in 1 2 3; do pkill -9 httpd; sleep 15; done", ["kill node1"] * 3),
+        ("crm node standby node2; sleep 20; crm node online node2", ["standby node2", "online node2"]),
+        ("sleep 20; sleep 70", ["wait 90 s"]),
+    ],
+)
+def test_typed_line_has_a_column_for_each_change(line: str, ticks: list[str]) -> None:
+    session = Session("tutorial")
+    session.run("node1", line)
+    session.settle()
+    assert read_ticks(session.plot.failcounts()) == ticks
+
+
+def test_long_run_shares_a_column_with_the_sum_of_its_outages() -> None:
+    cluster = Cluster(["a", "b"], migration_threshold=8)
+    cluster.add_resource("web")
+    cluster.fault("crash-loop", resource="web", node="a")
+    cluster.wait(300)
+    ax = cluster.plot.failcounts()
+    assert read_ticks(ax) == ["crash loop a", "wait 5 min", "crash ×8 a"]
+    assert read_labels(ax, "count:a") == ["8"]
+    assert read_labels(ax, "duration") == [f"{cluster.downtime()['seconds'].sum():.1f} s"]
+
+
+def test_effect_at_the_end_of_a_command_is_not_that_of_the_next_step() -> None:
+    session = Session("tutorial")
+    session.run("node2", "systemctl start httpd")
+    session.wait(20)
+    assert covers(session.plot.failcounts(), "outage:conflict", 1.48)
+
+
+def test_node_that_has_rejoined_within_a_step_is_shown_as_fenced() -> None:
+    session = start_session("fenced 2.1")
+    session.run("node1", "stonith_admin --reboot node2; sleep 120")
+    ax = session.plot.failcounts()
+    x = read_ticks(ax).index("fence node2") + 1
+    assert [covers(ax, "state:node2=fenced", x + offset) for offset in (-0.2, 0.2)] == [True, False]
+
+
+def test_small_axes_has_symbols_and_a_long_history_has_a_time_axis() -> None:
+    cluster = Cluster(["a", "b"])
+    cluster.add_resource("web")
+    for _ in range(21):
+        cluster.standby("b")
+        cluster.online("b")
+    assert cluster.plot.failcounts().get_xlabel() == "Simulated time"
+    assert read_ticks(cluster.plot.failcounts(x="step")) == ["standby b", "online b"] * 21
+    small = cluster.plot.failcounts(x="step", figsize=(5, 3))
+    assert find_defects(small.figure) == []
+    (note,) = read_labels(small, "earlier")
+    assert note == f"{int(small.get_xlim()[0])} earlier steps"
+    assert set(read_labels(small, "verb")) == {"‖ standby", "▷ online"}
+    with pytest.raises(ValueError, match="time"):
+        cluster.plot(x="seconds")
