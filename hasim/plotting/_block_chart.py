@@ -5,6 +5,7 @@ Lengths are multiples of the font size, and y points down.
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from math import inf
@@ -14,7 +15,7 @@ from matplotlib.axes import Axes
 
 from hasim.core.cib import INFINITY
 from hasim.i18n import translate
-from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_names, shorten_text, wrap_text
+from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_names, wrap_text
 from hasim.plotting._block_selection import STRIP_EM, measure_blocks, measure_lane, select_blocks
 from hasim.plotting._lanes import LaneChart, LaneRow, format_current_count
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes
@@ -43,7 +44,7 @@ from hasim.views.timeline_columns import (
 )
 from hasim.views.timeline_series import Outage
 
-_MIN_COLUMN_EM, _MIN_WORD_COLUMN_EM, _MAX_WORD_EM, _MIN_SHORTENED_EM, _WORD_GAP_EM = 1.2, 2.6, 7.5, 4.5, 0.35
+_MIN_COLUMN_EM, _MIN_WORD_COLUMN_EM, _MAX_WORD_EM, _WORD_GAP_EM = 1.2, 2.6, 10, 0.35
 _MAX_MEMBER_EM, _DURATION_EM = 4.5, 3.4
 _ROOMY_LANE_EM, _MAX_LANE_EM, _MAX_EXTRA_STRIP_EM, _GAP_EM = 3.2, 4.8, 0.6, 0.15
 _FULL_OUTAGE_SECONDS: Final = 5
@@ -123,7 +124,8 @@ def measure_symbols(labels: Sequence[StepLabel]) -> float:
 def measure_words(labels: Sequence[StepLabel]) -> float:
     """Return the width of a column in which every label has its words."""
     verbs = [word for label in labels for word in (*label.verb.split(), label.repeats)]
-    details = [min(measure_label(text), _MAX_WORD_EM) for label in labels for text in label.details]
+    parts = [part for label in labels for text in label.details for part in _split_at_hyphens(text)]
+    details = [min(measure_label(part), _MAX_WORD_EM) for part in parts]
     return max([_DURATION_EM + 1, *details, *map(measure_label, verbs)]) + 2 * _WORD_GAP_EM
 
 
@@ -137,9 +139,19 @@ def format_column(label: StepLabel, width: float, max_lines: int = _MAX_LABEL_LI
     if len(words) <= max_lines and all(measure_label(word) <= room for word in label.verb.split()):
         lines = words
     for text in label.details:
-        if len(lines) < max_lines and (measure_label(text) <= room or room >= _MIN_SHORTENED_EM):
-            lines.append(shorten_text(text, room, SMALL_FONT_SCALE))
+        parts = [""]
+        for part in _split_at_hyphens(text):
+            if parts[-1] and measure_label(parts[-1] + part) > room:
+                parts.append("")
+            parts[-1] += part
+        if len(lines) + len(parts) <= max_lines and max(map(measure_label, parts)) <= room:
+            lines += parts
     return lines
+
+
+def _split_at_hyphens(text: str) -> list[str]:
+    """Return the parts of a name such as "no-quorum-policy" that may go on separate lines."""
+    return re.split(r"(?<=-)(?=.)", text) if measure_label(text) > MAX_NAME_EM else [text]
 
 
 class BlockChart(LaneChart):
@@ -200,7 +212,7 @@ class BlockChart(LaneChart):
             return block, outages
         # The longest outage leaves room for its length, if a column is wide enough for that.
         share = 1 - _DURATION_EM / self.scale.unit
-        share = min(share, 0.8) if share > 0.15 else 0.75
+        share = min(share, 0.8) if share > 0.3 else 0.75
         times = self._boundaries[:count]
         return sample_block(block, times), sample_outages(
             outages, times, share / max(self.longest_outage, _FULL_OUTAGE_SECONDS)
@@ -288,7 +300,7 @@ class BlockChart(LaneChart):
 
     def place_rows(self, top: float, stretch: float) -> None:
         """Set the `rows` from `top` downward, and their `bottom`. `stretch` is the least height of a lane."""
-        gap = clamp(_GAP_EM * stretch / 1.8, 0.1, 0.35)
+        gap = clamp(_GAP_EM * (stretch - 1.3), 0.1, 0.35)
         self.rows = []
         for block in self.blocks:
             strip_top = top + gap

@@ -10,7 +10,7 @@ from hasim.views.timeline_blocks import Lane, ServiceBlock
 
 STRIP_EM: Final = 1.45
 """The least height of a strip, with the gaps above and below it."""
-_COUNT_LANE_EM, _PLAIN_LANE_EM = 1.85, 1.2
+_COUNT_LANE_EM, _PLAIN_LANE_EM = 1.9, 1.2
 _MIN_STRIP_SHARE: Final = 0.5
 
 

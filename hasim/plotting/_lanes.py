@@ -45,7 +45,7 @@ class LaneRow(NamedTuple):
     @property
     def label_y(self) -> float:
         """The middle of the labels above the symbols."""
-        return max(self.symbol_y - 1.15, self.top + 0.38)
+        return max(self.symbol_y - 1.15, self.top + 0.32)
 
     def locate(self, count: int, highest: int) -> float:
         """Return the height of a fail count, if `highest` fills the lane."""
@@ -174,5 +174,6 @@ class LaneChart(TimeChart):
             if (has_two_lines or not has_bar) and measure_label(word) + 2 * PADDING_EM <= rect.width:
                 y = row.label_y + 0.1 if has_two_lines else row.symbol_y
                 color = self.palette.muted if is_back else None
-                places = [(rect.x, "center"), (rect.right - PADDING_EM, "right")]
+                after_symbol = min(rect.left + SYMBOL_EM + PADDING_EM, rect.right - PADDING_EM - measure_label(word))
+                places = [(after_symbol, "left"), (rect.right - PADDING_EM, "right")]
                 scene.place(Label(x, y, word, color, align, gid="state") for x, align in places)

@@ -213,7 +213,7 @@ class TimeChart:
                 sliver_end = 0
 
     def _label_outage(self, scene: Scene, outage: Outage, rect: Rect, free: tuple[float, float]) -> None:
-        """Write the length of an outage into its bar or the `free` range after it, or the state of one that has not ended."""
+        """Write the length of an outage into its bar or the `free` range after it, or the state of an open one."""
         inside_color = self.background if outage.state == "down" else None
         if outage.end == inf:
             words = [SERVICE_STATES[outage.state].format_word(self.lang), translate(f"plot.{outage.state}", self.lang)]
@@ -221,6 +221,8 @@ class TimeChart:
             self.label_bar(scene, rect, words, inside_color, "status")
             return
         text = format_duration(outage.seconds, self.lang)
+        if len(outage.periods) > 1:
+            text = format_total(outage.seconds, self.lang)
         if not self.label_bar(scene, rect, [text], inside_color, "duration"):
             left, right = free
             label = Label(left + 0.15, rect.y, text, self.palette.error, "left", gid="duration")
@@ -286,7 +288,7 @@ class TimeChart:
     def wrap_key(self, entries: Iterable[KeyEntry]) -> list[list[KeyEntry]]:
         """Divide the distinct entries of the key into rows, shortening any entry that is wider than a row."""
         rows: list[list[KeyEntry]] = []
-        row_width = self.width + self.indent
+        row_width = self.width + self.indent - 0.6  # Font hinting can make a text wider than measured.
         for entry in dict.fromkeys(entries):
             max_text_width = row_width - 2 if entry.swatch else row_width
             entry = entry._replace(text=shorten_text(entry.text, max_text_width, SMALL_FONT_SCALE))

@@ -5,9 +5,8 @@ Column n is centered on x = n. Column 0 has the state before the first step.
 
 from __future__ import annotations
 
-from bisect import bisect_right
-from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Sequence
+from bisect import bisect_left, bisect_right
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from difflib import SequenceMatcher
 from itertools import accumulate, cycle, groupby, pairwise, zip_longest
 from math import inf
@@ -23,6 +22,7 @@ from hasim.views.timeline_blocks import Lane, ServiceBlock
 from hasim.views.timeline_series import ClientSeries, Outage, StepSeries
 
 SKIPPED_SYMBOL: Final = "∅"
+_ABSENCE_RANKS: Final = {"stopped": 1, "offline": 1, "off": 2, "fenced": 3}
 _LONG_RUN_STEPS: Final = 5
 _MIN_OUTAGE_COLUMNS: Final = 0.08
 _EPSILON_SECONDS: Final = 1e-6
@@ -81,19 +81,34 @@ def align_steps(
 
     `action_times` has the time of each of the user's actions in both sessions, and `ends` has the end of each session.
     """
-    keys = []
-    for side, steps in enumerate(sessions):
-        times = [pair[side] for pair in action_times]
-        keys.append([(bisect_right(times, step.time), step.verb) for step in steps])
-    aligned: list[list[TimelineStep | None]] = [[], []]
     original, alternative = sessions
+    upper_keys = _number_steps(original, [pair[0] for pair in action_times], {})
+    verbs = dict(reversed(upper_keys))  # The first step with a number is the action.
+    lower_keys = _number_steps(alternative, [pair[1] for pair in action_times], verbs)
+    aligned: list[list[TimelineStep | None]] = [[], []]
     for _, start, stop, other_start, other_stop in SequenceMatcher(
-        None, keys[0], keys[1], autojunk=False
+        None, upper_keys, lower_keys, autojunk=False
     ).get_opcodes():
         for upper, lower in zip_longest(original[start:stop], alternative[other_start:other_stop]):
             aligned[0].append(upper)
             aligned[1].append(lower)
     return [_fill_gaps(columns, end) for columns, end in zip(aligned, ends, strict=True)]
+
+
+def _number_steps(
+    steps: Sequence[TimelineStep], action_times: Sequence[float], verbs: Mapping[int, str]
+) -> list[tuple[int, str]]:
+    """Return the number of the action that each step is or follows, with the verb of the step."""
+    keys = []
+    number = 0
+    for step in steps:
+        number = max(number, bisect_left(action_times, step.time))
+        simultaneous = range(number + 1, bisect_right(action_times, step.time) + 1)
+        if simultaneous and step.verb != "wait":
+            # Prefer the same verb, because the change may have overridden one of the actions.
+            number = next((each for each in simultaneous if verbs.get(each) == step.verb), simultaneous[0])
+        keys.append((number, step.verb))
+    return keys
 
 
 def _fill_gaps(columns: Sequence[TimelineStep | None], end: float) -> list[TimelineStep]:
@@ -124,7 +139,7 @@ def _sample_lane(lane: Lane, times: Sequence[float]) -> Lane:
         role=_sample(lane.role, times, rank=lambda role: role == "workers"),
         fail_count=_sample(lane.fail_count, times, rank=int),
         threshold=_sample(lane.threshold, times),
-        state=_sample(lane.state, times, rank=lambda state: (state == "off") + 2 * (state == "fenced")),
+        state=_sample(lane.state, times, rank=lambda state: _ABSENCE_RANKS.get(state, 0)),
     )
 
 
@@ -152,12 +167,8 @@ def _sample(series: StepSeries[_V], times: Sequence[float], rank: Callable[[_V],
 
 
 def measure_longest(outages: Iterable[Outage], times: Sequence[float]) -> float:
-    """Return the most seconds that outages took of a step in which they ended."""
-    seconds: dict[int, float] = defaultdict(float)
-    for outage in outages:
-        if outage.end < inf:
-            seconds[bisect_right(times, outage.end)] += _measure_last_part(outage, times)
-    return max(seconds.values(), default=0)
+    """Return the most seconds that an outage took of the step in which it ended."""
+    return max((_measure_last_part(outage, times) for outage in outages if outage.end < inf), default=0)
 
 
 def _measure_last_part(outage: Outage, times: Sequence[float]) -> float:

@@ -107,7 +107,7 @@ def compare_strips(
         ]
         ranges = combinations(range(len(finished) + 1), 2)
         known |= {format_duration(round(sum(finished[first:stop]), 3), lang) for first, stop in ranges}
-    plotted = set(read_labels(svg, index, "duration")[""])
+    plotted = {re.search(DURATION, text)[0] for text in read_labels(svg, index, "duration")[""]}
     if not plotted <= known:
         yield f"the plot shows outages of {plotted}, not {known}"
 

@@ -77,6 +77,6 @@ def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
     for first_line, *_ in read_columns(ax):
         if len(first_line) == 1 and not any(entry.startswith(f"{first_line} ") for entry in key):
             yield f"the symbol {first_line} has no word"
-    has_outage = any(gid.startswith("outage:") for gid in shapes)
-    if has_outage and not any(text.get_gid() == "total" for text in ax.texts):
+    gids = {text.get_gid() for text in ax.texts}
+    if "duration" in gids and "total" not in gids:
         yield "the outages have no total"

@@ -127,6 +127,10 @@ def test_pages_have_every_step_once_and_count_the_others(lang: str) -> None:
         ("crm_mon -1; cat /etc/hosts", []),
         ("for i in 1 2 3; do pkill -9 httpd; sleep 15; done", ["kill node1"] * 3),
         ("crm node standby node2; sleep 20; crm node online node2", ["standby node2", "online node2"]),
+        ("crm node standby node2; pkill -9 httpd", ["standby node2", "kill node1"]),
+        ("pkill -9 httpd && sleep 15 && crm resource cleanup httpd", ["kill node1", "cleanup node1"]),
+        ("pcs node standby --all", ["standby node1 node2"]),
+        ("crm resource move web node1", ["move (not possible) node1"]),
         ("sleep 20; sleep 70", ["wait 90 s"]),
     ],
 )
@@ -137,15 +141,26 @@ def test_typed_line_has_a_column_for_each_change(line: str, ticks: list[str]) ->
     assert read_ticks(session.plot.failcounts()) == ticks
 
 
+def test_wait_is_divided_at_an_expiry() -> None:
+    cluster = Cluster(["a"])
+    cluster.add_resource("web", migration_threshold=1, failure_timeout=60)
+    cluster.kill("web")
+    cluster.wait(3600)
+    _, before, expiry, after = cluster.replay.timeline().steps
+    assert (before.time + before.seconds, before.seconds + after.seconds) == pytest.approx((expiry.time, 3600))
+    ax = cluster.plot.failcounts()
+    assert [covers(ax, "outage:down", x + 0.48) for x in range(1, 5)] == [True, True, False, False]
+
+
 def test_long_run_shares_a_column_with_the_sum_of_its_outages() -> None:
     cluster = Cluster(["a", "b"], migration_threshold=8)
     cluster.add_resource("web")
     cluster.fault("crash-loop", resource="web", node="a")
     cluster.wait(300)
     ax = cluster.plot.failcounts()
-    assert read_ticks(ax) == ["crash loop a", "wait 5 min", "crash ×8 a"]
+    assert read_ticks(ax) == ["crash loop a", "crash ×8 a", "wait 228.2 s"]
     assert read_labels(ax, "count:a") == ["8"]
-    assert read_labels(ax, "duration") == [f"{cluster.downtime()['seconds'].sum():.1f} s"]
+    assert read_labels(ax, "duration") == [f"total {cluster.downtime()['seconds'].sum():.1f} s"]
 
 
 def test_effect_at_the_end_of_a_command_is_not_that_of_the_next_step() -> None:

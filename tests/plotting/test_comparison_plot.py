@@ -108,4 +108,15 @@ def test_step_of_only_one_session_has_a_column_in_both() -> None:
     (ax,) = cluster.what_if(failure_timeout=30).plot().axes
     labels = [(text.get_text(), text.get_gid()) for text in ax.texts if text.get_gid().startswith("column:")]
     assert [gid for word, gid in labels if word == "expired"] == ["column:3"]
-    assert [gid for word, gid in labels if word == "standby"] == ["column:4"] * 2
+    assert [gid for word, gid in labels if word == "standby"] == ["column:5"] * 2
+
+
+def test_actions_that_take_no_time_in_one_session_keep_their_columns() -> None:
+    cluster = Cluster(["a", "b", "c"], fencing=True)
+    cluster.add_resource("web")
+    cluster.partition(["a"], ["b", "c"])
+    cluster.heal()
+    for node, is_on in (("a", True), ("b", False), ("b", True)):
+        cluster.power(node, on=is_on)
+    (ax,) = cluster.what_if(node_count=2).plot().axes
+    assert len(locate_actions(ax)) == 2 * 5

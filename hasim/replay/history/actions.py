@@ -263,13 +263,18 @@ def _name_command(before: World, step: Step, victims: Sequence[str], sampler: St
     return label or _name_program(last_program, last_command, victims)
 
 
-def name_later_program(before: World, step: Step, program: ProgramRun, sampler: StateSampler) -> Sequence[str]:
-    """Return the verb and targets of a program that a command line ran after a pause, from its words alone."""
+def name_from_words(before: World, step: Step, program: ProgramRun, sampler: StateSampler) -> Sequence[str]:
+    """Return the verb and targets of a program that has no effect of its own to judge by.
+
+    That is one of several programs in a command line, or one that was refused.
+    """
     command = format_command_name(program.name, program.arguments, before.dialect)
     resources = sampler.sample_start(before, step).catalog.members
-    last_word = command.split()[-1]
-    is_known = program.name in _CLUSTER_TOOLS and last_word in get_verb_specs()
-    return last_word if is_known else command, *_list_operands(program, [*resources, *before.machines])
+    if command in _SIGNAL_COMMANDS:
+        return "kill", *(word for word in program.arguments if word in resources), program.node
+    *levels, last_word = command.split()
+    is_verb = not {"resource", "node"}.isdisjoint(levels) and last_word in get_verb_specs()
+    return last_word if is_verb else command, *_list_operands(program, [*resources, *before.machines])
 
 
 def _name_program(program: ProgramRun, command: str, victims: Sequence[str]) -> Sequence[str]:
@@ -351,7 +356,7 @@ def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
             return "force-move", *effect.resources, *effect.nodes
         if verb in ("move", "ban"):
             return verb, *effect.resources, *effect.nodes
-        targets = effect.resources[:2] or effect.nodes
+        targets = effect.resources[:2] or [node for each in matching for node in each.nodes]
         return verb, *targets
     return ()
 

@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import pairwise
+from itertools import pairwise, zip_longest
+from math import inf
 from operator import attrgetter
 from typing import Final, NamedTuple
 
-from hasim.replay.history.actions import HistoryAction, name_later_program
+from hasim.replay.history.actions import HistoryAction, name_from_words
 from hasim.replay.history.episodes import Episode
 from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import NEXT_EVENT_KEY, SKIPPED_KEY, WaitAction
 from hasim.replay.log.partitions import read_sides
 from hasim.replay.log.steps import Step
+from hasim.replay.log.verbs import get_actions
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.records import FailCountRecord
 
 _PAUSE_SECONDS: Final = 2
-"""A pause of this length divides a command line into several steps."""
+"""A pause of this length makes a repeated command a new step."""
 _VERBS_BY_TRIGGER: Final = {"expired": "expired", "crashed": "crash", "monitor_failed": "failure"}
 
 
@@ -29,7 +31,8 @@ class TimelineStep(NamedTuple):
     time : float
         Simulated seconds. The step lasts until the next one.
     verb, targets, is_skipped
-        As in `HistoryAction`. The other verbs are "wait", "expired", "failure", and "reaction".
+        As in `HistoryAction`, but a refused command also counts as skipped.
+        The other verbs are "wait", "expired", "failure", and "reaction".
     nodes : tuple of str
         The nodes that it concerned, even if the user did not name them.
     seconds : float
@@ -54,27 +57,42 @@ def list_user_steps(
     before: World, steps: Sequence[Step], action: HistoryAction | None, sampler: StateSampler
 ) -> list[TimelineStep]:
     """Return the steps of the timeline for the inputs of one action, or for a wait if `action` is None."""
-    programs = sampler.list_programs(before, steps[0])
+    step = steps[0]
+    programs = sampler.list_programs(before, step)
     if action is None:
-        return _list_waits(before, steps[0], programs)
+        return _list_waits(before, step, programs) + _list_refusals(before, step, programs, sampler)
     # Late in a long loop, programs are no longer watched, so a repeated one counts without a known change.
     changing = {_strip_numbers(program) for program in programs if program.has_intervened}
     changes = [program for program in programs if _strip_numbers(program) in changing]
-    first = TimelineStep(action.time, action.verb, action.targets, is_skipped=action.is_skipped)
-    named = tuple(name for name in action.targets if name in before.machines)
-    result = [first._replace(nodes=named or _find_nodes(action, steps, changes))]
+    if len(changing) > 1 and not step.input.call:  # The name of the action fits only one of the commands.
+        first, *others = (_describe_program(before, step, program, sampler) for program in changes)
+        return [first._replace(time=action.time), *others]
 
+    named = tuple(name for name in action.targets if name in before.machines)
+    nodes = named or _find_nodes(action, steps, changes)
+    result = [TimelineStep(action.time, action.verb, action.targets, nodes, is_skipped=action.is_skipped)]
     for previous, program in pairwise(changes):
-        if program.start - previous.end < _PAUSE_SECONDS:
-            continue
-        if _strip_numbers(program) == _strip_numbers(changes[0]):
-            nodes = (program.node,) if action.is_kill else result[0].nodes
-            result.append(first._replace(time=program.start, nodes=nodes))
-        else:
-            verb, *targets = name_later_program(before, steps[0], program, sampler)
-            nodes = tuple(name for name in targets if name in before.machines)
-            result.append(TimelineStep(program.start, verb, tuple(targets), nodes))
+        if program.start - previous.end >= _PAUSE_SECONDS and not step.input.call:
+            result.append(result[0]._replace(time=program.start, nodes=(program.node,) if action.is_kill else nodes))
     return result
+
+
+def _describe_program(before: World, step: Step, program: ProgramRun, sampler: StateSampler) -> TimelineStep:
+    verb, *targets = name_from_words(before, step, program, sampler)
+    nodes = tuple(name for name in targets if name in before.machines)
+    if verb == "cleanup":
+        nodes = nodes or _find_cleaned_nodes([step])
+    return TimelineStep(program.start, verb, tuple(targets), nodes)
+
+
+def _list_refusals(
+    before: World, step: Step, programs: Sequence[ProgramRun], sampler: StateSampler
+) -> list[TimelineStep]:
+    """Return the step of a command that tried to act on a resource or a node, and failed without any change."""
+    if not programs or not step.result.exit or step.input.is_initial or step.input.is_instant:
+        return []
+    refusal = _describe_program(before, step, programs[-1], sampler)
+    return [refusal._replace(is_skipped=True, is_immediate=False)] if refusal.verb in get_actions() else []
 
 
 def _strip_numbers(program: ProgramRun) -> tuple[str, ...]:
@@ -87,8 +105,12 @@ def _find_nodes(action: HistoryAction, steps: Sequence[Step], changes: Sequence[
     if action.is_kill and changes:
         return (changes[0].node,)
     if action.verb == "partition":
-        sides = read_sides(steps[-1].world)
-        return tuple(min(sides, key=len)) if sides else ()
+        sides = sorted(read_sides(steps[-1].world), key=len)
+        return tuple(sides[0]) if sides else ()
+    return _find_cleaned_nodes(steps)
+
+
+def _find_cleaned_nodes(steps: Sequence[Step]) -> tuple[str, ...]:
     counts = [record for step in steps for record in step.records if isinstance(record, FailCountRecord)]
     return tuple(dict.fromkeys(record.node for record in counts if record.cause == "cleanup"))
 
@@ -127,9 +149,30 @@ def join_steps(user_steps: Iterable[TimelineStep], episodes: Iterable[Episode]) 
     # An episode can repeat the trigger of an earlier one.
     cluster_steps = dict.fromkeys(step for episode in episodes for step in _list_cluster_steps(episode))
     joined: list[TimelineStep] = []
-    for step in sorted([*user_steps, *cluster_steps], key=attrgetter("time")):
+    for step in _split_waits(sorted([*user_steps, *cluster_steps], key=attrgetter("time"))):
         if joined and joined[-1].verb == step.verb == "wait":
             joined[-1] = joined[-1]._replace(seconds=round(joined[-1].seconds + step.seconds, 3))
         else:
             joined.append(step)
     return tuple(joined)
+
+
+def _split_waits(steps: Sequence[TimelineStep]) -> Iterator[TimelineStep]:
+    """Yield the steps, with a wait that others interrupt divided into its parts before the first and after the last.
+
+    Otherwise, an hour's wait would seem to have ended before an expiry that came after a minute.
+    """
+    end = -inf
+    for step, following in zip_longest(steps, steps[1:]):
+        next_time = following.time if following else inf
+        if step.verb != "wait":
+            yield step
+            # The column of the step must show the reaction to it, so the rest of the wait is placed at its end.
+            if next_time >= end >= step.time + _PAUSE_SECONDS:
+                yield TimelineStep(end, "wait", seconds=round(end - step.time, 3), is_immediate=False)
+            continue
+        end = round(step.time + step.seconds, 3)
+        if next_time >= end:
+            yield step
+        elif next_time >= step.time + _PAUSE_SECONDS:
+            yield step._replace(seconds=round(next_time - step.time, 3))
