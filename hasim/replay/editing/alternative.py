@@ -29,12 +29,14 @@ from hasim.replay.log.inputs import (
     PAUSE_KEY,
     SKIPPED_KEY,
     RunAction,
+    SessionInput,
+    SettleAction,
     WriteAction,
     parse_input,
     repair_surrogates,
 )
 from hasim.replay.log.partitions import is_link_fault
-from hasim.replay.log.steps import SETUP_KEY, Step, count_initial
+from hasim.replay.log.steps import SETUP_KEY, Step, count_initial, run_step
 from hasim.replay.log.verbs import get_verb_specs
 from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES
@@ -494,7 +496,10 @@ class AlternativeBuilder(Generic[ReplayT]):
         """
         if self._repeat_call(inputs[0], steps):
             return
-        if is_link_fault(steps[0]) and self.alternative.nodes != self.original.nodes:
+        has_changes = self.commands or self.alternative.nodes != self.original.nodes
+        if has_changes and _is_full_settle(steps[0]):
+            self._repeat_settle(before, steps[0])
+        elif is_link_fault(steps[0]) and self.alternative.nodes != self.original.nodes:
             self._repeat_partition(steps)
         elif action and _is_resource_kill(before, action):
             self._repeat_kill(inputs[0], action)
@@ -503,6 +508,23 @@ class AlternativeBuilder(Generic[ReplayT]):
             has_succeeded = action is not None and not steps[0].result.exit
             for data in inputs:
                 self._repeat_input(data, before, must_succeed=has_succeeded)
+
+    def _repeat_settle(self, before: World, step: Step) -> None:
+        """Let the cluster react, and then pause for as long as the original did after its own reaction.
+
+        The original went on to wait for every monitor. Doing that again would make the user seem to hesitate for as
+        long as the slowest monitor takes, even if that is one of a fence device.
+        """
+        session = self.alternative
+        quick_settle = SessionInput(SettleAction(is_quick=True), step.input.metadata)
+        reacted_at = _find_last_event(before, run_step(before, quick_settle)) if step.records else before.time
+        pause_ms = step.world.time - reacted_at
+
+        start = session.world
+        reaction = session.apply(quick_settle.to_json())
+        remaining_ms = _find_last_event(start, reaction) + pause_ms - session.world.time
+        if remaining_ms > 0:
+            session.apply({"wait": remaining_ms / 1000, PAUSE_KEY: True, JOINED_KEY: True})
 
     def _align_with_monitor(self, before: World, resource: str) -> None:
         """Wait until a resource's next monitor is as far away as in the original, if it has the same interval.
@@ -690,6 +712,16 @@ def _serialize_skipped(action: HistoryAction, inputs: list[dict[str, Any]]) -> d
         "input": inputs[0],
         "more": inputs[1:],
     }
+
+
+def _is_full_settle(step: Step) -> bool:
+    """Return whether a step after the initial cluster has waited until every monitor had run."""
+    return step.input.action == SettleAction() and step.settled and not step.input.is_initial
+
+
+def _find_last_event(before: World, step: Step) -> int:
+    """Return the milliseconds at which a step recorded its last event or, if it has none, at which it began."""
+    return step.records[-1].time if step.records else before.time
 
 
 def _is_resource_kill(before: World, action: HistoryAction) -> bool:

@@ -45,7 +45,9 @@ def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
     Settling ends just after a monitor, so the downtime would otherwise always be the longest possible one.
     """
     history = session.history
-    has_settled = not history or isinstance(history[-1].input.action, SettleAction)
+    # An alternative continues a settle with a pause.
+    last = next((step.input for step in reversed(history) if not (step.input.is_pause and step.input.is_joined)), None)
+    has_settled = last is None or isinstance(last.action, SettleAction)
     # After a wait or any other input, the user has chosen the moment.
     if session.replay.header.get(CLUSTER_KEY) and has_settled:
         with suppress(SessionError):  # The kill reports that there is no target.
