@@ -1344,6 +1344,8 @@ class Session(Replay):
             * ``waiting``: the cluster was at rest or not running, so it needed a person, quorum, or a timer. The time
               before you received the cluster of an exercise also counts as waiting.
 
+            The last column, ``duplicated``, is the part of ``seconds`` in which the resource ran on too many nodes.
+
         Raises
         ------
         UnknownNameError
@@ -1366,9 +1368,11 @@ class Session(Replay):
         for outage in timeline.select_outages(self._select_services(resource)):
             seconds = round(timeline.resolve_end(outage.end) - outage.start, 3)
             phases = timeline.split_outage(outage.resource, outage.start, outage.end)
-            rows.append((*outage, seconds, describe_triggers(phases.triggers, self.lang), *phases.seconds.values()))
+            trigger = describe_triggers(phases.triggers, self.lang)
+            duplicated = timeline.measure_duplicated([outage.resource], outage.start, outage.end)
+            rows.append((*outage, seconds, trigger, *phases.seconds.values(), duplicated))
         dtypes = {"resource": str, "reason": str, "start": float, "end": float, "seconds": float, "trigger": str}
-        return build_frame(rows, dtypes | dict.fromkeys(PHASES, float))
+        return build_frame(rows, dtypes | dict.fromkeys((*PHASES, "duplicated"), float))
 
     def availability(self, resource: str | None = None) -> float:
         """Return the fraction of the history in which a service was up, as `downtime` defines that.

@@ -8,7 +8,7 @@ from hasim.core.cib.score import format_score
 from hasim.explain.explanation import MAX_SUMMARY_WORDS
 from hasim.explain.summary import count_words
 from hasim.i18n import format_list, join_sentences, translate
-from hasim.i18n.display import format_duration, format_seconds, truncate
+from hasim.i18n.display import format_downtime_parts, format_duration, format_seconds, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.settings import read_setting
@@ -165,12 +165,13 @@ class ComparisonWriter:
             return self._translate("outcome.empty")
         lang = self._lang
         parts = [self._describe_state(summary, timeline)]
-        if summary.duplicated:
-            key = "outcome.still_duplicated" if summary.state == "duplicated" else "outcome.overlap"
-            parts.append(self._translate(key, time=format_duration(summary.duplicated, lang)))
         outages = timeline.select_outages([summary.resource])
-        if outages:
-            key = "outcome.still_down" if outages[-1].end is None else "outcome.down"
+        is_ongoing = bool(outages) and outages[-1].end is None
+        if summary.duplicated:
+            time = format_downtime_parts(summary.downtime, summary.duplicated, lang)
+            parts.append(self._translate("outcome.so_far", time=time) if is_ongoing else time)
+        elif outages:
+            key = "outcome.still_down" if is_ongoing else "outcome.down"
             parts.append(self._translate(key, time=format_duration(summary.downtime, lang), count=summary.outages))
         elif summary.is_healthy:  # For an unhealthy resource, "no downtime" would read as a success.
             parts.append(self._translate("outcome.no_downtime"))
@@ -322,6 +323,9 @@ class ComparisonWriter:
         numbers = map(format_seconds, phases[main_phase])
         before, after = (translate("duration.seconds", self._lang, number=number) for number in numbers)
         reason = self._explain_detection(added_downtime) if main_phase == "detection" else ""
+        outage_count = max(self.before.outages, self.after.outages)
+        if outage_count > 1:
+            after = self._translate("part.total", time=after, number=outage_count)
         return join_sentences([self._translate(f"part.{main_phase}", before=before, after=after), reason], self._lang)
 
     def _explain_detection(self, added_downtime: float) -> str:

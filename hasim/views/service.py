@@ -3,12 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
-from hasim.replay.history.state_sampling import StateSampler
+from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, StateSampler
 from hasim.replay.history.timeline import WEBSITE
 from hasim.replay.history.timeline_builder import find_service_spans
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
+
+
+class StepDowntime(NamedTuple):
+    """The seconds in which the client was not served, and those in which the website ran on too many nodes."""
+
+    down: float = 0.0
+    duplicated: float = 0.0
 
 
 def is_website_down(world: World) -> bool:
@@ -17,8 +25,8 @@ def is_website_down(world: World) -> bool:
     return sample.catalog.website in sample.down
 
 
-def measure_step_downtime(before: World, steps: Sequence[Step]) -> float:
-    """Return the seconds for which the website was down during one or more consecutive steps."""
+def measure_step_downtime(before: World, steps: Sequence[Step]) -> StepDowntime:
+    """Return the website's downtime during one or more consecutive steps."""
     sampler = StateSampler()
     samples = []
     world = before
@@ -30,4 +38,10 @@ def measure_step_downtime(before: World, steps: Sequence[Step]) -> float:
     # The nodes of a span are those that serve the website. Its times are in milliseconds.
     outages = [span for span in spans if not span.nodes]
     # The part of an outage before time 0 does not count.
-    return sum(max(0, outage.end - max(outage.start, 0)) for outage in outages) / 1000
+    seconds = sum(max(0, outage.end - max(outage.start, 0)) for outage in outages) / 1000
+
+    duplicated = 0.0
+    for sample, end in zip(samples, [*(each.time for each in samples[1:]), world.time / 1000], strict=False):
+        if sample.down.get(sample.catalog.website) == MULTIPLE_ACTIVE:
+            duplicated += max(0, end - max(sample.time, 0))
+    return StepDowntime(max(0, round(seconds - duplicated, 3)), round(duplicated, 3))

@@ -413,18 +413,18 @@ class Evidence:
         was_served &= not (changes and changes[0][1])  # The last request before the steps may have failed.
         spans = pairwise([(self.before.time, was_served), *changes, (self.after.time, True)])
         observed = sum(end - start for (start, is_up), (end, _) in spans if not is_up) / 1000
-        observed += self._measure_unseen_split_brain()
+        observed -= self._measure_seen_split_brain()
         return is_served and abs(float(claim.values["seconds"]) - observed) <= 1 + len(changes) / 2
 
-    def _measure_unseen_split_brain(self) -> float:
-        """Return the seconds in which the client got the page although the website was active twice."""
+    def _measure_seen_split_brain(self) -> float:
+        """Return the seconds in which the client did not get the page while the website was active twice."""
         samples = []
         for world, step in zip(self.worlds, self.steps, strict=False):
             samples += StateSampler().sample_step(world, step)[0]
         seconds = 0.0
         for sample, following in pairwise(samples):
             is_served = sample.response is not None and sample.response.seen == OK
-            if is_served and sample.down.get(sample.catalog.website) == MULTIPLE_ACTIVE:
+            if not is_served and sample.down.get(sample.catalog.website) == MULTIPLE_ACTIVE:
                 seconds += following.time - sample.time
         return seconds
 

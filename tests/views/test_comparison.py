@@ -298,7 +298,7 @@ def test_detection_is_told_apart_from_waiting() -> None:
     comparison = session.what_if(monitor_interval="2s")
     runs = comparison.original, comparison.alternative
     old, new = (format_duration(each.downtime("httpd")["detection"].sum(), "en") for each in runs)
-    assert translate("what_if.part.detection", "en", before=old, after=new) in comparison.explanation
+    assert f"Detecting failures takes {new} in total (2 outages) instead of {old}." in comparison.explanation
     assert "wait" not in comparison.explanation
 
 
@@ -310,7 +310,7 @@ def test_unchanged_result_reports_the_outage_that_clients_saw() -> None:
     comparison = session.what_if(no_quorum_policy="stop")
     seconds = session.downtime(comparison.summary()["resource"].iloc[0])["seconds"].sum()
     assert seconds == pytest.approx(session.downtime()["seconds"].sum(), abs=0.5)
-    assert f"down for {format_duration(seconds, 'en')}" in str(comparison)
+    assert f"{format_duration(seconds, 'en')}: down " in str(comparison)
 
 
 def test_a_change_that_leaves_a_resource_stopped_names_the_obstacle_on_each_node() -> None:

@@ -127,25 +127,35 @@ class Incident:
             evidence.insert(0, Evidence(self.answer.node, "journalctl", [self.answer.line]))
         return evidence
 
-    def measure_added_downtime(self, attempt: Session) -> float:
-        """Return the seconds of the outages that began during an attempt, less those that would have begun anyway."""
-        seconds = self._measure_new_outages(attempt)
-        if not seconds:
-            return 0.0
-        untouched = simulate(self.start, {"wait": attempt.time - self.start.time}, settle=False)
-        return max(0.0, seconds - self._measure_new_outages(untouched))
+    def measure_added_downtime(self, attempt: Session) -> tuple[float, float]:
+        """Return the seconds of the outages that began during an attempt, less those that would have begun anyway.
 
-    def _measure_new_outages(self, session: Session) -> float:
-        """Return the seconds of the outages that began after the learner received the cluster."""
+        The second value is the part of them in which the service ran on too many nodes.
+        """
+        seconds, duplicated = self._measure_new_outages(attempt)
+        if not seconds:
+            return 0.0, 0.0
+        untouched = simulate(self.start, {"wait": attempt.time - self.start.time}, settle=False)
+        seconds_anyway, duplicated_anyway = self._measure_new_outages(untouched)
+        added = max(0.0, seconds - seconds_anyway)
+        return added, min(max(0.0, duplicated - duplicated_anyway), added)
+
+    def _measure_new_outages(self, session: Session) -> tuple[float, float]:
+        """Return the seconds of the outages that began after the learner received the cluster.
+
+        The second value is the part of them in which the service ran on too many nodes.
+        """
         resources = self._variant["base"]["failover"]["resources"]
         timeline = session.replay.timeline()
         outages = sorted(timeline.select_outages(resources), key=lambda outage: outage.start)
         earlier_starts = {outage.start for outage in self.start.replay.timeline().select_outages(resources)}
-        total = 0.0
+        total = duplicated = 0.0
         counted_until = self.start.time
         for outage in outages:  # The outages of the resources overlap, and each second counts only once.
             end = max(counted_until, timeline.resolve_end(outage.end))
             if outage.start not in earlier_starts:
-                total += end - max(counted_until, outage.start)
+                start = max(counted_until, outage.start)
+                total += end - start
+                duplicated += timeline.measure_duplicated(resources, start, end)
             counted_until = end
-        return total
+        return total, duplicated

@@ -31,7 +31,7 @@ from hasim.simulator.stack.status.records import (
     OperationRecord,
 )
 from hasim.simulator.stack.world import Simulation, World
-from hasim.views.service import measure_step_downtime
+from hasim.views.service import StepDowntime, is_website_down, measure_step_downtime
 
 _SELF_EXPLAINING_KINDS: Final = ("configuration", "deleted", "resource", "two_node", "volume")
 """The kinds of harm whose own message says how to recover."""
@@ -190,7 +190,7 @@ class StepReview:
 
 
 def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:
-    """Return at most one warning about temporary harm: a crash, disabled fencing, or downtime.
+    """Return at most one warning about temporary harm: a crash, disabled fencing, a second copy, or downtime.
 
     `solve` returns the session of the sample solution. Harm that also occurs there is not reported.
     """
@@ -199,15 +199,19 @@ def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) 
     was_served = response is not None and response.seen == OK
     has_stopped = was_served and has_event(attempt, OperationRecord, operation="stop")
     detours = dict(_find_detours(attempt))
-    seconds = _measure_downtime(attempt) if has_stopped else 0
+    seconds, duplicated = _measure_downtime(attempt) if has_stopped else StepDowntime()
+    if duplicated and not is_website_down(attempt.replay.initial_world):  # Otherwise, the lesson made the copy.
+        detours["harm.duplicated"] = format_seconds(duplicated)
     if not (detours or seconds):
         return ()
     sample = solve()
+    sample_seconds, sample_duplicated = _measure_downtime(sample) if seconds or duplicated else StepDowntime()
     sample_detours = dict(_find_detours(sample))
+    if sample_duplicated:
+        detours.pop("harm.duplicated", None)
     for key, name in detours.items():
         if key not in sample_detours:
             return (translate(key, lang, name=name),)
-    sample_seconds = _measure_downtime(sample) if seconds else 0
     if seconds and not sample_seconds:
         return (translate("harm.downtime", lang, name=format_seconds(seconds)),)
     # The outage of a failure depends on when a monitor notices it, which the learner does not control.
@@ -218,9 +222,9 @@ def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) 
     return ()
 
 
-def _measure_downtime(session: Session) -> float:
+def _measure_downtime(session: Session) -> StepDowntime:
     if not _starts_with_pacemaker(session):
-        return 0
+        return StepDowntime()
     return measure_step_downtime(session.replay.initial_world, session.history)
 
 

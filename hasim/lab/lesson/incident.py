@@ -20,7 +20,7 @@ from hasim.course.lessons.registry import expand_id, get_table, list_ids
 from hasim.course.lessons.selections import select_incidents
 from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
-from hasim.i18n.display import format_seconds
+from hasim.i18n.display import format_downtime_parts, format_duration
 from hasim.lab.board import Board
 from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel, find_saved_revision
 from hasim.lab.lesson.task_card import format_inputs, render_inputs
@@ -287,8 +287,9 @@ class IncidentPanel(ExercisePanel):
             parts.append(translate("incident.debrief.evidence", lang, evidence=evidence))
         if "fix" in self._incident.hint_stages:
             parts.append(self._format_hint("fix"))
-        seconds = format_seconds(self._incident.measure_added_downtime(self._checked_session))
-        parts.append(translate("incident.debrief.downtime", lang, seconds=seconds))
+        seconds, duplicated = self._incident.measure_added_downtime(self._checked_session)
+        downtime = format_downtime_parts(seconds, duplicated, lang) if duplicated else format_duration(seconds, lang)
+        parts.append(translate("incident.debrief.downtime", lang, downtime=downtime))
         # A link would break in an instructor's folder, which does not have the built-in notebooks.
         if self.exercise.name in select_incidents():
             lesson = get_lesson(self.exercise.table["lesson"])

@@ -207,6 +207,12 @@ class Timeline:
         """Return the parts of these resources' outages whose reason is `MULTIPLE_ACTIVE`."""
         return [row for row in self.outage_reasons if row.resource in resources and row.reason == MULTIPLE_ACTIVE]
 
+    def measure_duplicated(self, resources: Collection[str], start: float, end: float | None) -> float:
+        """Return the seconds of a period in which any of the resources ran on too many nodes."""
+        periods = self._merge(self.select_multiple_active(resources))
+        overlaps = ((max(since, start), min(until, self.resolve_end(end))) for since, until in periods)
+        return sum_periods((since, until) for since, until in overlaps if since < until)
+
     def list_unavailable_periods(self, resources: Collection[str]) -> list[tuple[float, float]]:
         """Return the separate periods in which any of the resources was down."""
         return self._merge(self.select_outages(resources))

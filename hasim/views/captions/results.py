@@ -457,5 +457,5 @@ def find_client_impact(narrative: Narrative, *, with_downtime: bool) -> Claim | 
         return Claim("impact.restored", HINT)
     if old_client is None or not with_downtime:
         return None
-    seconds = measure_step_downtime(narrative.before, narrative.steps)
+    seconds = measure_step_downtime(narrative.before, narrative.steps).down
     return Claim("impact.downtime", HINT, values={"seconds": format_seconds(seconds)}) if seconds else None

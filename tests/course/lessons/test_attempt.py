@@ -44,10 +44,10 @@ def test_added_downtime_counts_only_new_outages() -> None:
     session, group = incident.session, incident.exercise.values["group"]
     session.wait(500)
     incident.solve()
-    assert incident.exercise.incident.measure_added_downtime(session) == 0
+    assert incident.exercise.incident.measure_added_downtime(session) == (0, 0)
     session.run(session.nodes[0], f"crm resource stop {group}; sleep 100; crm resource start {group}")
     session.settle()
-    assert incident.exercise.incident.measure_added_downtime(session) == pytest.approx(100, abs=5)
+    assert incident.exercise.incident.measure_added_downtime(session) == pytest.approx((100, 0), abs=5)
 
 
 def test_check_does_not_reveal_the_cause() -> None:

@@ -155,7 +155,7 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     assert session.what_if(node_count=3).explanation.startswith("no-quorum-policy=ignore defeats the added node,")
     with_quorum = session.what_if(node_count=3, no_quorum_policy="stop")
     assert with_quorum.alternative.running()["httpd"] == ["node2"]
-    assert "duplicated for" in with_quorum.outcomes[1]
+    assert "on two nodes" in with_quorum.outcomes[1]
     fenced = session.what_if(fencing=True)
     assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
     assert "pcmk_delay_base" in fenced.explanation

@@ -114,6 +114,7 @@ def assert_views_agree(session: Session) -> None:
         reasons = [row for row in timeline.outage_reasons if row.resource == strip]
         assert sum(timeline.resolve_end(row.end) - row.start for row in reasons) == seconds
         assert (1 - session.availability(name)) * (timeline.end - timeline.start) == seconds
+        assert table["duplicated"].sum() == pytest.approx(timeline.measure_downtime([name]).split_brain, abs=0.001)
         assert table[["detection", "fencing", "recovery", "waiting"]].to_numpy().sum() == seconds
 
 
@@ -157,4 +158,6 @@ def test_caption_gives_the_downtime_only_after_the_split_brain() -> None:
     session.settle()
     impact = find_client_impact(build_narrative(before, session.history), with_downtime=True)
     assert impact is not None
-    assert float(str(impact.values["seconds"])) == pytest.approx(session.downtime()["seconds"].sum(), abs=0.5)
+    seconds, duplicated = session.downtime()[["seconds", "duplicated"]].sum()
+    assert duplicated > 1
+    assert float(str(impact.values["seconds"])) == pytest.approx(seconds - duplicated, abs=0.5)
