@@ -6,7 +6,7 @@ import warnings
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from itertools import product
-from math import isfinite, nan
+from math import inf, isfinite, nan
 from numbers import Integral
 from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, TypeVar
 
@@ -27,7 +27,7 @@ from hasim.analysis.random_failures import RandomHistory
 from hasim.core.durations import Duration, read_seconds
 from hasim.core.errors import SessionError, check_name
 from hasim.core.roles import Role
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import display_text
 from hasim.replay.dataframes import build_frame
 from hasim.replay.editing.alternative import COMMAND, NODE_COUNT, AlternativeBuilder, SettingChange
@@ -38,6 +38,7 @@ from hasim.replay.serialization import ReplayT
 from hasim.views import downtime_caveats as caveats
 from hasim.views import expected_downtime as wording
 from hasim.views.expected_downtime import YEAR_SECONDS, DowntimeRow, PlotText
+from hasim.views.outage_story import explain_story, tell_story
 from hasim.views.progress import ProgressLine
 
 if TYPE_CHECKING:
@@ -212,8 +213,8 @@ class ExpectedDowntime(Generic[ReplayT]):
             - ``downtime``: the expected seconds of downtime in the period, including split brain.
             - ``availability``: the remaining fraction of the period.
             - ``downtime_low``, ``downtime_high``: bounds for ``downtime``. They assume that the service is always up,
-              or always down, from the first event that was not explored. If they are more than 10% apart,
-              ``downtime`` and ``availability`` are NaN.
+              or always down, from the first event that was not explored, and include the estimated error in the
+              failure timeouts. If they are more than 10% apart, ``downtime`` and ``availability`` are NaN.
 
         Examples
         --------
@@ -295,7 +296,9 @@ class ExpectedDowntime(Generic[ReplayT]):
         >>> result.session(0).running()["httpd"]
         ['node1', 'node2']
         """
-        row, cause = _select_row(self._list_causes(), index, "causes", self.lang)
+        return self._build_example(*_select_row(self._list_causes(), index, "causes", self.lang))
+
+    def _build_example(self, row: DowntimeRow, cause: CauseTotal) -> ReplayT:
         session = restart_history(next(design.session for design in self._designs if design.chain is row.chain))
         path = tuple(edge.event for edge in cause.route)
         for inputs in row.chain.runner.state_space.list_example_inputs(path):
@@ -316,8 +319,10 @@ class ExpectedDowntime(Generic[ReplayT]):
         -------
         networkx.MultiDiGraph
             The nodes are the numbers of the states, and 0 is the healthy cluster. Their attributes are ``nodes_up``
-            and ``isolated`` (numbers of nodes), ``down`` (a tuple of services), ``cause`` (as in `causes`, or ""), and
-            ``seconds`` (the expected time in the state). The edges have ``event`` (such as "node failure"), ``rate``
+            and ``isolated`` (numbers of nodes), ``down`` (a tuple of services), ``cause`` (as in `causes`, or ""),
+            ``seconds`` (the expected time in the state), and ``downtime`` (the expected downtime in the state and in
+            the recoveries from it, which adds up to that of `summary`).
+            The edges have ``event`` (such as "node failure"), ``rate``
             (per second), and ``downtime`` (the seconds until the services are up, if that needs no further event).
 
         Raises
@@ -355,10 +360,31 @@ class ExpectedDowntime(Generic[ReplayT]):
         from hasim.plotting.expected_downtime import plot_expected_downtime
 
         text = self._compose_text()
-        return plot_expected_downtime(self._rows, self._duration, text, self.lang, figsize=figsize, figure=figure)
+        examples = self._tell_largest_causes()
+        return plot_expected_downtime(
+            self._rows, self._duration, text, examples, self.lang, figsize=figsize, figure=figure
+        )
+
+    def _tell_largest_causes(self) -> list[str]:
+        """Return a sentence for each cause that is the largest of a row, followed by how to replay one."""
+        sentences = {}
+        for row, cause in self._list_causes():
+            name = wording.name_cause(cause, row.chain.services, self.lang)
+            if not row.solution.is_reliable or cause is not row.solution.causes[0] or name in sentences:
+                continue
+            if story := tell_story(self._build_example(row, cause), cause, self.lang):
+                sentences[name] = translate("plot.downtime.example", self.lang, cause=name, story=story)
+        return [*sentences.values(), translate("downtime.replay", self.lang)] if sentences else []
+
+    def _describe_example(self, row: DowntimeRow, cause: CauseTotal) -> str:
+        """Return what happens in the example of a cause, and why."""
+        example = self._build_example(row, cause)
+        story = tell_story(example, cause, self.lang)
+        sentence = translate("downtime.example", self.lang, story=story) if story else ""
+        return join_sentences([sentence, explain_story(example, cause, self.lang)], self.lang)
 
     def plot_chain(self, index: int = 0, *, ax: Axes | None = None) -> Axes:
-        """Draw the states of a small Markov chain, with the expected time in each.
+        """Draw the states of a small Markov chain, with the expected time and downtime in each.
 
         States with the same numbers of nodes and the same cause are merged, and the 8 likeliest are shown.
 
@@ -381,7 +407,9 @@ class ExpectedDowntime(Generic[ReplayT]):
 
         graph = self.graph(index)
         period = wording.format_period(self._duration, self.lang)
-        title = translate("plot.downtime.chain", self.lang, label=self._rows[index].label, period=period)
+        row = self._rows[index]
+        downtime = wording.format_parts(row.solution, self.lang)
+        title = translate("plot.downtime.chain", self.lang, label=row.label, period=period, downtime=downtime)
         return plot_chain(graph, title, self.lang, ax)
 
     @property
@@ -421,9 +449,22 @@ class ExpectedDowntime(Generic[ReplayT]):
         return f"<ExpectedDowntime in {wording.format_period(self._duration, 'en')}: {figures}>"
 
     def __str__(self) -> str:
-        rows = (f"  {wording.describe_row(row, self._duration, self.lang)}" for row in self._rows)
         text = self._compose_text()
-        return "\n".join([text.title, *rows, *text.warnings, *text.assumptions])
+        return "\n".join([text.title, *self._describe_rows(), *text.warnings, *text.assumptions])
+
+    def _describe_rows(self) -> Iterator[str]:
+        """Yield the indented lines of each combination and its main causes, and how to replay the largest."""
+        examples = {""}
+        for row in self._rows:
+            yield f"  {wording.describe_row(row, self._duration, self.lang)}"
+            for cause in wording.list_main_causes(row, self._rows):
+                yield f"    {wording.describe_cause(row, cause, self._duration, self.lang)}"
+                example = self._describe_example(row, cause)
+                if example not in examples:
+                    examples.add(example)
+                    yield f"      {example}"
+        if self._list_causes():
+            yield translate("downtime.replay", self.lang)
 
 
 def simulate_history(session: ReplayT, duration: object, seed: object, rates: Mapping[str, Any]) -> ReplayT:
@@ -483,6 +524,8 @@ def _convert_rate(name: str, value: object, session: Replay, lang: str) -> MeanS
 
 
 def _convert_mean(name: str, value: object, lang: str) -> float:
+    if name.endswith("_mttr") and value == inf:
+        return inf
     seconds = _convert_seconds(name, value, lang)
     if name in FAILURE_RATES and seconds < _MIN_MTTF_SECONDS:
         raise SessionError(translate("downtime.too_frequent", lang, name=name, value=value))

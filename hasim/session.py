@@ -1581,8 +1581,9 @@ class Session(Replay):
 
         The settings are in force from the start, or from the creation of the resource, even if a later command changes
         them. Calls and clicks are repeated as if you had made them on the other cluster, and typed commands as they
-        were typed. A kill hits the resource wherever it then runs. Waits keep their length, and where this session
-        waited for recovery, so does the alternative. This session is not changed.
+        were typed. A kill hits the resource wherever it then runs. Waits keep their length. Where this session
+        waited for recovery, so does the alternative, and the next action follows after the same pause. This session is
+        not changed.
 
         Parameters
         ----------
@@ -1661,7 +1662,7 @@ class Session(Replay):
             The resource to measure. By default, all enabled services must be up, as in `availability`.
         node_mttf, node_mttr : float, timedelta, str or list, optional
             The mean time to failure and the mean time to repair of each node. A failed node stays off until it is
-            repaired, even if it is fenced. Its fence device keeps working.
+            repaired, even if it is fenced. Its fence device keeps working. With an MTTR of ``math.inf``, it never is.
         partition_mttf, partition_mttr : float, timedelta, str or list, optional
             The mean time until a given node is cut off from the others, on all links, and until it is connected again.
             Clients, fence devices, and a quorum device still reach it. Split brain counts as downtime.

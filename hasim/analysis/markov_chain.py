@@ -15,13 +15,16 @@ import numpy as np
 from hasim.analysis.counter_chain import ChainEdge, CounterChain, estimate_rate
 from hasim.analysis.failure_model import EventKind, FailureEvent, FailureModel
 from hasim.analysis.occupancy import MAX_DENSE_STATES, UNKNOWN, ChainFlow, Vector, compute_occupancy
-from hasim.analysis.resting_states import EventResult, FailurePath, OutageCause, RestingState, RestingStateSpace
+from hasim.analysis.outage_causes import OutageCause
+from hasim.analysis.resting_states import EventResult, FailurePath, RestingState, RestingStateSpace
 from hasim.analysis.workers import TaskRunner
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.replay import Replay
 
 TOLERANCE: Final = 0.01
 """The distance between the bounds, relative to the lower one, at which a result is complete."""
+_TIMEOUT_TOLERANCE: Final = 0.004
+"""The relative error at which the failure timeouts need no more stages."""
 _FIGURE_TOLERANCE: Final = 0.1
 """The distance beyond which there is no figure."""
 MAX_WORK: Final = 90_000
@@ -32,13 +35,6 @@ _BATCH_FLOW_RATIO: Final = 10
 """Events are simulated together if they are no more than this many times rarer than the likeliest one."""
 _MIN_CAUSE_SHARE: Final = 0.0001
 """The share of the downtime below which a cause is not listed."""
-_RECOVERY_CAUSES: Final = {
-    EventKind.FAIL: OutageCause.FAILOVER,
-    EventKind.ISOLATE: OutageCause.FAILOVER,
-    EventKind.KILL: OutageCause.PROCESS_RECOVERY,
-    EventKind.CRASH_LOOP: OutageCause.CRASH_LOOP_FAILOVER,
-}
-"""The cause of an outage that a failure starts, and that ends by itself."""
 
 _CauseKey = tuple[OutageCause, tuple[str, ...], tuple[str, ...]]
 
@@ -46,7 +42,8 @@ _CauseKey = tuple[OutageCause, tuple[str, ...], tuple[str, ...]]
 class CauseTotal(NamedTuple):
     """The expected number of outages with one cause, their seconds, and the edges of a typical way into them.
 
-    `members` are the primitives that have failed, if the cause is about them.
+    `members` are the primitives that have failed, if the cause is about them. `ending` is the event that most often
+    ends the outage, or None if it needs none or none does.
     """
 
     cause: OutageCause
@@ -55,6 +52,7 @@ class CauseTotal(NamedTuple):
     frequency: float
     downtime: float
     route: tuple[ChainEdge, ...]
+    ending: EventKind | None
 
 
 class Solution(NamedTuple):
@@ -127,7 +125,7 @@ class MarkovChain:
 
     def _choose_batch(self, flow: ChainFlow, duration: float, tolerance: float) -> list[ChainEdge]:
         """Return the unexplored events that are expected to happen most often, or none if they cannot matter."""
-        low, high = self._compute_bounds(flow, duration)
+        low, high = self._compute_bounds(flow._replace(error=0), duration)  # No event can reduce that error.
         flows = flow.rates * flow.occupancy[[edge.source for edge in self.edges]]
         candidates = [number for number, edge in enumerate(self.edges) if edge.result is None and flows[number] > 0]
         if _are_close(low, high, tolerance) or flows[candidates].sum() * duration < _FIGURE_TOLERANCE * (high - low):
@@ -195,20 +193,47 @@ class MarkovChain:
     def _compute_flow(self, model: FailureModel, duration: float) -> ChainFlow:
         key = repr((model, duration))
         if key not in self._flows:
-            flow = self._estimate_flow(model, duration)
-            has_crashes = model.resource_mttf or model.crash_loop_mttf
-            if self._has_counters and has_crashes and flow.rates.any():
-                chain = CounterChain(self.states, self.edges, self.runner.state_space.rules, model)
-                flow = chain.solve(duration, flow.occupancy)
-            self._flows[key] = flow
+            self._flows[key] = self._add_counters(self._estimate_flow(model, duration), model, duration)
         return self._flows[key]
 
+    def _add_counters(self, estimate: ChainFlow, model: FailureModel, duration: float) -> ChainFlow:
+        """Solve the chain with its fail counts and failure timeouts, if it has any."""
+        rules = self.runner.state_space.rules
+        has_counts = self._has_counters and (model.resource_mttf or model.crash_loop_mttf)
+        has_expiring_bans = any(edge.event.kind is EventKind.EXPIRE for edge in self.edges)
+        if not (has_counts or has_expiring_bans) or not estimate.rates.any():
+            return estimate
+        flows = CounterChain(self.states, self.edges, rules, model).approximate(duration, estimate.occupancy)
+        flow = next(flows)
+        if not has_expiring_bans and not any(rule.timeout for rule in rules.values()):
+            return flow
+
+        # The last improvement stands for the remaining error.
+        downtimes = [0.0, self._sum_downtime(flow)]
+        for flow in flows:
+            downtimes.append(self._sum_downtime(flow))
+            if np.ptp(downtimes[-3:]) <= _TIMEOUT_TOLERANCE * downtimes[-1]:  # Two can agree by chance.
+                break
+        return flow._replace(error=abs(downtimes[-1] - downtimes[-2]))
+
+    def _sum_downtime(self, flow: ChainFlow) -> float:
+        """Return the downtime in the states and events that have been explored."""
+        seconds = float(flow.occupancy[:UNKNOWN] @ [state.down_fraction for state in self.states])
+        for edge, rate in zip(self.edges, flow.rates, strict=True):
+            seconds += flow.occupancy[edge.source] * rate * sum(self.get_recovery_seconds(edge).values())
+        return float(seconds)
+
     def _compute_bounds(self, flow: ChainFlow, duration: float) -> tuple[float, float]:
-        rates, occupancy = flow
-        low = float(occupancy[:-1] @ [state.down_fraction for state in self.states])
-        for edge, rate in zip(self.edges, rates, strict=True):
-            low += occupancy[edge.source] * rate * sum(self.get_recovery_seconds(edge).values())
-        return float(min(low, duration)), float(min(low + occupancy[-1], duration))
+        known = self._sum_downtime(flow)
+        low, high = max(known - flow.error, 0), known + flow.error + float(flow.occupancy[UNKNOWN])
+        return min(low, duration), min(high, duration)
+
+    def list_state_downtimes(self, solution: Solution) -> list[float]:
+        """Return the expected downtime in each state, including the recoveries from the events in it."""
+        rates = [state.down_fraction for state in self.states]
+        for edge, rate in zip(self.edges, solution.rates, strict=True):
+            rates[edge.source] += rate * sum(self.get_recovery_seconds(edge).values())
+        return [float(rate * seconds) for rate, seconds in zip(rates, solution.occupancy, strict=True)]
 
     def get_recovery_seconds(self, edge: ChainEdge) -> dict[tuple[str, ...], float]:
         """Return the downtime of an event by services. If it ends in an outage, the time in that state includes it."""
@@ -220,9 +245,11 @@ class MarkovChain:
 
     def _list_state_causes(self, rates: Vector) -> list[OutageCause | None]:
         """Return the cause of each state, which is NEVER_RECOVERS if no sequence of repairs can end its outage."""
-        repairs = [
-            edge for edge, rate in zip(self.edges, rates, strict=True) if rate and not edge.event.kind.is_failure
-        ]
+        repairs = []
+        for edge, rate in zip(self.edges, rates, strict=True):
+            # An infinite repair time is an assumption, not a fault of the cluster.
+            if edge.event.kind in (EventKind.REPAIR, EventKind.RECONNECT) or (rate and not edge.event.kind.is_failure):
+                repairs.append(edge)
         recovering = {UNKNOWN, *(number for number, state in enumerate(self.states) if state.down_fraction < 1)}
         while found := {edge.source for edge in repairs if edge.target in recovering} - recovering:
             recovering |= found
@@ -256,17 +283,29 @@ class MarkovChain:
                 parts[before].append((seconds, route))
             else:
                 affected = tuple(name for name in self.services if any(name in names for names in recovery))
-                cause = _RECOVERY_CAUSES.get(edge.event.kind, OutageCause.FAILBACK)
-                has_member = edge.event.resource and edge.event.kind.is_failure
-                row = cause, affected, (edge.event.resource,) if has_member else ()
+                assert edge.result is not None
+                row = edge.result.recovery.cause, affected, edge.result.recovery.members
                 frequencies[row] += count
                 parts[row].append((seconds, (*route, edge)))
 
-        totals = [
-            CauseTotal(*row, float(frequencies[row]), float(sum(seconds for seconds, _ in items)), _choose_route(items))
-            for row, items in parts.items()
-        ]
+        endings = self._find_endings(rows, rates, occupancy)
+        totals = []
+        for row, items in parts.items():
+            downtime = float(sum(seconds for seconds, _ in items))
+            totals.append(CauseTotal(*row, float(frequencies[row]), downtime, _choose_route(items), endings.get(row)))
         return sorted(totals, key=lambda total: -total.downtime)
+
+    def _find_endings(
+        self, rows: Sequence[_CauseKey | None], rates: Vector, occupancy: Vector
+    ) -> dict[_CauseKey, EventKind]:
+        """Return the repair that most often ends each cause. `rows` has the cause of each state."""
+        counts: dict[_CauseKey, dict[EventKind, float]] = defaultdict(lambda: defaultdict(float))
+        for edge, rate in zip(self.edges, rates, strict=True):
+            row = rows[edge.source]
+            if row and rate and edge.target != UNKNOWN and rows[edge.target] != row:
+                counts[row][edge.event.kind] += occupancy[edge.source] * rate
+        likeliest = {row: max(kinds, key=kinds.__getitem__) for row, kinds in counts.items()}
+        return {row: kind for row, kind in likeliest.items() if not kind.is_failure}
 
     def _list_cause_keys(self, causes: Sequence[OutageCause | None], occupancy: Vector) -> list[_CauseKey | None]:
         """Return the cause, the services, and the failed members of each state, or None if nothing is down."""

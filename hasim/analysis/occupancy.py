@@ -22,13 +22,19 @@ _DOUBLINGS: Final = 10
 """The period is divided into 2**10 steps, which changes the result by about 0.1% at most."""
 _MAX_SPARSE_OPERATIONS: Final = 10**9
 """The limit on the steps times the transitions of a large chain. It takes a few seconds."""
+_PRECISE_SPARSE_OPERATIONS: Final = 2 * 10**8
+"""The work that may go into steps that are shorter than every state, which makes the result precise."""
 
 
 class ChainFlow(NamedTuple):
-    """The mean rate of each event per second, and the expected seconds in each state, ending with `UNKNOWN`."""
+    """The mean rate of each event per second, and the expected seconds in each state, ending with `UNKNOWN`.
+
+    `error` is the seconds of downtime by which the approximation of the failure timeouts can be off.
+    """
 
     rates: Vector
     occupancy: Vector
+    error: float = 0
 
 
 def compute_occupancy(
@@ -68,7 +74,8 @@ def _solve_dense(size: int, sources: Indexes, targets: Indexes, rates: Vector, d
 def _solve_sparse(size: int, sources: Indexes, targets: Indexes, rates: Vector, duration: float) -> Vector:
     """Take explicit Euler steps. A state that lasts less than a step is left entirely, and counts for its mean time."""
     exit_rates = np.bincount(sources, rates, size)
-    steps_per_second = max(2**_DOUBLINGS / duration, 4 * exit_rates[0])
+    affordable = _PRECISE_SPARSE_OPERATIONS / len(rates) / duration
+    steps_per_second = max(2**_DOUBLINGS / duration, 4 * exit_rates[0], min(exit_rates.max(), affordable))
     step_seconds = 1 / np.maximum(exit_rates, steps_per_second)
     probabilities = np.zeros(size)
     probabilities[0] = 1

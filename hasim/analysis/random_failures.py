@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from heapq import merge
+from math import inf
 from random import Random
 from typing import Final, NamedTuple
 
@@ -85,7 +86,7 @@ class RandomHistory:
         while True:
             for event in events:
                 mean = self._model.get_mean_seconds(event)
-                if mean is None or (time := time + random.expovariate(1 / mean)) >= self._end:
+                if mean is None or mean == inf or (time := time + random.expovariate(1 / mean)) >= self._end:
                     return
                 yield TimedEvent(time, event, random.random())
 

@@ -13,6 +13,7 @@ from hasim.core.failcount import get_fail_count
 from hasim.replay.history.state_sampling import StateSample, StateSampler
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.sandbox import Sandbox
+from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.events import UnitRestartDue
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.events import RecheckDue
@@ -66,6 +67,8 @@ class SimulatedReaction(NamedTuple):
         False if the simulation ended before the cluster rested or repeated itself.
     looping : tuple of str
         The primitives whose crash loops cause the cycle.
+    records : tuple of EventRecord
+        The events on the way.
     """
 
     world: World
@@ -75,6 +78,7 @@ class SimulatedReaction(NamedTuple):
     cycle: dict[tuple[str, ...], float] | None
     is_finished: bool
     looping: tuple[str, ...] = ()
+    records: tuple[EventRecord, ...] = ()
 
 
 class _Observer:
@@ -173,6 +177,7 @@ class ReactionSimulator:
             cycle=cycle,
             is_finished=all(step.settled for step in sandbox.steps) and (not seconds or cycle is not None),
             looping=observer.looping,
+            records=tuple(record for step in sandbox.steps for record in step.records),
         )
 
 

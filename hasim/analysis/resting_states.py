@@ -1,9 +1,8 @@
-"""The states of the Markov chain: a cluster at rest, what can happen to it, and why a service is down in it."""
+"""The states of the Markov chain: a cluster at rest, and what can happen to it."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
-from enum import StrEnum
 from typing import Final, NamedTuple
 
 from hasim.analysis.failure_model import (
@@ -14,12 +13,12 @@ from hasim.analysis.failure_model import (
     build_event_inputs,
     build_visit_inputs,
     find_instances,
-    list_crash_loops,
     list_failing_nodes,
     list_failing_primitives,
     needs_cleanup,
 )
 from hasim.analysis.node_signatures import SignatureReader
+from hasim.analysis.outage_causes import NamedCause, OutageCause, name_outage, name_recovery
 from hasim.analysis.reaction import (
     SHORT_TIMEOUT_SECONDS,
     CountKey,
@@ -30,18 +29,12 @@ from hasim.analysis.reaction import (
     select_decisive_counts,
 )
 from hasim.analysis.workers import WorldCache
-from hasim.core.cib import Cib
 from hasim.core.failcount import format_name
-from hasim.core.scheduler import schedule
-from hasim.core.settings import read_property
-from hasim.core.simulate.partition import clear_failures
-from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, StateSample
-from hasim.replay.log.admin_node import read_resources
+from hasim.replay.history.state_sampling import StateSample
 from hasim.replay.log.board_actions import build_command
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import measure_time_to_mid_interval
-from hasim.simulator.stack.status.cluster_status import read_fail_counts, unpack_cached
-from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.status.cluster_status import read_fail_counts
 
 FailurePath = tuple[FailureEvent, ...]
 
@@ -49,29 +42,6 @@ _TIMER_SPACING_SECONDS: Final = 60
 """The pause before an event while failures are waiting to expire, so that they expire one at a time."""
 _MAX_SHOWN_KILLS: Final = 10
 """The number of kills that an example shows on the way to a threshold. Beyond that, it sets the fail count."""
-
-
-class OutageCause(StrEnum):
-    """Why a service is unavailable. The first four end by themselves, and the others last until a repair."""
-
-    FAILOVER = "failover"
-    PROCESS_RECOVERY = "process_recovery"
-    CRASH_LOOP_FAILOVER = "crash_loop_failover"
-    FAILBACK = "failback"
-    ALL_NODES_DOWN = "all_nodes_down"
-    NO_QUORUM = "no_quorum"
-    WAIT_FOR_ALL = "wait_for_all"
-    NO_ELIGIBLE_NODE = "no_eligible_node"
-    FAIL_COUNT = "fail_count"
-    UNFENCED = "unfenced"
-    CRASH_LOOP = "crash_loop"
-    UNCOUNTED_LOOP = "uncounted_loop"
-    BLOCKED = "blocked"
-    NO_MONITOR = "no_monitor"
-    RETRYING = "retrying"
-    OTHER = "other"
-    SPLIT_BRAIN = "split_brain"
-    NEVER_RECOVERS = "never_recovers"
 
 
 class RestingState(NamedTuple):
@@ -98,8 +68,6 @@ class RestingState(NamedTuple):
         Why they are.
     members : tuple of str
         The primitives that have failed, if the cause is about them.
-    is_restless : bool
-        Whether the cluster keeps retrying, other than in a crash loop.
     nodes_up, isolated : int
         The numbers of nodes that are powered on, and that are cut off.
     """
@@ -113,7 +81,6 @@ class RestingState(NamedTuple):
     down_fraction: float
     cause: OutageCause | None
     members: tuple[str, ...]
-    is_restless: bool
     nodes_up: int
     isolated: int
 
@@ -127,7 +94,8 @@ class EventResult(NamedTuple):
     """The state after an event, or None if it is unknown, and the downtime on the way, as in `SimulatedReaction`.
 
     `work` is the number of simulated events, which does not depend on the computer. `increments` are those of the fail
-    counts that are not a part of the state, and `restarted_nodes` have lost all their fail counts.
+    counts that are not a part of the state, and `restarted_nodes` have lost all their fail counts. `recovery` is
+    the cause of the downtime.
     """
 
     state: RestingState | None
@@ -135,6 +103,7 @@ class EventResult(NamedTuple):
     work: int
     increments: dict[CountKey, int]
     restarted_nodes: tuple[str, ...] = ()
+    recovery: NamedCause = NamedCause(OutageCause.OTHER)
 
 
 class RestingStateSpace(WorldCache[FailureEvent]):
@@ -175,7 +144,7 @@ class RestingStateSpace(WorldCache[FailureEvent]):
             if key[0] in self.rules and key not in state.decisive_counts and count > counts.get(key, 0):
                 increments[key] = count - counts.get(key, 0)
         restarted = tuple(node for node in self.nodes if _has_restarted(before, reaction.world, node))
-        return EventResult(state, reaction.downtime, work, increments, restarted)
+        return EventResult(state, reaction.downtime, work, increments, restarted, name_recovery(event, reaction))
 
     def list_example_inputs(self, path: FailurePath) -> Iterator[Sequence[InputData]]:
         """Yield the inputs of each event of a path, and of the earlier kills that the threshold requires."""
@@ -256,11 +225,12 @@ class RestingStateSpace(WorldCache[FailureEvent]):
 
         down = sample.select_unavailable(services)
         fraction = float(bool(down))
-        cause = _find_cause(world, sample, self.nodes, down) if down else None
         if cycle and cycle.get(down, 0) < 1:
             down = tuple(name for name in services if any(name in names for names in cycle))
-            fraction, cause = sum(cycle.values()), OutageCause.RETRYING
-        cause, members = _blame_members(reaction, cause, down, counts)
+            fraction = sum(cycle.values())
+        cause, members = name_outage(reaction, down) if down else (None, ())
+        if cause is OutageCause.FAIL_COUNT:
+            members = tuple(name for name, _ in counts if any(name in sample.catalog.members[each] for each in down))
         return RestingState(
             key=(*sorted(signatures.values()), f"{cause} {down}"),
             nodes=tuple(sorted(signatures, key=signatures.__getitem__)),
@@ -271,7 +241,6 @@ class RestingStateSpace(WorldCache[FailureEvent]):
             down_fraction=fraction,
             cause=cause,
             members=members,
-            is_restless=cycle is not None and not reaction.looping,
             nodes_up=sum(world.machines[node].on for node in self.nodes),
             isolated=len(isolated),
         )
@@ -337,74 +306,3 @@ def _find_isolated(path: FailurePath) -> set[str]:
         if event.kind in (EventKind.ISOLATE, EventKind.RECONNECT):
             isolated ^= {event.node}
     return isolated
-
-
-def _blame_members(
-    reaction: SimulatedReaction, cause: OutageCause | None, down: Sequence[str], counts: Collection[CountKey]
-) -> tuple[OutageCause | None, tuple[str, ...]]:
-    """Return the cause, made more precise if it is the failure of certain primitives, and those primitives."""
-    world, sample = reaction.world, reaction.sample
-    members = [member for service in down for member in sample.catalog.members[service]]
-    if cause is OutageCause.FAIL_COUNT:
-        return cause, tuple(name for name, _ in counts if name in members)
-    if cause in (OutageCause.RETRYING, OutageCause.OTHER) and reaction.looping:
-        return OutageCause.CRASH_LOOP, reaction.looping
-    if cause is OutageCause.OTHER:
-        running = {name for name, _ in sample.roles}
-        for name in members:
-            if member_cause := _find_member_cause(world, name, is_running=name in running):
-                return member_cause, (name,)
-    return cause, ()
-
-
-def _find_member_cause(world: World, name: str, *, is_running: bool) -> OutageCause | None:
-    """Return why the cluster does not recover a primitive that has failed, or None if no such reason applies."""
-    resource = read_resources(world)[name]
-    has_monitor = any(element.get("name") == "monitor" for element in resource.element.walk())
-    if resource.active_on and not is_running and not has_monitor:
-        return OutageCause.NO_MONITOR
-    if resource.failed and resource.blocked and not resource.managed:
-        return OutageCause.BLOCKED
-    # The DC ignores a failed monitor until the transition that has started it ends.
-    has_loop = any((name, node.name) in list_crash_loops(world) for node in resource.active_on)
-    if has_loop and not is_running and resource.managed:
-        return OutageCause.UNCOUNTED_LOOP
-    return None
-
-
-def _find_cause(world: World, sample: StateSample, nodes: Sequence[str], down: Sequence[str]) -> OutageCause:
-    """Return why services are unavailable, or OTHER if that is not certain."""
-    if any(sample.down[name] == MULTIPLE_ACTIVE for name in down):
-        return OutageCause.SPLIT_BRAIN
-    if not any(world.machines[node].on and not world.stacks[node].remoted for node in nodes):
-        return OutageCause.ALL_NODES_DOWN
-    viewpoint = find_viewpoint(world)
-    if viewpoint is None:
-        return OutageCause.OTHER
-
-    if not viewpoint.is_quorate and read_property(viewpoint.cib, "no_quorum_policy") != "ignore":
-        corosync = world.stacks[viewpoint.node].corosync
-        has_enough_votes = corosync is not None and corosync.waiting and corosync.total >= corosync.quorum
-        return OutageCause.WAIT_FOR_ALL if has_enough_votes else OutageCause.NO_QUORUM
-    cluster = unpack_cached(viewpoint.cib, int(world.now), world.timezone)
-    if cluster.options.fencing_enabled and any(node.unclean for node in cluster.nodes):
-        return OutageCause.UNFENCED
-    return _find_placement_cause(viewpoint.cib, world, sample, down)
-
-
-def _find_placement_cause(cib: Cib, world: World, sample: StateSample, down: Sequence[str]) -> OutageCause:
-    """Return why services are unavailable in a partition that may run them, by asking the scheduler."""
-    members = {member for name in down for member in sample.catalog.members[name]}
-    if _can_place(cib, world, members):
-        return OutageCause.OTHER
-    if sample.fail_counts:
-        failed = {name for name, _ in sample.fail_counts}
-        if _can_place(clear_failures(cib, failed, list(world.machines)), world, members):
-            return OutageCause.FAIL_COUNT
-    return OutageCause.NO_ELIGIBLE_NODE
-
-
-def _can_place(cib: Cib, world: World, primitives: set[str]) -> bool:
-    """Return whether the scheduler finds a node for each of the primitives."""
-    placed = {leaf.configured_id for leaf in schedule(cib, int(world.now)).cluster.leaves() if leaf.assigned}
-    return primitives <= placed

@@ -15,16 +15,18 @@ from matplotlib.patches import Patch
 from matplotlib.text import Text
 
 from hasim.analysis.failure_model import EventKind
-from hasim.analysis.resting_states import OutageCause
+from hasim.analysis.outage_causes import OutageCause
 from hasim.i18n import join_sentences, translate
 from hasim.plotting import _axes
 from hasim.views.expected_downtime import (
     DowntimeRow,
     PlotText,
+    describe_cause,
     describe_row,
     format_availability,
     format_downtime,
     format_rounded,
+    list_main_causes,
     name_cause,
 )
 from hasim.views.labels import join_with_commas
@@ -44,13 +46,17 @@ _COLORS: Final = {
         OutageCause.PROCESS_RECOVERY,
         OutageCause.CRASH_LOOP_FAILOVER,
         OutageCause.FAILBACK,
+        OutageCause.RESTART,
     ),
     "warning": (
         OutageCause.WAIT_FOR_ALL,
         OutageCause.FAIL_COUNT,
         OutageCause.UNFENCED,
         OutageCause.CRASH_LOOP,
-        OutageCause.RETRYING,
+        OutageCause.RELAPSE,
+        OutageCause.EXPIRING_COUNT,
+        OutageCause.UNCOUNTED_LOOP,
+        OutageCause.FENCING_LOOP,
     ),
     "error": (OutageCause.SPLIT_BRAIN, OutageCause.NO_MONITOR, OutageCause.NEVER_RECOVERS),
 }
@@ -58,6 +64,7 @@ _COLORS: Final = {
 _COMPACT_NINES: Final = (1, 7)
 """The usual scale of `plot_compact`, which in a year is from 37 days to 3 seconds."""
 _MAX_CHAIN_STATES: Final = 8
+_MIN_STATE_SECONDS: Final = 0.1
 _STATE_INCHES: Final = 1.2
 """The height of a state of the chain, with the space around it."""
 
@@ -66,21 +73,29 @@ def plot_expected_downtime(
     rows: Sequence[DowntimeRow],
     duration: float,
     text: PlotText,
+    examples: Sequence[str],
     lang: str,
     *,
     figsize: tuple[float, float] | None = None,
     figure: Figure | None = None,
 ) -> Figure:
-    """Plot the downtime of each row on the left, and the shares of its causes on the right."""
+    """Plot the downtime of each row on the left, and the shares of its causes on the right.
+
+    `examples` are the sentences about the largest causes.
+    """
     size = _axes.get_font_size()
     if figure is None:
-        line_count = sum(len(_wrap(each, 72 * _WIDTH_INCHES, size, lang)) for each in (text.warnings, text.assumptions))
-        height = _MARGIN_INCHES + _ROW_INCHES * max(len(rows), 2) + _LINE_INCHES * line_count
+        paragraphs = text.warnings, *([sentence] for sentence in examples), text.assumptions
+        line_count = sum(len(_wrap(each, 72 * _WIDTH_INCHES, size, lang)) for each in paragraphs)
+        label_lines = max((len(_axes.wrap_text(row.label, 72 * _WIDTH_INCHES / 4, size)) for row in rows), default=1)
+        row_height = max(_ROW_INCHES, _LINE_INCHES * label_lines)
+        height = _MARGIN_INCHES + row_height * max(len(rows), 2) + _LINE_INCHES * line_count
         figure = _axes.create_figure(_axes.resolve_figsize(figsize) or (_WIDTH_INCHES, height))
     width = 72 * figure.get_figwidth()
     figure.set_layout_engine("constrained")
-    # The legend belongs to a subfigure, because it would cover a text at the bottom of its own figure.
-    panel = figure.add_subfigure(figure.add_gridspec(1, 1)[0], facecolor="none")
+    # The legend and the examples each have a subfigure, because they would cover a text at the bottom of the same one.
+    frame = figure.add_subfigure(figure.add_gridspec(1, 1)[0], facecolor="none")
+    panel = frame.add_subfigure(frame.add_gridspec(1, 1)[0], facecolor="none")
     total_ax, share_ax = panel.subplots(1, 2, sharey=True, width_ratios=(3, 2))
 
     _label_rows(total_ax, rows, max_width=width / 4)
@@ -88,16 +103,21 @@ def plot_expected_downtime(
     cause_styles = _draw_shares(share_ax, rows, lang)
     _add_legend(panel, cause_styles, width, "outside lower center")
 
-    # The warnings go above the plots, and the assumptions below them.
+    # The warnings go above the plots, and the examples and the assumptions below them.
     palette = _axes.get_palette(total_ax)
     small = _axes.get_font_size("small")
     if text.warnings:
         lines = _wrap(text.warnings, width, size, lang)
         _axes.select_fonts([figure.suptitle("\n".join(lines), fontsize=size, color=palette.warning)])
+    if examples:
+        lines = [line for sentence in examples for line in _wrap([sentence], width, size, lang)]
+        _axes.select_fonts([frame.supxlabel("\n".join(lines), x=0.02, ha="left", fontsize=size, color=palette.text)])
     lines = _wrap(text.assumptions, width, small, lang)
     _axes.select_fonts([figure.supxlabel("\n".join(lines), fontsize=small, color=palette.muted)])
     title = "\n".join(_axes.wrap_text(text.title, 0.6 * width, size))
-    alt_text = " ".join([_describe_rows(rows, duration, text.title, lang), *text.warnings, *text.assumptions])
+    alt_text = " ".join(
+        [_describe_rows(rows, duration, text.title, lang), *examples, *text.warnings, *text.assumptions]
+    )
     _finish(total_ax, share_ax, title, alt_text, lang)
     return figure
 
@@ -145,7 +165,11 @@ def _label_rows(ax: Axes, rows: Sequence[DowntimeRow], max_width: float) -> floa
 
 
 def _describe_rows(rows: Sequence[DowntimeRow], duration: float, title: str, lang: str) -> str:
-    return " ".join([f"{title}:", *(describe_row(row, duration, lang) for row in rows)])
+    sentences = [f"{title}:"]
+    for row in rows:
+        sentences.append(describe_row(row, duration, lang))
+        sentences += [describe_cause(row, cause, duration, lang) for cause in list_main_causes(row, rows)]
+    return " ".join(sentences)
 
 
 def _finish(total_ax: Axes, share_ax: Axes, title: str, alt_text: str, lang: str) -> None:
@@ -319,9 +343,11 @@ def _merge_states(graph: nx.MultiDiGraph[int]) -> nx.DiGraph[Any]:
     """Merge the states with the same numbers of nodes and the same cause, and keep those that last longest."""
     keys = {}
     seconds: Counter[Any] = Counter()
+    downtimes: Counter[Any] = Counter()
     for state, data in graph.nodes(data=True):
         keys[state] = (data["nodes_up"], data["isolated"], data["cause"])
         seconds[keys[state]] += data["seconds"]
+        downtimes[keys[state]] += data["downtime"]
 
     merged: nx.DiGraph[Any] = nx.DiGraph()
     for key, total in seconds.most_common(_MAX_CHAIN_STATES):
@@ -329,6 +355,7 @@ def _merge_states(graph: nx.MultiDiGraph[int]) -> nx.DiGraph[Any]:
         nodes_down = graph.nodes[0]["nodes_up"] - nodes_up  # State 0 is the initial one.
         faults = nodes_down + isolated
         merged.add_node(key, nodes_up=nodes_up, isolated=isolated, cause=cause, seconds=total, faults=faults)
+        merged.nodes[key]["downtime"] = downtimes[key]
     for source, target, data in graph.edges(data=True):
         if keys[source] != keys[target] and keys[source] in merged and keys[target] in merged:
             merged.add_edge(keys[source], keys[target], is_failure=EventKind(data["event"]).is_failure)
@@ -345,4 +372,7 @@ def _describe_state(state: Mapping[str, Any], lang: str) -> list[str]:
         outcome = translate("plot.downtime.down", lang, cause=state["cause"])
     else:
         outcome = translate("plot.downtime.up", lang)
-    return [nodes, outcome, format_rounded(state["seconds"], lang)]
+    time, downtime = format_rounded(state["seconds"], lang), format_rounded(state["downtime"], lang)
+    if state["downtime"] >= _MIN_STATE_SECONDS and downtime != time:  # The recoveries, or a part of each retry
+        time = translate("plot.downtime.including", lang, time=time, downtime=downtime)
+    return [nodes, outcome, time]

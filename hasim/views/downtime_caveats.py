@@ -8,7 +8,7 @@ from itertools import combinations
 from typing import Final, NamedTuple
 
 from hasim.analysis.failure_model import list_failing_primitives
-from hasim.analysis.resting_states import OutageCause
+from hasim.analysis.outage_causes import OutageCause
 from hasim.core.settings import read_property
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
@@ -56,8 +56,6 @@ def list_design_caveats(row: DowntimeRow, resource: str | None, lang: str) -> It
         yield translate("downtime.caveat.date_rules", lang)
     if any(world.stacks[node].remoted for node in world.nodes):  # A node runs Pacemaker Remote.
         yield translate("downtime.caveat.remote", lang)
-    if any(state.is_restless for state in chain.states):  # The cluster keeps retrying in some state.
-        yield translate("downtime.caveat.restless", lang)
     if _depends_on_fence_race(row):
         yield translate("downtime.caveat.fence_race", lang)
     yield from _explain_largest_cause(row, lang)
@@ -82,8 +80,8 @@ def _explain_largest_cause(row: DowntimeRow, lang: str) -> Iterator[str]:
     largest = row.solution.causes[0]
     if largest.cause in (OutageCause.NO_MONITOR, OutageCause.UNCOUNTED_LOOP):
         yield translate(f"downtime.caveat.{largest.cause}", lang, resource=largest.members[0])
-    elif largest.cause is OutageCause.FAIL_COUNT and row.model.resource_mttf:
-        # Processes fail at random, and without a failure-timeout their fail counts add up to the threshold.
+    elif largest.cause is OutageCause.FAIL_COUNT:
+        # Without a failure-timeout, fail counts add up to the threshold, and a ban outlasts the repair of a node.
         resources = read_resources(row.start)
         if largest.members and not any(resources[name].failure_timeout for name in largest.members):
             yield translate("downtime.caveat.no_failure_timeout", lang)

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from math import floor, log10
-from textwrap import shorten
+from math import floor, inf, log10
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from hasim.analysis.failure_model import FAILURE_RATES, RATE_NAMES, FailureModel, MeanSeconds
-from hasim.analysis.markov_chain import CauseTotal, MarkovChain, Solution
-from hasim.analysis.resting_states import OutageCause
+from hasim.analysis.markov_chain import TOLERANCE, CauseTotal, MarkovChain, Solution
+from hasim.analysis.outage_causes import OutageCause
 from hasim.i18n import format_list, translate
-from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_duration, format_seconds
+from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_downtime_parts, format_duration, format_seconds
 from hasim.replay.editing.alternative import COMMAND, NODE_COUNT, SettingChange, get_alternative_settings
 from hasim.simulator.stack import World
 from hasim.views.comparison import format_change, format_setting
@@ -20,9 +19,8 @@ if TYPE_CHECKING:
     import networkx as nx
 
 YEAR_SECONDS: Final = 365 * UNIT_SECONDS["days"]
-_COMMAND_END_CHARACTERS: Final = 30
-"""The length of each end of a long command in a label. Compared commands often differ only in their last words."""
 _MAX_NAMED_SERVICES: Final = 3
+_MAIN_CAUSE_SHARE: Final = 0.2
 
 
 class DowntimeRow(NamedTuple):
@@ -71,10 +69,8 @@ def format_values(values: Mapping[str, Any], lang: str) -> str:
             labels.append(translate(f"downtime.rate.{name}", lang, mean=_format_mean(value, lang)))
         elif name == COMMAND and value is None:
             labels.append(translate("downtime.no_command", lang))
-        elif name == COMMAND and len(value) > 2 * _COMMAND_END_CHARACTERS:
-            start = shorten(value, _COMMAND_END_CHARACTERS, placeholder="")
-            end = value[-_COMMAND_END_CHARACTERS:].split(" ", 1)[-1]  # Without the word that was cut.
-            labels.append(f"{start} … {end}")
+        elif name == COMMAND:  # Any part of it can be the one that matters.
+            labels.append(value)
         elif name != COMMAND and value and get_alternative_settings()[name].unit == "seconds":
             labels.append(f"{format_setting(SettingChange(name, value), lang)}: {format_period(value, lang)}")
         else:
@@ -83,7 +79,7 @@ def format_values(values: Mapping[str, Any], lang: str) -> str:
 
 
 def _format_mean(mean: MeanSeconds, lang: str) -> str:
-    if not mean:
+    if not mean or mean == inf:
         return translate("downtime.never", lang)
     if isinstance(mean, Mapping):
         parts = [f"{name} {format_period(seconds, lang)}" for name, seconds in mean.items()]
@@ -164,18 +160,56 @@ def describe_frequency(frequency: float, duration: float, lang: str) -> str:
 
 
 def describe_row(row: DowntimeRow, duration: float, lang: str) -> str:
-    """Return the downtime of a combination, with its largest cause."""
+    """Return the downtime of a combination."""
     solution = row.solution
-    fields = {"label": row.label, "downtime": format_downtime(solution, lang)}
     if not solution.is_reliable:
-        return translate("downtime.row.incomplete", lang, **fields)
-    fields["availability"] = format_availability(1 - solution.downtime / duration)
-    if not solution.causes:
-        return translate("downtime.row.no_cause", lang, **fields)
-    largest = solution.causes[0]
-    fields["cause"] = name_cause(largest, row.chain.services, lang)
-    fields["share"] = f"{min(largest.downtime / solution.downtime, 1):.0%}"
-    return translate("downtime.row", lang, **fields)
+        return translate("downtime.row.incomplete", lang, label=row.label, downtime=format_downtime(solution, lang))
+    availability = format_availability(1 - solution.downtime / duration)
+    return translate(
+        "downtime.row", lang, label=row.label, downtime=format_parts(solution, lang), availability=availability
+    )
+
+
+def format_parts(solution: Solution, lang: str) -> str:
+    """Return the downtime, with its two parts if a service can run on too many nodes."""
+    duplicated = sum(cause.downtime for cause in solution.causes if cause.cause is OutageCause.SPLIT_BRAIN)
+    if not duplicated or not solution.is_reliable:
+        return format_downtime(solution, lang)
+    return format_downtime_parts(solution.downtime, duplicated, lang, format_rounded)
+
+
+def list_main_causes(row: DowntimeRow, rows: Sequence[DowntimeRow]) -> list[CauseTotal]:
+    """Return the largest cause of a row, and others that account for much of it or of its difference from `rows`."""
+    solution = row.solution
+    if not solution.is_reliable:
+        return []
+    best = min((each.solution for each in rows if each.solution.is_reliable), key=lambda each: each.downtime)
+    difference = solution.downtime - best.downtime
+    is_different = difference > TOLERANCE * solution.downtime
+    best_seconds = {(cause.cause, cause.members): cause.downtime for cause in best.causes}
+    main = solution.causes[:1]
+    for cause in solution.causes[1:]:
+        added = cause.downtime - best_seconds.get((cause.cause, cause.members), 0)
+        is_decisive = is_different and added >= _MAIN_CAUSE_SHARE * difference
+        if is_decisive or cause.downtime >= _MAIN_CAUSE_SHARE * solution.downtime:
+            main.append(cause)
+    return main
+
+
+def describe_cause(row: DowntimeRow, cause: CauseTotal, duration: float, lang: str) -> str:
+    """Return the name and the share of a cause, how often it happens, how long it lasts, and what ends it."""
+    key = "downtime.largest_cause" if cause is row.solution.causes[0] else "downtime.next_cause"
+    share = f"{min(cause.downtime / row.solution.downtime, 1):.0%}"
+    if cause.cause in (OutageCause.NEVER_RECOVERS, OutageCause.NO_MONITOR):  # It happens at most once.
+        chance = f"{min(cause.frequency, 1):.0%}" if cause.frequency >= 0.01 else "< 1%"
+        figures = translate("downtime.probability", lang, share=chance, period=format_period(duration, lang))
+    else:
+        frequency = describe_frequency(cause.frequency, duration, lang)
+        mean = format_rounded(cause.downtime / cause.frequency, lang)
+        figures = translate("downtime.cause_figures", lang, frequency=frequency, mean=mean)
+    if cause.ending:
+        figures = translate(f"downtime.until.{cause.ending.name.lower()}", lang, figures=figures)
+    return translate(key, lang, cause=name_cause(cause, row.chain.services, lang), share=share, figures=figures)
 
 
 def describe_dead_ends(row: DowntimeRow, lang: str, *, is_labeled: bool) -> list[str]:
@@ -208,7 +242,7 @@ def describe_model(models: Sequence[FailureModel], lang: str) -> list[str]:
             if first and all(other == first for other in others):
                 shared_means[name] = first
         # The sentence of a kind needs one number for each of its means. A mean may also be a mapping by resource.
-        if all(isinstance(shared_means.get(name), float) for name in names):
+        if all(isinstance(shared_means.get(name), float) for name in names) and inf not in shared_means.values():
             fields = {name: format_period(mean, lang) for name, mean in shared_means.items()}
             sentences.append(translate(f"downtime.model.{kind}", lang, **fields))
         elif shared_means:
@@ -232,6 +266,7 @@ def build_chain_graph(row: DowntimeRow, lang: str) -> nx.MultiDiGraph[int]:
 
     chain, solution = row.chain, row.solution
     graph: nx.MultiDiGraph[int] = nx.MultiDiGraph()
+    downtimes = chain.list_state_downtimes(solution)
     for number, (state, cause) in enumerate(zip(chain.states, solution.state_causes, strict=True)):
         graph.add_node(
             number,
@@ -240,6 +275,7 @@ def build_chain_graph(row: DowntimeRow, lang: str) -> nx.MultiDiGraph[int]:
             down=state.down,
             cause=translate(f"downtime.cause.{cause}", lang) if cause else "",
             seconds=float(solution.occupancy[number]),
+            downtime=downtimes[number],
         )
     for edge, rate in zip(chain.edges, solution.rates.tolist(), strict=True):
         if rate and edge.target in graph:

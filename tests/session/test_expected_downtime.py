@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor
 from datetime import timedelta
-from math import comb, e
+from math import comb, e, inf
 from multiprocessing import get_context
 from typing import Any
 
@@ -128,6 +128,55 @@ def test_fixed_timeout_races_with_the_next_failure() -> None:
     cluster = build_cluster(1, migration_threshold=2, failure_timeout=timeout)
     downtime = compute(cluster, resource_mttf=mttf, response_time=None, duration=10 * YEAR)
     assert downtime == pytest.approx(banned / cycle * 10 * YEAR, rel=0.01)
+
+
+def sample_downtime(threshold: int, timeout: float, mttf: float, response_time: float) -> tuple[float, float]:
+    """Return the mean downtime in a year of two nodes with real timers, and its standard error."""
+    random, size = np.random.default_rng(0), 20_000
+    runs, host = np.arange(size), np.zeros(size, int)
+    time, downtime = np.zeros(size), np.zeros(size)
+    counts, failed_at = np.zeros((size, 2), int), np.full((size, 2), -inf)
+    while (time < YEAR).any():
+        time += random.exponential(mttf, size)
+        counts[time[:, None] - failed_at > timeout] = 0
+        counts[runs, host] += 1
+        failed_at[runs, host] = time
+        is_banned = counts[runs, host] >= threshold
+        is_down = is_banned & (counts[runs, 1 - host] >= threshold)
+        visit, expiry = response_time * random.exponential(1, size), failed_at[runs, 1 - host] + timeout - time
+        seconds = np.where(is_down, np.minimum(visit, expiry), 5.1)
+        downtime += np.clip(YEAR - time, 0, seconds)
+        time += seconds
+        counts[is_down & (visit < expiry)] = 0
+        counts[runs[is_down], 1 - host[is_down]] = 0
+        host = np.where(is_banned, 1 - host, host)
+    return downtime.mean(), downtime.std() / np.sqrt(size)
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize(
+    ("threshold", "timeout_days", "mttf_days", "response_time"),
+    [(1, 1, 5, HOUR), (2, 2, 2, HOUR), (3, 2, 2, None), (3, 7, 7, HOUR), (5, 10, 2, None), (5, 4, 2, HOUR)],
+)
+def test_bounds_contain_the_downtime_with_real_timers(
+    threshold: int, timeout_days: int, mttf_days: int, response_time: int | None
+) -> None:
+    cluster = build_cluster(2, migration_threshold=threshold, failure_timeout=timeout_days * DAY)
+    result = cluster.expected_downtime(resource_mttf=mttf_days * DAY, response_time=response_time).summary().iloc[0]
+    mean, error = sample_downtime(threshold, timeout_days * DAY, mttf_days * DAY, response_time or inf)
+    assert result["downtime_low"] - 3 * error < mean < result["downtime_high"] + 3 * error
+    assert result["downtime_high"] < 1.02 * result["downtime_low"]
+
+
+def test_nodes_that_are_never_repaired_follow_the_mission_formula() -> None:
+    cluster = build_cluster(3)
+    result = cluster.expected_downtime(node_mttf=2 * YEAR, node_mttr=inf)
+    mean_reliability = 3 * (1 - e**-1) - 2 * (1 - e**-1.5) / 1.5
+    assert result.summary()["availability"][0] == pytest.approx(mean_reliability, abs=0.001)
+    assert "never_recovers" not in read_causes(result)
+    history = cluster.simulate_failures(YEAR, node_mttf=10 * DAY, node_mttr=inf)
+    assert [kind for _, kind, _ in list_faults(history)] == ["broken"] * 3
 
 
 @pytest.mark.parametrize("interval", [10, 60, 120, 900, 7200])
@@ -274,6 +323,48 @@ def test_crash_loop_during_a_slow_start_never_reaches_the_threshold() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("timeout", [300, HOUR])
+def test_return_to_a_broken_node_has_one_name_whatever_the_timeout(timeout: int) -> None:
+    cluster = build_cluster(2, preferred_node="node1", migration_threshold=2, failure_timeout=timeout)
+    result = cluster.expected_downtime(crash_loop_mttf=YEAR, response_time=8 * HOUR)
+    assert result.causes()["cause"][0] == "return to a broken node"
+    story = "expired (failure-timeout), web moved to node1, and web crashed on node1 again."
+    for text in (str(result), get_alt_text(result.plot())):
+        assert story in text
+        assert ".session(0).plot()" in text
+    assert "prefer node1" in str(result)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("threshold", "cause"), [(3, "expiring_count"), (INFINITY, "crash_loop")])
+def test_count_that_expires_between_two_monitors_is_named(threshold: int, cause: str) -> None:
+    cluster = build_cluster(2, migration_threshold=threshold, failure_timeout=30, monitor_interval=60)
+    result = cluster.expected_downtime(crash_loop_mttf=30 * DAY)
+    assert list(read_causes(result)) == [cause]
+    assert "another resource" not in str(result)
+
+
+@pytest.mark.slow
+def test_small_cause_is_told_if_it_makes_the_difference() -> None:
+    cluster = build_cluster(2, migration_threshold=3)
+    text = str(cluster.expected_downtime(resource_mttf=7 * DAY, monitor_interval=[10, 60]))
+    assert "web was killed on node1 3 times, web moved to node2, and web was killed on node2 3 times." in text
+    assert "usually until an administrator comes" in text
+    assert "recovery of a process (4%)" in text
+    assert "detection 30.1 s" in text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("rates", [PARTITIONS, {"resource_mttf": 7 * DAY, "crash_loop_mttf": 30 * DAY}])
+def test_states_add_up_to_the_headline(rates: dict[str, Any]) -> None:
+    result = build_cluster(2, failure_timeout=DAY).expected_downtime(**rates)
+    total = sum(seconds for _, seconds in result.graph().nodes(data="downtime"))
+    assert total == pytest.approx(result.summary()["downtime"][0], rel=0.01)
+    assert "including" in str(result.plot_chain().get_label())
+    assert ("on two nodes 2 h" in str(result)) is (rates is PARTITIONS)
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(("node", "has_downtime"), [("node1", False), ("node2", True)])
 def test_fence_race_is_named_where_the_placement_decides(node: str, has_downtime: bool) -> None:
     result = build_slow_start().expected_downtime(partition_mttf=YEAR, partition_mttr=HOUR, preferred_node=node)
@@ -285,7 +376,7 @@ def test_fence_race_is_named_where_the_placement_decides(node: str, has_downtime
 def test_blocked_resource_and_its_command_are_named() -> None:
     command = "pcs resource update web op monitor interval=10s timeout=20s on-fail=block"
     result = build_cluster(2).expected_downtime(resource_mttf=YEAR, command=[None, command])
-    assert result.causes()["cause"][0] == "blocked after a failure"
+    assert result.causes()["cause"][0] == "no recovery because of on-fail"
     assert "on-fail=block: " in str(result)
 
 
@@ -323,7 +414,8 @@ def test_largest_cause_names_its_service() -> None:
 def test_endless_retries_are_measured_and_reported() -> None:
     result = solve_task("remote/retry").expected_downtime(**RARE)
     assert result.summary()["downtime"][0] == pytest.approx(4 * HOUR, rel=0.02)
-    assert "keeps retrying" in str(result)
+    assert "web1 failed to start on node1 again" in str(result)
+    assert list(read_causes(result)) == ["failed_start"]
 
 
 def test_disabled_service_is_refused_or_reported() -> None:

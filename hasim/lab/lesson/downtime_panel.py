@@ -211,6 +211,7 @@ class DowntimePanel:
         # The list may have changed while the click was on its way.
         for index, (row, cause) in enumerate(result._list_causes()):
             if format_key(row, cause) == key:
-                self.model.open_example(result.session(index), describe_example(row, cause, self._lang))
+                example = result.session(index)
+                self.model.open_example(example, describe_example(row, cause, example, self._lang))
                 self._opened_key = key
                 self._show_causes(result)

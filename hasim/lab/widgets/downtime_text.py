@@ -5,10 +5,12 @@ from html import escape
 from typing import Final
 
 from hasim.analysis.markov_chain import CauseTotal
-from hasim.analysis.resting_states import OutageCause
+from hasim.analysis.outage_causes import OutageCause
 from hasim.i18n import translate
+from hasim.replay.replay import Replay
 from hasim.views import expected_downtime as wording
 from hasim.views.expected_downtime import YEAR_SECONDS, DowntimeRow
+from hasim.views.outage_story import tell_story
 
 _COLUMNS: Final = ("cause", "frequency", "duration", "downtime")
 _PANEL_WARNINGS: Final = {
@@ -35,14 +37,10 @@ def format_key(row: DowntimeRow, cause: CauseTotal) -> str:
     return " ".join([row.label, cause.cause, *cause.services, *cause.members])
 
 
-def describe_example(row: DowntimeRow, cause: CauseTotal, lang: str) -> str:
-    """Name a cause, and list the events of its example."""
+def describe_example(row: DowntimeRow, cause: CauseTotal, example: Replay, lang: str) -> str:
+    """Name a cause, and tell the events of its example."""
     name = wording.name_cause(cause, row.chain.services, lang)
-    events: list[str] = []
-    for edge in cause.route:
-        kind = edge.event.kind.name.lower()
-        events.append(translate(f"playground.downtime.event.{kind}", lang, **edge.event._asdict()))
-    story = " → ".join(events) or translate("playground.downtime.event.none", lang)
+    story = tell_story(example, cause, lang) or translate("playground.downtime.event.none", lang)
     return translate("playground.downtime.example", lang, cause=name, label=row.label, events=story)
 
 

@@ -115,7 +115,7 @@ def test_partitions_show_the_benefit_of_fencing() -> None:
     playground = open_small_playground(partitions=True)
     panel, board = playground.downtime, playground.board
     panel.compare.value = "fencing"
-    assert re.search(r"Fencing: off: 2 h .* split brain .* Fencing: on: \d+ s", finish(panel))
+    assert re.search(r"Fencing: off: 2 h: down .* split brain .* Fencing: on: \d+ s", finish(panel))
     # Either node can be cut off, for an hour.
     assert "split brain</button></td><td>2 times in a year</td><td>60 min</td>" in panel.causes.html
     assert not panel.warnings.value
@@ -142,7 +142,7 @@ def test_cause_opens_without_losing_the_cluster_or_the_result(tmp_path: Path) ->
     result = panel.model.result
 
     click_cause(panel, "2 nodes", "wait_for_all")
-    assert "node1 fails → node2 fails → node1 is repaired" in board.view._note.value
+    assert "node2 had a hardware failure, and node1 was powered on" in board.view._note.value
     click_cause(panel, "3 nodes", "no_quorum")
     assert (len(board.session.nodes), board.session.running()["db"]) == (3, [])
     board.power("node1", True)
