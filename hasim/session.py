@@ -1345,6 +1345,7 @@ class Session(Replay):
               before you received the cluster of an exercise also counts as waiting.
 
             The last column, ``duplicated``, is the part of ``seconds`` in which the resource ran on too many nodes.
+            Select it with brackets, because a DataFrame has a method of that name.
 
         Raises
         ------

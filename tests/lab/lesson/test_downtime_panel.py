@@ -121,7 +121,7 @@ def test_partitions_show_the_benefit_of_fencing() -> None:
     assert not panel.warnings.value
     click_cause(panel, "split_brain")
     assert board.session.running()["db"] == ["node1", "node2"]
-    assert "node1 is cut off" in board.view._note.value
+    assert "the link between node1 and node2 failed" in board.view._note.value
 
     panel.sliders["partition_mttf"].value = NEVER
     finish(panel)
