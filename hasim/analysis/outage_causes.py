@@ -74,7 +74,6 @@ _OBSTACLES: Final = {
     },
 }
 """The keys of Why?'s causes that each name stands for. The first that applies wins."""
-_MEMBER_CAUSES: Final = (OutageCause.NO_MONITOR, OutageCause.BLOCKED, OutageCause.FAILED_START)
 
 
 def name_recovery(event: FailureEvent, reaction: SimulatedReaction) -> NamedCause:
@@ -107,7 +106,10 @@ def name_outage(reaction: SimulatedReaction, down: Sequence[str]) -> NamedCause:
             continue
         for cause, keys in _OBSTACLES.items():
             if explanation.cause_keys & keys:
-                return NamedCause(cause, (explanation.primitive,) if cause in _MEMBER_CAUSES else ())
+                # The explained primitive may only depend on the one that has failed.
+                has_failed = any(name == explanation.primitive for name, _ in sample.fail_counts)
+                is_culprit = cause is OutageCause.NO_MONITOR or (cause is OutageCause.BLOCKED and has_failed)
+                return NamedCause(cause, (explanation.primitive,) if is_culprit else ())
     return _name_retries(reaction)
 
 
