@@ -23,6 +23,8 @@ _SHARED_BRIEF_KEYS = {
     "opt-in.rule": "opt-in",
 }
 """The causes that differ only in details, and the key of their brief wording."""
+_BANS = categories.CANNOT_START | {"location", "cli-ban", "failures", "failed"}
+"""The causes whose brief wording names nothing but a resource and the nodes that it is kept off."""
 
 
 class CauseDepth(IntEnum):
@@ -65,6 +67,7 @@ class Cause:
     `nodes` is empty if the cause applies to all nodes. `edit` removes the cause from a CIB, whereas `remedies` are
     changes that a user can make. `links` is the dependency chain from the explained resource to the affected resource.
     `elements` holds the ids and attribute names to show as evidence, and `settings` the options that decided.
+    With `is_merged`, it stands for several causes of one kind, and so has only its brief wording.
     """
 
     key: str
@@ -76,6 +79,7 @@ class Cause:
     elements: tuple[str, ...] = field(default=(), compare=False)
     depth: CauseDepth = CauseDepth.STATE
     settings: tuple[str, ...] = field(default=(), compare=False)
+    is_merged: bool = False
 
     @property
     def identity(self) -> tuple[object, ...]:
@@ -94,7 +98,7 @@ class Cause:
     def describe(self, lang: str, *, brief: bool = False) -> str:
         """Describe the cause as a clause. With `brief`, use the message ``brief.<key>`` if there is one."""
         key = f"brief.{_SHARED_BRIEF_KEYS.get(self.key, self.key)}"
-        if not (brief and has_message(key)):
+        if not ((brief or self.is_merged) and has_message(key)):
             key = f"explain.{self.key}"
         fields = {"count": len(self.nodes), **self.fields}
         return translate(key, lang, **fields, nodes=format_names(self.nodes, lang))
@@ -162,12 +166,26 @@ def merge_causes(causes: Iterable[Cause]) -> list[Cause]:
         if not adds_nodes:
             merged[cause.identity] = replace(known, links=shortest_links)
         else:
-            merged[cause.identity] = replace(
-                known,
-                links=shortest_links,
-                nodes=(*known.nodes, *cause.nodes),
-                edit=compose_edits(known.edit, cause.edit),
-                remedies=tuple(dict.fromkeys((*known.remedies, *cause.remedies))),
-                elements=tuple(dict.fromkeys((*known.elements, *cause.elements))),
-            )
+            merged[cause.identity] = replace(_combine(known, cause), links=shortest_links)
     return list(merged.values())
+
+
+def merge_by_kind(causes: Iterable[Cause]) -> list[Cause]:
+    """Merge the causes that keep a resource off nodes in the same way, such as two bans, preserving the order."""
+    merged: dict[tuple[object, ...], Cause] = {}
+    for cause in causes:
+        kind = (cause.key, cause.fields["resource"]) if cause.key in _BANS else (*cause.identity, cause.nodes)
+        known = merged.get(kind)
+        merged[kind] = cause if known is None else replace(_combine(known, cause), is_merged=True)
+    return list(merged.values())
+
+
+def _combine(first: Cause, second: Cause) -> Cause:
+    """Return the first cause, extended by the nodes, the remedies, and the evidence of the second."""
+    return replace(
+        first,
+        nodes=tuple(dict.fromkeys((*first.nodes, *second.nodes))),
+        edit=compose_edits(first.edit, second.edit),
+        remedies=tuple(dict.fromkeys((*first.remedies, *second.remedies))),
+        elements=tuple(dict.fromkeys((*first.elements, *second.elements))),
+    )

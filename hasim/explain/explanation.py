@@ -6,9 +6,10 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from itertools import pairwise
 
 from hasim.explain import categories
-from hasim.explain.cause import Cause, join_clauses
+from hasim.explain.cause import Cause, join_clauses, merge_by_kind
 from hasim.explain.remedies import Remedy
 from hasim.explain.statement import (
     ACTUAL_STATE,
@@ -23,7 +24,7 @@ from hasim.explain.statement import (
     Statement,
     StatementRole,
 )
-from hasim.explain.summary import count_words
+from hasim.explain.summary import count_words, fit_clauses
 from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import display_text, truncate
 from hasim.replay.history.effects import Effect
@@ -31,7 +32,8 @@ from hasim.replay.history.effects import Effect
 MAX_SUMMARY_WORDS = 50
 MAX_REACTION_WORDS = 45
 """This leaves room for the state of a group."""
-MAX_CAUSES = 3
+MIN_CAUSES = 3
+"""The number of causes that are named even if there is no room for them."""
 MAX_CAUSE_WORDS = 34
 """The room for causes in the sentence about a situation."""
 MAX_REPR_LENGTH = 240
@@ -76,6 +78,8 @@ class Reaction:
         What set it off. A single trigger is stated as the cause, and several only as what came before.
     brief : str
         `decider` in a few words, or "" if it has no such wording.
+    rest : str
+        A sentence with the further reasons, for which `decider` had no room.
     """
 
     event: str
@@ -83,6 +87,7 @@ class Reaction:
     settings: tuple[str, ...] = ()
     triggers: tuple[Effect, ...] = ()
     brief: str = ""
+    rest: str = ""
 
 
 @dataclass(frozen=True)
@@ -295,11 +300,18 @@ class Explanation:
 
     @property
     def details(self) -> list[str]:
-        """The further faults, the warnings, and the notes."""
+        """The further reasons and faults, the warnings, and the notes."""
         statements = [*self.headline, *select_statements(self, ACTUAL_STATE, WARNING, NOTE)]
         described = self._list_summary_texts()
-        texts = dict.fromkeys(item.describe(self.lang) for item in statements)
+        texts = dict.fromkeys([*self._list_omitted_reaction(), *(item.describe(self.lang) for item in statements)])
         return [text for text in texts if text not in described]
+
+    def _list_omitted_reaction(self) -> list[str]:
+        """Return the sentences of the reaction for which the headline has no room."""
+        if self.reaction is None:
+            return []
+        told = self._describe_reaction(self.reaction)
+        return [text for text in (self.reaction.event, self.reaction.decider, self.reaction.rest) if text not in told]
 
     def _state_situation(self) -> Statement:
         """Return the sentence that gives the situation and its causes."""
@@ -310,24 +322,17 @@ class Explanation:
         return Statement(SITUATION, f"situation.{key}", fields)
 
     def _describe_causes(self) -> str:
-        """Join the first causes and their dependencies. A later cause is shortened if it is similar or too long."""
+        """Join the causes, merged by kind, and their dependencies. The first cause is never shortened."""
         lang = self.lang
+        causes = merge_by_kind(self.causes)
+        full: list[str] = []
+        for previous, cause in pairwise([None, *causes]):
+            is_similar = previous is not None and cause.key == previous.key
+            full.append(cause.describe(lang, brief=is_similar))
+        brief = [*full[:1], *(cause.describe(lang, brief=True) for cause in causes[1:])]
         links = describe_links(self.causes, lang)
-        clauses: list[str] = []
-        previous_key = ""
-        for cause in self.causes[:MAX_CAUSES]:
-            clause = cause.describe(lang)
-            word_count = count_words(" ".join([*clauses, clause, *links]), lang)
-            should_shorten = word_count > MAX_CAUSE_WORDS or cause.key == previous_key
-            if clauses and should_shorten:
-                clause = cause.describe(lang, brief=True)
-            clauses.append(clause)
-            previous_key = cause.key
-        clauses += links
-        omitted = self.causes[MAX_CAUSES:]
-        if omitted:
-            clauses.append(translate("explanation.more-causes", lang, count=len(omitted)))
-        return join_clauses(clauses, lang)
+        room = MAX_CAUSE_WORDS - count_words(" ".join(links), lang)
+        return join_clauses([*fit_clauses(full, brief, room, lang, least=MIN_CAUSES), *links], lang)
 
     def format_lines(self) -> list[str]:
         """Format the cause, the notes, the evidence, and the remedies.
@@ -379,7 +384,7 @@ def add_statements(
 def note_omitted(explanation: Explanation, causes: Iterable[Cause]) -> list[Statement]:
     """Return a note for each of the causes that an explanation does not describe yet."""
     described = [value for item in explanation.statements for value in item.fields.values()]
-    described += explanation.causes[:MAX_CAUSES]
+    described += explanation.causes[:MIN_CAUSES]
     return [Statement(NOTE, "explanation.also", {"cause": cause}) for cause in causes if cause not in described]
 
 

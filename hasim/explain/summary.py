@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final
 
 from hasim.i18n import join_sentences, split_sentences, translate
@@ -31,6 +32,22 @@ def split_lead(text: str, lang: str) -> tuple[str, str]:
         includes_second = announcement in first
     count = 2 if includes_second else 1
     return join_sentences(sentences[:count], lang), join_sentences(sentences[count:], lang)
+
+
+def fit_clauses(full: Sequence[str], brief: Sequence[str], room: int, lang: str, least: int = 1) -> list[str]:
+    """Return the fullest wording of some clauses that has at most `room` words.
+
+    Clauses are shortened from the last to the first. If that is not enough, those after the first `least` are counted.
+
+    >>> fit_clauses(["a b c", "d e f"], ["a", "d"], 4, "en")
+    ['a b c', 'd']
+    >>> fit_clauses(["a b c", "d e f g h i j"], ["a", "d e f g h i"], 6, "en")
+    ['a', 'there is 1 more cause']
+    """
+    wordings = [[*full[:kept], *brief[kept:]] for kept in range(len(full), -1, -1)]
+    for shown in range(len(full) - 1, least - 1, -1):
+        wordings.append([*brief[:shown], translate("explanation.more-causes", lang, count=len(full) - shown)])
+    return next((each for each in wordings if count_words(" ".join(each), lang) <= room), wordings[-1])
 
 
 def count_words(text: str, lang: str) -> int:

@@ -14,7 +14,7 @@ from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, list_cause_changes, merge_causes, select_causes
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, list_cause_changes, merge_causes, select_causes
 from hasim.explain.causes.activity import Activity, note_operations, rank_activity
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
@@ -323,7 +323,7 @@ class ResourceExplainer:
         # It should stop, but the transition has no stop that can run.
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
-            causes = self._find_cycle() or causes
+            causes = self._find_cycle() or self._find_stop_holders() or causes
         unverifiable = _select_unverifiable(causes)
         # A clone instance has no node, but is still active.
         if situation == "instance" and status.leaf.active_on:
@@ -387,6 +387,20 @@ class ResourceExplainer:
         if not is_due or "stop" in status.state.tasks:
             return []
         return list(find_ordering_cycle(self._decision, status.leaf, self._scheduler.try_schedule))
+
+    def _find_stop_holders(self) -> list[Cause]:
+        """Return why another resource, which has to stop first, does not. Removing that must let this one stop."""
+        leaf = self._status.leaf
+        search = BlockerSearch(self._decision, self._facts)
+        for other in self._decision.cluster.leaves():
+            if other is leaf or other.managed or not other.active_on:
+                continue
+            causes = merge_causes(each for each in search.find_unmanaged_causes(other) if each.key != "target-role")
+            state = self._runner.predict_without(causes)
+            if state is not None and "stop" in state.tasks:
+                link = ResourceDependency("stops-after", leaf.name, other.name)
+                return [cause.with_link(link) for cause in causes]
+        return []
 
     def find_causes(self) -> tuple[list[Cause], bool]:
         """Return the causes and whether they are proven.

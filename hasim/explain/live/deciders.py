@@ -13,7 +13,7 @@ from hasim.core.resource import Primitive
 from hasim.core.roles import OnFail
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, list_cause_nodes, merge_by_kind
 from hasim.explain.causes.placement import select_deciding
 from hasim.explain.causes.resource import ResourceExplainer, explain_resource
 from hasim.explain.explanation import RESTART_SITUATIONS, Explanation, describe_links
@@ -62,9 +62,10 @@ def _find_main_cause(placement: Explanation, hosts: Sequence[str]) -> Cause | No
 
 
 def _rank_obstacles(present: Explanation, triggers: Sequence[Effect]) -> list[Cause]:
-    """Return the causes that keep a resource down, with offline nodes last because they are the most evident.
+    """Return the causes that keep a resource down, starting with those that are the only obstacle on a node.
 
-    The absence of a node that the last trigger names is left out, unless there is no other cause.
+    Offline nodes come last because they are the most evident. The absence of a node that the last trigger names is
+    left out, unless there is no other cause.
     """
     trigger_nodes = set(triggers[-1].nodes if triggers else ())
 
@@ -73,7 +74,13 @@ def _rank_obstacles(present: Explanation, triggers: Sequence[Effect]) -> list[Ca
 
     causes = [cause for cause in present.causes if cause.depth is not CauseDepth.DETAIL]
     informative = [cause for cause in causes if not repeats_trigger(cause)]
-    return sorted(informative or causes, key=lambda cause: cause.key in categories.OFFLINE)
+    obstacle_counts = Counter(list_cause_nodes(causes))
+
+    def rank(cause: Cause) -> tuple[bool, bool]:
+        is_alone = not cause.nodes or any(obstacle_counts[node] == 1 for node in cause.nodes)
+        return cause.key in categories.OFFLINE, not is_alone
+
+    return sorted(informative or causes, key=rank)
 
 
 def _find_last_failed_start(episode: Episode, outcome: Outcome) -> str:
@@ -153,19 +160,18 @@ class DeciderFinder(ReactionWriter):
         return [self._describe_cause(deciding), *details]
 
     def list_obstacles(self, present: Explanation, triggers: Sequence[Effect] = ()) -> list[Clause]:
-        """Return what keeps a resource down: the main obstacle in full, and the next one briefly."""
-        causes = _rank_obstacles(present, triggers)
-        if not causes:
-            return []
-        main, *others = causes
-        main_clause = self._describe_cause(main)
-        blocks_all_nodes = not main.nodes or main.key in categories.LACKS_QUORUM
-        if blocks_all_nodes or not others:
-            return [main_clause]
-        second = others[0]
-        has_votes = second.key == "no-quorum-votes"  # The brief wording would omit the vote counts.
-        text = second.describe(self.lang, brief=not has_votes)
-        return [main_clause, self._describe_cause(second)._replace(text=text)]
+        """Return what keeps a resource down, with one clause for each kind of obstacle."""
+        causes = merge_by_kind(_rank_obstacles(present, triggers))
+        if causes and causes[0].key in categories.LACKS_QUORUM:
+            causes = causes[:1]  # The missing nodes are the reason for that, and no further obstacle.
+        clauses = []
+        named_links: set[ResourceDependency] = set()
+        for cause in causes:
+            is_link_named = not named_links.isdisjoint(cause.links[:1])
+            named_links.update(cause.links[:1])
+            clause = self._describe_cause(replace(cause, links=()) if is_link_named else cause)
+            clauses.append(clause._replace(is_obstacle=True))
+        return clauses
 
     def _unpack(self, transition: records.TransitionRecord) -> WorkingSet:
         return unpack_cached(transition.cib, to_epoch(self.world, transition.time), self.world.timezone)
@@ -427,7 +433,7 @@ class DeciderFinder(ReactionWriter):
     def _list_fencing_deciders(self, episode: Episode, fencing: Fencing, triggers: Sequence[Effect]) -> list[Clause]:
         """Say who or what had a node fenced, if that is known.
 
-        The first that applies is named: a user's request, the watchdog, a fence race, the token timeout, or
+        The first that applies is named: a user's request, the watchdog, a fence race and the token timeout, or
         the scheduler's reason.
         """
         node = fencing.node
@@ -436,8 +442,6 @@ class DeciderFinder(ReactionWriter):
         if _was_reset_by_watchdog(episode, node):
             return [self._build_clause("takeover.watchdog", node=node)]
         race = self._describe_race(episode, fencing)
-        if race:
-            return [race]
 
         # A node that falls silent, as after a power loss, is noticed when Corosync's token times out.
         stack = episode.before.stacks.get(node)
@@ -447,7 +451,10 @@ class DeciderFinder(ReactionWriter):
         was_lost = fencing.decision is not None and is_outside_partition(fencing.decision.cib, node)
         if corosync is not None and follows_silence and was_lost:
             silence = self._build_clause("fenced.silent", node=node, seconds=f"{corosync.conf.token / 1000:g}")
-            return [silence, self._build_clause("fenced.necessary", setting="stonith-enabled", node=node)]
+            necessity = self._build_clause("fenced.necessary", setting="stonith-enabled", node=node)
+            return [race, silence] if race else [silence, necessity]
+        if race:
+            return [race]
         reason = describe_fencing_reason(fencing, self.world, self.lang)
         if reason:
             return [self._build_clause("fenced.reason", setting=self._name_setting(fencing), node=node, reason=reason)]

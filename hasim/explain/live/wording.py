@@ -12,7 +12,7 @@ from hasim.explain.cause import Cause, format_names, join_clauses
 from hasim.explain.explanation import MAX_REACTION_WORDS, Reaction, describe_links
 from hasim.explain.live.history import format_time
 from hasim.explain.live.triggers import join_triggers, merge_triggers, select_triggers
-from hasim.explain.summary import count_words
+from hasim.explain.summary import count_words, fit_clauses
 from hasim.i18n import has_message, translate
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import NODE_LOSSES, Episode, Outcome
@@ -32,6 +32,7 @@ class Clause(NamedTuple):
     elements: tuple[str, ...] = ()
     brief: str = ""
     """The same in a few words, or "" if that would add nothing to a caption."""
+    is_obstacle: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,23 +59,39 @@ class ReactionWriter:
         is_cause = len(merged) == 1 and merged[0].kind != "command"
         conjunction = "because" if is_cause else "after"
 
-        # Drop the second trigger, and then the second clause, until the text is short enough.
-        for trigger_count, clause_count in ((2, 2), (1, 2), (1, 1)):
+        # Drop the second trigger if the text is too long with it.
+        for trigger_count in (2, 1):
             named = select_triggers(merged, about, trigger_count)
             if named:
                 event_sentence = self._translate(conjunction, event=event, trigger=join_triggers(named, self.lang))
             else:
                 event_sentence = self._translate("without_trigger", event=event)
-            reason_sentence = self.format_sentence(clauses[:clause_count])
-            if count_words(f"{event_sentence} {reason_sentence}", self.lang) <= MAX_REACTION_WORDS:
+            room = MAX_REACTION_WORDS - count_words(event_sentence, self.lang)
+            if count_words(self._join(clauses), self.lang) <= room:
                 break
+        decider, rest = self._fit_reasons(clauses, room)
 
         # Collect the Pacemaker options that decided. A failure expires because of failure-timeout.
         settings = [clause.setting for clause in clauses if clause.setting]
         if any(trigger.kind == "expired" for trigger in named):
             settings.insert(0, "failure-timeout")
         brief = self.format_sentence(clauses[:2], brief=True)
-        return Reaction(self._capitalize(event_sentence), reason_sentence, tuple(settings), tuple(triggers), brief)
+        return Reaction(self._capitalize(event_sentence), decider, tuple(settings), tuple(triggers), brief, rest)
+
+    def _fit_reasons(self, clauses: Sequence[Clause], room: int) -> tuple[str, str]:
+        """Return a sentence with the reasons that fit into `room` words, and one with the others.
+
+        Obstacles are shortened and then counted, because a node that is left out would look usable.
+        """
+        if len(clauses) > 1 and clauses[0].is_obstacle:
+            full = [self._join([clause]) for clause in clauses]
+            brief = [clause.brief for clause in clauses]
+            texts = fit_clauses(full, brief, room, self.lang)
+            shown = [Clause(text) for text in texts]
+            rest = [clause for clause, *own in zip(clauses, full, brief, strict=True) if set(own).isdisjoint(texts)]
+            return self.format_sentence(shown), self.format_sentence(rest)
+        count = len(clauses) if count_words(self._join(clauses), self.lang) <= room else 1
+        return self.format_sentence(clauses[:count]), self.format_sentence(clauses[count:])
 
     def format_sentence(self, clauses: Sequence[Clause], *, brief: bool = False) -> str:
         """Join clauses, or their brief wordings, into a sentence, which is empty if there are none."""
@@ -142,7 +159,7 @@ class ReactionWriter:
         # "rival" is the total score of the losing node. Unless that is 0, the reader needs both totals.
         can_omit_totals = cause.fields.get("rival") == "0"
         key = f"reaction.cause.{cause.key}" if can_omit_totals else f"reaction.past.{cause.key}"
-        if (can_omit_totals or is_past) and has_message(key):
+        if (can_omit_totals or is_past) and has_message(key) and not cause.is_merged:
             return translate(key, self.lang, **cause.fields, nodes=format_names(cause.nodes, self.lang))
         return cause.describe(self.lang)
 
@@ -152,8 +169,8 @@ class ReactionWriter:
         if is_past:
             # Of the past causes, only a preference for a node adds anything to the trigger.
             return text if cause.key == "preferred" else ""
-        # The diagram shows groups, so only a dependency through a constraint is named.
+        # The diagram shows groups, so only a dependency through a constraint is named. An ordering has no id here.
         link = cause.links[0] if cause.links else None
-        if link and link.id and not link.is_implicit:
+        if link and (link.id or link.key == "after") and not link.is_implicit:
             return join_clauses([link.describe(self.lang), text], self.lang)
         return text

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from hasim.core.moves import is_from_move
@@ -24,6 +24,7 @@ from hasim.views.diagram.data import (
     SceneData,
 )
 from hasim.views.diagram.mechanism_labels import serialize_mechanisms
+from hasim.views.diagram.obstacles import label_obstacle
 from hasim.views.labels import (
     label_client,
     label_instance,
@@ -118,7 +119,8 @@ def _serialize_node(
 def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> list[RestrictionData]:
     """Serialize a node's rows for the resources that have failed there, are banned from it, or were moved to it.
 
-    `allowed` is whether the resource may still run there. `can_unmove` is whether a move created the constraint.
+    Any other obstacle of a stopped service gets a row too. `allowed` is whether the resource may still run there.
+    `can_unmove` is whether a move created the constraint.
     """
 
     def create_row(name: str, note: str, *, allowed: bool, can_unmove: bool) -> RestrictionData:
@@ -134,7 +136,29 @@ def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> 
     for name, destination in view.mechanisms.moves.items():
         if destination == node:
             rows.append(create_row(name, translate("diagram.move", lang), allowed=True, can_unmove=True))
+    excluded = {row["id"] for row in rows if not row["allowed"]}
+    for name, note in _list_other_obstacles(view, node, excluded, lang):
+        rows.append(create_row(name, note, allowed=False, can_unmove=False))
     return rows
+
+
+def _list_other_obstacles(
+    view: cluster.ClusterView, node: str, excluded: set[str], lang: str
+) -> Iterator[tuple[str, str]]:
+    """Yield each stopped service with what keeps it off a node, unless a part of it is among the `excluded`."""
+    # While operations run, most stopped resources are about to start, which is not worth running the scheduler for.
+    if view.scheduler_input is None or any(resource.pending for resource in view.resources):
+        return
+    explained = set(excluded)
+    explained.update(resource.group for resource in view.resources if resource.group and resource.id in excluded)
+    for resource in view.inactive:
+        names = {resource.id, *resource.parents}
+        if resource.is_helper or resource.cloned or not explained.isdisjoint(names):
+            continue
+        explained.update(names)  # The first stopped member of a group holds back the later ones.
+        note = label_obstacle(view.scheduler_input, resource.id, node, lang)
+        if note:
+            yield resource.id, note
 
 
 def _serialize_instance(instance: cluster.InstanceView, positions: dict[str, int], lang: str) -> InstanceData:

@@ -103,5 +103,5 @@ def test_planned_stop_of_clone_instance_is_explained() -> None:
 def test_failed_stop_of_other_member_is_reported() -> None:
     stuck = build_history("d") + build_history("e", ("stop", 1))
     explanation = explain_resource(build_cluster(GROUP, {"n1": stuck, "n2": ""}, {"target-role": "Stopped"}), NOW, "d")
-    assert "the stop operation of e failed on n1" in explanation.cause
+    assert "e failed to stop on n1" in explanation.cause
     assert explanation.cause.startswith("d needs to stop on n1, but the cluster cannot stop it")

@@ -1,0 +1,108 @@
+"""Tests that a short answer leaves nothing out: the obstacles, what happens next, and what to do first."""
+
+import random
+
+import pytest
+
+from hasim import INFINITY, Cluster
+from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.diagram.serialize import serialize_view
+
+pytestmark = pytest.mark.slow
+
+NODES = ["ash", "elm", "fir", "oak"]
+OBSTACLE_WORDS = {"ban": "ban", "standby": "standby", "threshold": "threshold", "off": "power"}
+
+
+def exclude_every_node(seed: int) -> tuple[Cluster, dict[str, str]]:
+    """Return a cluster in which web has nowhere to run, and the kind of obstacle on each node."""
+    rng = random.Random(seed)
+    cluster = Cluster(NODES[: rng.randint(2, 4)], no_quorum_policy="ignore", stickiness=100)
+    cluster.add_resource("web", migration_threshold=1)
+    obstacles: dict[str, str] = {}
+    while hosts := cluster.running()["web"]:
+        (node,) = hosts
+        kinds = [kind for kind in OBSTACLE_WORDS if kind != "off" or "off" not in obstacles.values()]
+        obstacles[node] = rng.choice(kinds)
+        match obstacles[node]:
+            case "ban":
+                cluster.add_location("web", node, -INFINITY)
+            case "standby":
+                cluster.standby(node)
+            case "threshold":
+                cluster.kill("web")
+            case "off":
+                cluster.power(node, on=False)
+    return cluster, obstacles
+
+
+def read_rows(cluster: Cluster, lang: str = "en") -> dict[str, list[str]]:
+    nodes = serialize_view(build_cluster_view(cluster), lang)["nodes"]
+    return {node["name"]: [f"{row['id']}: {row['note']}" for row in node["restrictions"]] for node in nodes}
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_summary_accounts_for_every_node(seed: int) -> None:
+    cluster, obstacles = exclude_every_node(seed)
+    summary = cluster.why("web").summary
+    assert len(summary.split()) <= 50
+    for node, kind in obstacles.items():
+        assert node in summary
+        assert OBSTACLE_WORDS[kind] in summary
+
+
+def test_obstacles_of_one_kind_share_a_clause() -> None:
+    cluster = Cluster(NODES[:3], migration_threshold=1)
+    cluster.add_resource("web")
+    for node in ("elm", "fir"):
+        cluster.add_location("web", node, -INFINITY)
+    cluster.kill("web")
+    assert cluster.why("web").summary.endswith("migration-threshold 1); constraints ban web from elm and fir.")
+    assert "constraints ban web from elm and fir" in cluster.diagnose()[0].summary
+
+
+def test_diagram_shows_a_colocation_and_an_ordering() -> None:
+    cluster = Cluster(NODES[:3], migration_threshold=1)
+    for name in ("vip", "db", "web"):
+        cluster.add_resource(name)
+    cluster.add_location("vip", "ash", INFINITY)
+    cluster.add_colocation("db", "vip", -INFINITY)
+    cluster.add_order("db", "web")
+    cluster.standby("fir")
+    assert not any(read_rows(cluster).values())
+    cluster.kill("db")
+    assert read_rows(cluster) == {
+        "ash": ["db: must not run with vip", "web: starts only after db"],
+        "elm": ["db: migration threshold reached", "web: starts only after db"],
+        "fir": [],
+    }
+    assert read_rows(cluster, "ja")["ash"][0] == "db: vip と同居できない"
+
+
+def test_diagram_blames_no_node_for_a_disabled_group() -> None:
+    cluster = Cluster(NODES[:2])
+    cluster.add_resource("vip")
+    cluster.add_resource("web")
+    cluster.add_group("site", ["vip", "web"])
+    cluster.stop("site")
+    assert not any(read_rows(cluster).values())
+
+
+def test_blocked_stop_names_the_resource_that_holds_it() -> None:
+    cluster = Cluster(NODES[:2])
+    cluster.add_resource("disk")
+    cluster.add_resource("app")
+    cluster.add_group("stack", ["disk", "app"])
+    for line in ("pcs resource unmanage app", "pcs cluster stop elm --force", "systemctl stop --no-block pacemaker"):
+        cluster.run("ash", line)
+        cluster.wait(30)
+    assert cluster.why("disk").summary.endswith("app (is-managed=false); disk stops only after app.")
+
+
+def test_fence_race_names_the_token_timeout() -> None:
+    cluster = Cluster(NODES[:2], fencing=True)
+    cluster.partition(["ash"], ["elm"])
+    (fenced,) = (fencing.node for fencing in cluster.replay.timeline().fencings)
+    text = str(cluster.why(fenced))
+    assert "each asked to fence the other" in text
+    assert "token timeout" in text
