@@ -14,6 +14,7 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.statement import (
     ACTUAL_STATE,
     AGENT_ERROR,
+    FORECAST,
     GROUP_STATE,
     HIDDEN_CAUSE,
     MISTAKE,
@@ -186,6 +187,11 @@ class Explanation:
         return join_sentences(self._describe(ACTUAL_STATE), self.lang)
 
     @property
+    def forecast(self) -> str:
+        """What happens if nobody intervenes, such as the expiry of a failure. It follows the summary."""
+        return join_sentences(self._describe(FORECAST), self.lang)
+
+    @property
     def warnings(self) -> tuple[str, ...]:
         """All configuration mistakes that concern the resource."""
         return self._describe(WARNING)
@@ -268,7 +274,10 @@ class Explanation:
         if not any(faults) or count_words(paragraph, self.lang) <= MAX_REACTION_WORDS:
             return both
         is_still_wrong = self.is_problem or self.actual_state
-        if is_still_wrong and reaction.decider:
+        # An error only matters through what the cluster made of it, such as a ban by start-failure-is-fatal.
+        word_count = count_words(" ".join([*self._describe(GROUP_STATE), *faults, reaction.decider]), self.lang)
+        completes_error = self.agent_error and word_count <= MAX_SUMMARY_WORDS
+        if (is_still_wrong or completes_error) and reaction.decider:
             return reaction.decider
         return reaction.event
 
@@ -344,7 +353,7 @@ class Explanation:
         """
         lang = self.lang
         lines = [self.summary]
-        details = self.details
+        details = [self.forecast, *self.details] if self.forecast else self.details
         if not self.is_proven:
             details.append(translate("explanation.unproven", lang))
         if details:

@@ -219,6 +219,7 @@ class Evidence:
             },
             "fatal": lambda: find("fatal", node=node),
             "cleanup": lambda: find("cleanup", node=node, resource=name),
+            "expired": lambda: find("fail-count", node=node, resource=name, cause="expired"),
             "attribute": lambda: find("attribute", node=node, name=values["name"], value=values["value"]),
             "dc_elected": lambda: find("dc", dc=node),
             "fencing": lambda: find("fencing", target=node, asker=values["by"]),

@@ -28,13 +28,21 @@ from hasim.explain.live.outage import explain_outage, is_website_up
 from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
-from hasim.explain.live.trial import Trial, TrialStep, is_failure, list_start_steps, run_scheduler, run_trial
+from hasim.explain.live.timers import forecast_resource
+from hasim.explain.live.trial import (
+    Trial,
+    TrialStep,
+    is_failure,
+    list_leaves,
+    list_start_steps,
+    run_scheduler,
+    run_trial,
+)
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, SideEffect, changes
 from hasim.explain.remedies.candidates import CandidateGenerator
 from hasim.explain.remedies.search import find_side_effects
-from hasim.explain.runtime_facts import unpack_now
-from hasim.explain.scheduling.transition_prediction import is_active_on, resolve_primitives, strip_instance
+from hasim.explain.scheduling.transition_prediction import is_active_on, strip_instance
 from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
 from hasim.simulator.engine import EventRecord
@@ -79,7 +87,7 @@ class Verifier:
         self._retests: dict[tuple[str, str], Retest | None] = {}
 
     def verify(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> Explanation:
-        """Return an explanation whose faults, planned action, and remedies are tested on copies of the world.
+        """Return an explanation whose faults, planned action, forecast, and remedies are tested on copies of the world.
 
         If it explains an outage that its own remedies do not end, those of `others` are tried too.
         """
@@ -89,13 +97,14 @@ class Verifier:
         updated = self._add_masked_fault(self._update_faults(explanation))
         if self._viewpoint is not None and updated.situation in PLANS:
             updated = verify_plan(updated, Context(self._world, self._records, self._viewpoint, self._lang))
+        updated = add_statements(updated, *forecast_resource(updated, self._world))
         return replace(updated, find_remedies=partial(self._select_remedies, explanation, others))
 
     def verify_placement(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
         """Return the remedies that leave a resource running on a node, without their needless changes."""
 
         def is_placed(_: Remedy, trial: Trial) -> bool:
-            leaves = _list_leaves(trial.world, resource)
+            leaves = list_leaves(trial.world, resource)
             is_reported = is_active_on(leaves, node)
             # For bundles and fence devices, the cluster's report is enough. Others must really run there.
             if any(leaf.bundle is not None or leaf.is_fence_device for leaf in leaves):
@@ -340,7 +349,7 @@ class Verifier:
 
     def _suggest_monitoring(self, explanation: Explanation) -> list[Remedy]:
         """Return the changes that let the cluster detect a fault that it has missed, and therefore recover from it."""
-        leaves = _list_leaves(self._world, explanation.primitive)
+        leaves = list_leaves(self._world, explanation.primitive)
         if self._viewpoint is None or not leaves:
             return []
         cib = self._viewpoint.cib
@@ -455,7 +464,7 @@ class Verifier:
         """Return how a trial differs from doing nothing, for the resources other than `resource`."""
         before = _read_placement(self._baseline)
         after = _read_placement(trial.world)
-        own_primitives = {leaf.configured_id for leaf in _list_leaves(self._world, resource)}
+        own_primitives = {leaf.configured_id for leaf in list_leaves(self._world, resource)}
         return tuple(find_side_effects(before, after, own_primitives))
 
     def _try_until_manual(self, remedy: Remedy) -> Remedy:
@@ -554,7 +563,7 @@ class Verifier:
 
     def _is_meant_to_run(self, name: str) -> bool:
         """Return whether a resource is enabled, and the scheduler does not want to stop it anyway."""
-        leaves = _list_leaves(self._baseline, name)
+        leaves = list_leaves(self._baseline, name)
         return any(leaf.target_role is not Role.STOPPED and not self._is_leaving(leaf) for leaf in leaves)
 
     def _is_leaving(self, leaf: Primitive) -> bool:
@@ -577,7 +586,7 @@ class Verifier:
             return explain_stopped_cluster(world, name, lang)
         if is_outage:
             return explain_outage(Context(world, records, viewpoint, lang))
-        is_known = name in world.nodes or _list_leaves(world, name)
+        is_known = name in world.nodes or list_leaves(world, name)
         return explain_subject(world, records, name, lang) if is_known else None
 
     def _is_solved(self, explanation: Explanation, remedy: Remedy, trial: Trial) -> bool:
@@ -634,7 +643,7 @@ def _have_nodes_joined(remedy: Remedy, world: World) -> bool:
 
 
 def _must_run_once(world: World, name: str) -> bool:
-    return any(not (leaf.in_clone or leaf.bundle or leaf.is_fence_device) for leaf in _list_leaves(world, name))
+    return any(not (leaf.in_clone or leaf.bundle or leaf.is_fence_device) for leaf in list_leaves(world, name))
 
 
 def _append_step(known: Remedy | None, step: RemedyChange) -> tuple[RemedyChange, ...]:
@@ -687,11 +696,6 @@ def _collect_cause_pairs(explanation: Explanation) -> set[tuple[str, str]]:
     if not explanation.causes:
         return {("", "")}
     return {(cause.key, node) for cause in explanation.causes for node in (*cause.nodes, "")}
-
-
-def _list_leaves(world: World, resource: str) -> list[Primitive]:
-    view = find_viewpoint(world)
-    return resolve_primitives(unpack_now(view.cib, world), resource) if view else []
 
 
 def _list_fixes(world: World) -> list[tuple[str, object]]:

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule
-from hasim.explain.scheduling.transition_prediction import strip_instance
+from hasim.explain.runtime_facts import unpack_now
+from hasim.explain.scheduling.transition_prediction import resolve_primitives, strip_instance
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World, apply_fault, settle
 from hasim.simulator.stack.agents import ocf
@@ -34,6 +37,12 @@ def run_scheduler(world: World) -> Decision | None:
     if view is None:
         return None
     return schedule(view.cib, int(world.now), zone=get_timezone(world.timezone))
+
+
+def list_leaves(world: World, resource: str) -> list[Primitive]:
+    """Return the primitives of a resource according to the present CIB, or [] if no node runs the cluster."""
+    view = find_viewpoint(world)
+    return resolve_primitives(unpack_now(view.cib, world), resource) if view else []
 
 
 def list_start_steps(node: str) -> list[TrialStep]:
@@ -102,6 +111,17 @@ def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
         _settle(sim)
     if not steps:
         _settle(sim)
+    return Trial(sim.freeze(), has_succeeded=True)
+
+
+def run_until(world: World, time_ms: int, *, should_settle: bool = False) -> Trial:
+    """Continue a copy of the world up to a simulated time and, with `should_settle`, until it has reacted."""
+    sim = _LimitedSimulation(world)
+    sim.logs = False
+    with suppress(BudgetExceeded), limit_execution():
+        sim.run_until(time_ms)
+        if should_settle:
+            settle(sim, quick=True)
     return Trial(sim.freeze(), has_succeeded=True)
 
 

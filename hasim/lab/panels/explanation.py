@@ -132,7 +132,8 @@ def render_answer(
         scores = compare_scores(cib, int(session.world.now), primitive, zone=get_timezone(session.world.timezone))
         details += _render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem)
     details += _render_footnote(translate("panel.why.view", lang, node=viewpoint.node))
-    return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{link}{render_more(details, lang)}', lang)
+    forecast = f"<p>{escape(explanation.forecast)}</p>" if explanation.forecast else ""
+    return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{forecast}{link}{render_more(details, lang)}', lang)
 
 
 def _render_without_cluster(session: Session, lead: CaptionAnswer | None, lang: str) -> str:

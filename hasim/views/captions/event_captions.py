@@ -213,9 +213,11 @@ class EventCaptioner:
         return Claim("fatal", RESULT, nodes=(record.node,))
 
     def on_fail_count(self, record: records.FailCountRecord) -> Claim | None:
-        """Caption a monitor failure. A jump to INFINITY is captioned by the failed operation instead."""
+        """Caption a monitor failure or an expiry. A jump to INFINITY is captioned by the failed operation instead."""
         count = record.value
         name = record.resource
+        if record.cause == "expired":
+            return Claim("expired", CAUSE, resources=(name,), nodes=(record.node,))
         if record.cause != "failure" or not 0 < count < INFINITY:
             return None
         limit = self.thresholds.get(name)

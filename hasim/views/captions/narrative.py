@@ -18,7 +18,7 @@ from hasim.views.captions.event_captions import EventCaptioner
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 
-SYMPTOMS: Final = ("monitor_failed", "contact_lost", "reset", "expired", "command")
+SYMPTOMS: Final = ("monitor_failed", "contact_lost", "reset", "command")
 """The kinds of triggers that may be a late consequence of an earlier input."""
 
 

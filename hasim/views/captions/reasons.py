@@ -28,7 +28,15 @@ OUTAGE_KEYS: Final = (
     "result.unrecovered",
     "result.undetected",
 )
-_RETURN_KEYS: Final = ("cleanup", "cleared", "ban_removed", "node.standby.off", "fault.power-on", "software.started")
+_RETURN_KEYS: Final = (
+    "cleanup",
+    "expired",
+    "cleared",
+    "ban_removed",
+    "node.standby.off",
+    "fault.power-on",
+    "software.started",
+)
 """The inputs after which a service might be expected to move back."""
 _EVIDENT_CAUSES: Final = {"unclean", "unfenced", "loss-undetected", "loss-undetected.booting", "monitor-interval"}
 """The causes that pass by themselves, and that the result already implies."""

@@ -49,13 +49,22 @@ _MAY_MOVE_KEYS: Final = (
     "ban_removed",
     "cleared",
     "cleanup",
+    "expired",
     "constraint",
     "node.standby.on",
     "node.standby.off",
 )
 """The keys and families of the events after which a resource may move."""
 _JOIN_KEYS: Final = ("joined", "cluster_formed")
-_RECOVERY_KEYS: Final = ("cleanup", "move_requested", "cleared", "role.started", "node.standby.off", "joined")
+_RECOVERY_KEYS: Final = (
+    "cleanup",
+    "expired",
+    "move_requested",
+    "cleared",
+    "role.started",
+    "node.standby.off",
+    "joined",
+)
 _RESTART_KEYS: Final = ("rebooted", "fault.power-on", "machine.restarted", "software.started", "software.restarted")
 
 

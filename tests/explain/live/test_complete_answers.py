@@ -1,10 +1,12 @@
 """Tests that a short answer leaves nothing out: the obstacles, what happens next, and what to do first."""
 
 import random
+import re
 
 import pytest
 
-from hasim import INFINITY, Cluster
+from hasim import INFINITY, Cluster, Session
+from hasim.lab import Board
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import serialize_view
 
@@ -106,3 +108,66 @@ def test_fence_race_names_the_token_timeout() -> None:
     text = str(cluster.why(fenced))
     assert "each asked to fence the other" in text
     assert "token timeout" in text
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_forecast_of_an_expiry_comes_true(seed: int) -> None:
+    rng = random.Random(seed)
+    threshold = rng.randint(1, 3)
+    cluster = Cluster(NODES[: rng.randint(2, 3)], stickiness=rng.choice([0, INFINITY]))
+    cluster.add_resource(
+        "web", migration_threshold=threshold, failure_timeout=rng.choice([90, 86_400]), preferred_node="ash"
+    )
+    for _ in range(rng.randint(1, threshold + 1)):
+        cluster.kill("web")
+    match = re.match(
+        r"If you do nothing, .*? on (\w+) expires .*?(\d\d:\d\d:\d\d), and web \w+ \w+ (\w+)\.",
+        cluster.why("web").forecast,
+    )
+    assert match
+    failed_node, clock, host = match.groups()
+    board = Board(cluster, autosave=False)
+    hours, minutes, seconds = map(int, clock.split(":"))
+    is_tomorrow = "2026" in match[0]
+    cluster.wait(86_400 * is_tomorrow + (hours - 9) * 3600 + minutes * 60 + seconds - 1 - cluster.world.time / 1000)
+    assert cluster.fail_count("web", failed_node)
+    cluster.wait(5)
+    assert not cluster.fail_count("web", failed_node)
+    assert cluster.running()["web"] == [host]
+    board.settle()
+    assert "expired" in board.caption
+
+
+def test_forecast_names_the_end_of_a_move() -> None:
+    cluster = Cluster(NODES[:2], stickiness=0)
+    cluster.add_resource("web", preferred_node="ash")
+    assert not cluster.why("web").forecast
+    cluster.run("ash", "crm resource move web elm PT5M")
+    cluster.settle()
+    expected = "If you do nothing, the constraint cli-prefer-web stops applying at 09:05:02, and web moves to ash."
+    assert cluster.why("web").forecast == expected
+
+
+def test_forecast_waits_for_the_recheck_interval_of_an_old_pacemaker() -> None:
+    session = Session("tutorial", dialect="1.1")
+    session.configure(failure_timeout=60)
+    session.kill("httpd")
+    session.wait(240)
+    assert session.fail_count("httpd", "node1") == 1
+    forecast = session.why("httpd").forecast
+    assert "at 09:15:" in forecast
+    assert "cluster-recheck-interval" in forecast
+
+
+def test_failures_without_a_timeout_are_said_to_add_up() -> None:
+    session = Session("tutorial")
+    assert not session.why("httpd").forecast
+    session.kill("httpd")
+    assert "no failure-timeout is set" in session.why("httpd").forecast
+
+
+def test_move_below_the_threshold_names_the_setting_that_overrode_it() -> None:
+    session = Session("tutorial")
+    session.run("node1", "echo Nonsense >> /etc/httpd/conf/httpd.conf")
+    session.kill("httpd")
+    assert "start-failure-is-fatal=true" in str(session.why("httpd")).partition("Evidence:")[0]
