@@ -95,6 +95,10 @@ class Cause:
         """Return whether the cause concerns a node, either by name or because it concerns all nodes."""
         return not self.nodes or node in self.nodes
 
+    def is_addressed_by(self, changes: Iterable[RemedyChange]) -> bool:
+        """Return whether one of the changes is meant to remove the cause."""
+        return not {change.target for change in self.remedies}.isdisjoint(change.target for change in changes)
+
     def describe(self, lang: str, *, brief: bool = False) -> str:
         """Describe the cause as a clause. With `brief`, use the message ``brief.<key>`` if there is one."""
         key = f"brief.{_SHARED_BRIEF_KEYS.get(self.key, self.key)}"

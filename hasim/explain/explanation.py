@@ -158,8 +158,16 @@ class Explanation:
 
     @cached_property
     def remedies(self) -> tuple[Remedy, ...]:
-        """The remedies, most advisable first, computed on first use."""
-        return tuple(dict.fromkeys(self.find_remedies()))
+        """The remedies, most advisable first, computed on first use. The first removes what the text names first."""
+        remedies = list(dict.fromkeys(self.find_remedies()))
+        starts_with_causes = self.is_problem and not (self.mistake or self.hidden_cause)
+        if starts_with_causes:
+            remedies.sort(key=self._rank_remedy)
+        return tuple(remedies)
+
+    def _rank_remedy(self, remedy: Remedy) -> tuple[bool, int]:
+        positions = (index for index, cause in enumerate(self.causes) if cause.is_addressed_by(remedy.changes))
+        return remedy.is_destructive, next(positions, len(self.causes))
 
     @property
     def symptom(self) -> str:

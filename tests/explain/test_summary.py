@@ -44,7 +44,9 @@ def test_panel_starts_with_the_summary_and_folds_the_rest(line: str, expected: s
     session.run("node1", line)
     session.settle()
     shown, _, folded = render_answer(session, "httpd", "en").partition("<details")
-    assert shown.endswith(f'"hasim-cause">{expected}</p>')
+    forecast = session.why("httpd").forecast
+    assert shown.removesuffix(f"<p>{forecast}</p>").endswith(f'"hasim-cause">{expected}</p>')
+    assert forecast in shown
     assert session.why("httpd").evidence[0] in folded
     for lang in LANGUAGES:
         assert measure_width(session.why("httpd", lang=lang).summary) <= 1.25 * MAX_LEAD_WIDTH

@@ -114,17 +114,19 @@ class LostNodeCauseBuilder:
     def _suggest_allowing(self, device: str) -> Iterator[changes.RemedyChange]:
         """Yield the changes that allow a fence device on an online node."""
         online = [node.name for node in self.cluster.nodes if node.online and not node.unclean and not node.is_remote]
+        leaves = (leaf for leaf in self.cluster.leaves() if leaf.configured_id == device)
+        top = next((leaf.top.configured_id for leaf in leaves), device)  # A clone is placed as a whole.
         bans = [
             constraint
             for constraint in self.cib.constraints.all("rsc_location")
-            if constraint.get("rsc") == device
+            if constraint.get("rsc") in (device, top)
             and constraint.get("node") in online
             and parse_score(constraint.get("score")) < 0
         ]
         yield from (changes.unmove(constraint, self.cib) for constraint in bans)
         # In an opt-in cluster, a device needs a constraint that allows it.
         if online and not bans and not self.cluster.options.symmetric:
-            yield changes.prefer_node(device, online[0], score="0", is_taken=lambda id: self.cib.by_id(id) is not None)
+            yield changes.prefer_node(top, online[0], score="0", is_taken=lambda id: self.cib.by_id(id) is not None)
 
     def _suggest_node_changes(self, node: Node) -> tuple[changes.RemedyChange, ...]:
         """Suggest fencing an unclean node by hand and making it rejoin, with the more suitable one first."""

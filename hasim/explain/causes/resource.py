@@ -599,7 +599,13 @@ def _is_undetermined(causes: Sequence[Cause]) -> bool:
 def _select_unverifiable(causes: Sequence[Cause]) -> list[Cause]:
     """Return the causes whose remedies are offered even if the scheduler does not confirm them."""
     cycles = select_causes(causes, "ordering-cycle")
-    return cycles + _select_before_promotion(causes)
+    # A resource that has to stop stays down after its remedy, which the scheduler would not count as a success.
+    holders = [cause for cause in causes if cause.key in categories.UNMANAGED and _holds_stop(cause)]
+    return cycles + holders + _select_before_promotion(causes)
+
+
+def _holds_stop(cause: Cause) -> bool:
+    return any(link.key == "stops-after" for link in cause.links)
 
 
 def _select_before_promotion(causes: Iterable[Cause]) -> list[Cause]:

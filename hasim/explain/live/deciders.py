@@ -61,7 +61,7 @@ def _find_main_cause(placement: Explanation, hosts: Sequence[str]) -> Cause | No
     return causes[0] if causes else None
 
 
-def _rank_obstacles(present: Explanation, triggers: Sequence[Effect]) -> list[Cause]:
+def rank_obstacles(present: Explanation, triggers: Sequence[Effect]) -> list[Cause]:
     """Return the causes that keep a resource down, starting with those that are the only obstacle on a node.
 
     Offline nodes come last because they are the most evident. The absence of a node that the last trigger names is
@@ -161,7 +161,7 @@ class DeciderFinder(ReactionWriter):
 
     def list_obstacles(self, present: Explanation, triggers: Sequence[Effect] = ()) -> list[Clause]:
         """Return what keeps a resource down, with one clause for each kind of obstacle."""
-        causes = merge_by_kind(_rank_obstacles(present, triggers))
+        causes = merge_by_kind(rank_obstacles(present, triggers))
         if causes and causes[0].key in categories.LACKS_QUORUM:
             causes = causes[:1]  # The missing nodes are the reason for that, and no further obstacle.
         clauses = []

@@ -13,7 +13,7 @@ from hasim.explain import categories
 from hasim.explain.cause import format_names, select_causes
 from hasim.explain.causes.membership import diagnose_link
 from hasim.explain.explanation import NODE_SITUATIONS, Explanation, Reaction
-from hasim.explain.live.deciders import DeciderFinder, find_previous_hosts
+from hasim.explain.live.deciders import DeciderFinder, find_previous_hosts, rank_obstacles
 from hasim.explain.live.history import describe_fencing_reason, find_last_placement, format_time
 from hasim.explain.live.triggers import describe_trigger
 from hasim.explain.live.wording import Clause
@@ -48,12 +48,16 @@ def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: W
         reaction = explainer.explain_fencing(explanation.subject, is_present=explanation.is_problem)
         if reaction:
             # The reaction already tells when and why the node was fenced.
-            others = (each for each in explanation.statements if each.key not in _PAST_FENCINGS)
-            explanation = replace(explanation, statements=tuple(others))
+            statements = (each for each in explanation.statements if each.key not in _PAST_FENCINGS)
+            explanation = replace(explanation, statements=tuple(statements))
     elif explanation.situation == "running":
         reaction = explainer.explain_placement(explanation)
     elif explanation.situation in DOWN_SITUATIONS:
         reaction = explainer.explain_loss(explanation)
+        if reaction:  # Put the causes in the order in which the reaction names them, which the remedies follow.
+            named = rank_obstacles(explanation, reaction.triggers)
+            others = [cause for cause in explanation.causes if cause not in named]
+            explanation = replace(explanation, causes=(*named, *others))
     else:
         reaction = None
     return replace(explanation, reaction=reaction)

@@ -86,16 +86,21 @@ def find_split_brain_prevention(world: World, resource: str, node: str) -> Remed
     return None
 
 
-def _restore_cluster(world: World) -> World:
-    """Return the world after the network has been repaired, and the missing nodes have been started."""
+def repair_network(world: World) -> World:
+    """Return the world at the moment when all cables and links have been repaired."""
     sim = Simulation(world)
     for node in sorted(world.network.unplugged):
         apply_fault(sim, "plug", {"node": node})
     for pair in sorted(map(sorted, world.network.cuts)):
         apply_fault(sim, "heal", {"between": pair})
+    return sim.freeze()
+
+
+def _restore_cluster(world: World) -> World:
+    """Return the world after the network has been repaired, and the missing nodes have been started."""
     without_pacemaker = (node for node in list_cluster_nodes(world) if world.stacks[node].launcher is None)
     steps = [step for node in without_pacemaker for step in list_start_steps(node)]
-    return run_trial(sim.freeze(), steps).world
+    return run_trial(repair_network(world), steps).world
 
 
 def _isolate(world: World, node: str) -> World:

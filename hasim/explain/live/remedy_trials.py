@@ -1,8 +1,8 @@
 """Verification of explanations and remedies on copies of a simulated cluster.
 
 The scheduler only proposes remedies. One is offered if its commands succeed, the problem is gone once the cluster has
-settled, and nothing that worked has stopped. A remedy with a manual step has commands only up to that step. An
-installation only has to remove the error about the missing software.
+settled, and nothing that worked has stopped. A remedy with a manual step is tried only up to that step. If nothing
+solves the whole problem, a step that removes the first obstacle is offered as a partial remedy.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from hasim.explain.explanation import NODE_SITUATIONS, Explanation, add_statemen
 from hasim.explain.live.forecast import PLANS, verify_plan
 from hasim.explain.live.installation import suggest_power_switch
 from hasim.explain.live.outage import explain_outage, is_website_up
-from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention
+from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention, repair_network
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 from hasim.explain.live.timers import forecast_resource
@@ -56,10 +56,10 @@ MAX_RETESTS = 4
 """The number of failures of one explanation that are tested before it is worded."""
 MAX_FOLLOW_UPS = 2
 """The number of further problems that a remedy is extended to solve if it uncovers them."""
-_CLEANUPS = ("cleanup", "repair", "install")
 _CORRECTIONS = frozenset({"cleanup.all", "colocate", "repair.order", "timeout"})
 """The steps that show that a remedy corrects the configuration behind a failure."""
 _MEMBERSHIP_SITUATIONS = NODE_SITUATIONS | {"no-cluster", "no-cluster.starting", "electing", "electing.blocked"}
+_PARTITION_CAUSES = categories.LACKS_QUORUM | {"offline-network"}
 _UNMONITORED = frozenset({"unmonitored", "monitor-disabled", "monitor-idle"})
 _PLACEHOLDER = re.compile(r"[=:]PLUG\b")
 
@@ -149,7 +149,7 @@ class Verifier:
         """Test the failure that a change cleans up. Return None for other changes, and if the test tells nothing."""
         resource = change.fields.get("resource", "")
         node = change.fields.get("node", "")
-        is_testable = change.key in _CLEANUPS and (resource, node) in self._simulated_failures
+        is_testable = change.key in changes.CLEANUPS and (resource, node) in self._simulated_failures
         if not is_testable or self._viewpoint is None:
             return None
         if (resource, node) not in self._retests:
@@ -164,7 +164,7 @@ class Verifier:
         may_have_fault = explanation.is_problem or explanation.agent_error or cannot_start
         if explanation.mistake or not may_have_fault:
             return explanation
-        cleanups = [change for change in list_cause_changes(causes) if change.key in _CLEANUPS]
+        cleanups = [change for change in list_cause_changes(causes) if change.key in changes.CLEANUPS]
         errors = self._state_current_errors(explanation, cleanups)
         recoveries = self._state_recoveries(cleanups)
         return add_statements(explanation, *errors, *recoveries, replacing=AGENT_ERROR)
@@ -234,13 +234,13 @@ class Verifier:
             if not steps:
                 continue
             # A repair without a command line (`crm`) has to be done by hand.
-            manual_repairs = [step for step in steps if not step.crm and step.category in _CLEANUPS]
+            manual_repairs = [step for step in steps if not step.crm and step.category in changes.CLEANUPS]
             step_key = self._identify_shared_step(steps[0])
             if manual_repairs:
                 # One step names all nodes that need the repair, and replaces the cleanups.
                 repair_key = _identify_repair(manual_repairs[0])
                 repair = self._join_repairs(manual_repairs, prepared.get(repair_key))
-                others = [step for step in steps if step.category not in _CLEANUPS]
+                others = [step for step in steps if step.category not in changes.CLEANUPS]
                 prepared[repair_key] = replace(remedy, changes=(repair, *others))
             elif len(steps) == 1 and step_key:
                 # One remedy collects the step of each node.
@@ -317,11 +317,14 @@ class Verifier:
         if view is None:  # No node runs the cluster.
             return remedies
         name = explanation.primitive
+        if self._find_second_copy(name, view):  # Earlier failures have nothing to do with a split brain.
+            remedies.sort(key=lambda remedy: remedy.changes[0].key == "cleanup")
+            return self._end_split_brain(name, view) + remedies
         # Look for a change that prevents a related fencing from recurring, such as a longer stop timeout.
         missing = {node for node in list_cause_nodes(explanation.causes) if node not in view.members}
         prevention = find_fencing_prevention(self._world, self._records, {explanation.subject, name, *missing})
         if prevention is None:
-            return remedies or self._end_split_brain(name, view)
+            return remedies
         # A node that is merely brought back would be fenced again, so the first repair follows the prevention.
         steps = changes.adapt_changes([prevention], view.cib)
         if remedies and not _is_last_resort(remedies[0]):
@@ -329,23 +332,44 @@ class Verifier:
         preventive = self._select_working([Remedy(steps, lang=self._lang)], goal=_accept_any, resource=name)
         return preventive + remedies
 
+    def _find_second_copy(self, name: str, view: Viewpoint) -> str:
+        """Return a node outside the cluster on which a primitive runs in addition, or ""."""
+        nodes = find_running(self._world).get(name, ())
+        if len(nodes) < 2 or not _must_run_once(self._world, name):
+            return ""
+        return next((node for node in nodes if node not in view.members), "")
+
     def _end_split_brain(self, name: str, view: Viewpoint) -> list[Remedy]:
         """Return the remedy for a primitive that also runs on a node outside the cluster."""
-        nodes = find_running(self._world).get(name, ())
-        outsider = next((node for node in nodes if node not in view.members), None)
-        if outsider is None or len(nodes) < 2 or not _must_run_once(self._world, name):
-            return []
-
+        outsider = self._find_second_copy(name, view)
         # A node that is cut off must be reconnected by hand. Otherwise, try starting its cluster services.
         if not self._world.network.is_connected(view.node, outsider):
-            reconnect = changes.advise("reconnect", {"node": outsider, "hosts": view.node}, keep_cib)
             prevention = find_split_brain_prevention(self._world, name, outsider)
-            return [Remedy((reconnect, prevention), lang=self._lang)] if prevention else []
+            steps = filter(None, [self._advise_reconnecting([outsider], view), prevention])
+            return [Remedy(tuple(steps), lang=self._lang)]
 
         def runs_once(_: Remedy, trial: Trial) -> bool:
             return len(find_running(trial.world).get(name, ())) == 1
 
         return self._select_working([Remedy((changes.start_node(outsider),), lang=self._lang)], runs_once, name)
+
+    def _advise_reconnecting(self, nodes: Sequence[str], view: Viewpoint) -> RemedyChange:
+        fields = {"node": format_names(nodes, self._lang), "hosts": format_names(view.members, self._lang)}
+        return changes.advise("reconnect", fields, keep_cib)
+
+    def _suggest_reconnecting(self, explanation: Explanation) -> list[Remedy]:
+        """Return the repair of the network if nodes are missing because of it, and that solves the problem."""
+        view = self._viewpoint
+        world = self._world
+        if view is None or not explanation.is_problem or explanation.cause_keys.isdisjoint(_PARTITION_CAUSES):
+            return []
+        outsiders = [node for node in world.nodes if world.stacks[node].corosync and node not in view.members]
+        cut_off = [node for node in outsiders if not world.network.is_connected(view.node, node)]
+        if not cut_off:
+            return []
+        remedy = Remedy((self._advise_reconnecting(cut_off, view),), lang=self._lang)
+        trial = run_trial(repair_network(world), steps=[])
+        return [remedy] if self._is_solved(explanation, remedy, trial) else []
 
     def _suggest_monitoring(self, explanation: Explanation) -> list[Remedy]:
         """Return the changes that let the cluster detect a fault that it has missed, and therefore recover from it."""
@@ -367,6 +391,8 @@ class Verifier:
     def _select_repairs(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
         candidates = self._prepare_candidates([*self._suggest_monitoring(explanation), *explanation.remedies])
+        if explanation.mistake:  # The text starts with it, and a cleanup would leave it in place.
+            candidates.sort(key=lambda remedy: remedy.changes[0].category != "option")
         if "no-fence-device" in explanation.cause_keys:
             candidates += self._suggest_disabling_fencing()
         name = explanation.primitive
@@ -384,7 +410,7 @@ class Verifier:
 
         # There is no outage, or nothing ends it.
         is_solved = partial(self._is_solved, explanation)
-        found = self._select_working(candidates, is_solved, name)
+        found = self._select_working(candidates, is_solved, name) + self._suggest_reconnecting(explanation)
         return found or self._add_follow_up(explanation, candidates, is_solved)
 
     def _suggest_disabling_fencing(self) -> list[Remedy]:
@@ -402,9 +428,16 @@ class Verifier:
         return [remedy for remedy in remedies if _is_promising(remedy, explanation)]
 
     def _add_follow_up(self, explanation: Explanation, candidates: Sequence[Remedy], goal: Goal) -> list[Remedy]:
-        """Return a two-part remedy: a candidate that uncovers a second problem, then the remedy for that problem."""
+        """Return a two-part remedy: a candidate that uncovers a second problem, then the remedy for that problem.
+
+        If there is no such pair, return the first part alone, marked as partial.
+        """
         if not self._follow_ups_left:
             return []
+        if not candidates and self._viewpoint and explanation.is_problem:  # No change is enough for the scheduler.
+            singles = list_single_remedies(explanation.causes[:1], self._viewpoint.cib, self._lang)
+            candidates = self._prepare_candidates(remedy for remedy in singles if not remedy.risk)
+        first_steps = []
         for remedy in candidates[:2]:
             # The first part must remove at least one cause without doing harm.
             attempt = self._try_tools(remedy, goal=_accept_any)
@@ -414,14 +447,13 @@ class Verifier:
             after = self._explain_again(explanation, trial, is_outage=goal is _ends_outage)
             if after is None:
                 continue
-            has_removed_cause = not _collect_cause_pairs(explanation) <= _collect_cause_pairs(after)
+            has_removed_cause = not _collect_obstacles(explanation) <= _collect_obstacles(after)
             if not has_removed_cause or self._does_harm(trial):
                 continue
 
             # The second part is the best remedy for the problem that remains.
             follow_ups = self._verify_after(trial, after).remedies
-            if not follow_ups and tried.changes[0].key == "install.package":
-                return [tried]  # The package is needed, even if its server still has to be set up.
+            first_steps.append(replace(tried, is_partial=True))
             if not follow_ups:
                 continue
             follow_up = follow_ups[0]
@@ -430,7 +462,7 @@ class Verifier:
             found = self._select_working([combined], goal, explanation.primitive)
             if found:
                 return found
-        return []
+        return first_steps[:1]
 
     def _verify_after(self, trial: Trial, explanation: Explanation) -> Explanation:
         """Verify an explanation of the world after a trial, allowing one follow-up fewer."""
@@ -477,7 +509,13 @@ class Verifier:
                 tried, _ = attempt
                 verified = tried.changes
         unverified = [_remove_commands(change) for change in remedy.changes[len(verified) :]]
-        return replace(remedy, changes=(*verified, *unverified), effects=())
+        afterward = []
+        for change in remedy.changes[len(automatic) :]:
+            if change.crm:
+                afterward.append(change)
+            elif change.category in changes.CLEANUPS:  # The description of a manual repair ends with a cleanup.
+                afterward.append(changes.clean_up_everywhere(change.fields["resource"]))
+        return replace(remedy, changes=(*verified, *unverified), effects=(), afterward=tuple(afterward))
 
     def _try_tools(self, remedy: Remedy, goal: Goal) -> tuple[Remedy, Trial] | None:
         """Try a remedy with each tool, and return it with the command lines that reached the goal, and their trial.
@@ -568,6 +606,8 @@ class Verifier:
 
     def _is_leaving(self, leaf: Primitive) -> bool:
         """Return whether the scheduler already wants to stop a resource, which something prevents."""
+        if any(node.shutting_down for node in leaf.active_on):
+            return True
         decision = run_scheduler(self._baseline)
         if decision is None:
             return False
@@ -599,6 +639,8 @@ class Verifier:
         if explanation.situation in _MEMBERSHIP_SITUATIONS:
             return _have_nodes_joined(remedy, trial.world) and remaining.isdisjoint(addressed)
         # A resource with a problem must have recovered.
+        if explanation.situation == "stopping.impossible" and explanation.cause_keys <= categories.UNMANAGED:
+            return after is None or after.situation != explanation.situation  # It only has to stop.
         if explanation.primitive and explanation.is_problem:
             # A cycle may also block a stop, so the resource does not have to run once the cycle is gone.
             if any(key == "ordering-cycle" for key, _ in addressed):
@@ -631,7 +673,8 @@ def _list_addressed_causes(explanation: Explanation, remedy: Remedy) -> set[tupl
     for cause in explanation.causes:
         for change in cause.remedies:
             if (change.key, change.fields.get("node")) in applied:
-                addressed.add((cause.key, change.fields.get("node", "")))
+                node = change.fields.get("node", "")
+                addressed.add((cause.key, node if cause.applies_to(node) else ""))
     return addressed
 
 
@@ -692,10 +735,17 @@ def _ends_outage(_: Remedy, trial: Trial) -> bool:
 
 
 def _collect_cause_pairs(explanation: Explanation) -> set[tuple[str, str]]:
-    """Return the key of each cause, paired with each of its nodes and with "". No cause at all counts as one."""
-    if not explanation.causes:
-        return {("", "")}
-    return {(cause.key, node) for cause in explanation.causes for node in (*cause.nodes, "")}
+    """Return the key of each cause, paired with each of its nodes and with ""."""
+    return {(key, node) for key, _, node in _collect_obstacles(explanation)}
+
+
+def _collect_obstacles(explanation: Explanation) -> set[tuple[str, object, str]]:
+    """Return the key, the failure if any, and each node or "" of the causes. No cause at all counts as one."""
+    obstacles: set[tuple[str, object, str]] = set()
+    for cause in explanation.causes:
+        failure = cause.fields.get("resource"), cause.fields.get("result")
+        obstacles |= {(cause.key, failure, node) for node in (*cause.nodes, "")}
+    return obstacles or {("", "", "")}
 
 
 def _list_fixes(world: World) -> list[tuple[str, object]]:

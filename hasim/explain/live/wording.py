@@ -90,7 +90,9 @@ class ReactionWriter:
             shown = [Clause(text) for text in texts]
             rest = [clause for clause, *own in zip(clauses, full, brief, strict=True) if set(own).isdisjoint(texts)]
             return self.format_sentence(shown), self.format_sentence(rest)
-        count = len(clauses) if count_words(self._join(clauses), self.lang) <= room else 1
+        count = len(clauses)
+        while count > 1 and count_words(self._join(clauses[:count]), self.lang) > room:
+            count -= 1
         return self.format_sentence(clauses[:count]), self.format_sentence(clauses[count:])
 
     def format_sentence(self, clauses: Sequence[Clause], *, brief: bool = False) -> str:

@@ -66,9 +66,13 @@ RANKS = (
 
 PREFERENCES = frozenset({"ban", "move", "prefer", "allow", "move-force"})
 """The changes that only influence placement, not whether a resource can run."""
+CLEANUPS = ("cleanup", "repair", "install")
+"""The categories of the changes that deal with a recorded failure."""
 _REMOVALS = frozenset({"remove-constraint", "remove-cli-constraint"})
 DESTRUCTIVE = frozenset({"confirm-off", "power-off", "join.packaged", "join.sbd-header", "ticket"})
 """The changes that cut the power, erase something, or can corrupt data."""
+PHYSICAL = frozenset({"power-on", "power-off", "reconnect"})
+"""The changes to hardware, for which there is no command."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,6 +147,13 @@ class RemedyChange:
     def category(self) -> str:
         """The key without its variant, such as "timeout" for "timeout.default"."""
         return self.key.partition(".")[0]
+
+    @property
+    def target(self) -> tuple[str, ...]:
+        """What the change acts on. It is equal for a cleanup and the repairs that may replace it."""
+        if self.category in CLEANUPS and "resource" in self.fields:
+            return "failure", self.fields["resource"]
+        return self.key, *self.fields.values()
 
     @property
     def rank(self) -> int:

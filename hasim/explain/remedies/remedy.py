@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from itertools import groupby
 
-from hasim.explain.remedies.changes import DESTRUCTIVE, RemedyChange
+from hasim.explain.remedies.changes import DESTRUCTIVE, PHYSICAL, RemedyChange
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import display_text
 from hasim.simulator.stack.status.viewpoint import append_viewpoint
@@ -59,6 +59,10 @@ class Remedy:
         The node whose CIB was read, if the cluster is partitioned.
     tools : str
         "crm" or "pcs" to show only the commands of that tool; by default, both.
+    afterward : tuple of RemedyChange
+        The steps whose commands follow a manual repair. They cannot be tried, so `commands` leaves them out.
+    is_partial : bool
+        Whether the changes remove only the first of several obstacles.
 
     Examples
     --------
@@ -74,6 +78,8 @@ class Remedy:
     lang: str = "en"
     seen_from: str = ""
     tools: str = ""
+    afterward: tuple[RemedyChange, ...] = ()
+    is_partial: bool = False
 
     @property
     def commands(self) -> tuple[str, ...]:
@@ -104,6 +110,8 @@ class Remedy:
         """Return the changes and their risk as a sentence without a final period, in the language `lang`."""
         steps = groupby(change.describe(lang, self.tools) for change in self.changes)  # Nodes can share a step.
         text = translate("check.then", lang).join(step for step, _ in steps)
+        if self.is_partial:
+            text += translate("remedy.partial", lang)
         return text + self.describe_risk(lang)
 
     def describe_risk(self, lang: str) -> str:
@@ -112,17 +120,28 @@ class Remedy:
 
     def format_lines(self, lang: str) -> list[str]:
         """Return the description, the commands, and the side effects as lines in the language `lang`."""
+        lines = [*self._format_commands(self.changes)]
+        if self.afterward:
+            lines += [translate("remedy.afterward", lang), *self._format_commands(self.afterward)]
+        lines += self.list_remarks(lang)
+        return [f"* {self.describe(lang)}", *(f"    {line}" for line in lines)]
+
+    def _format_commands(self, changes: Iterable[RemedyChange]) -> Iterator[str]:
         tools = [self.tools] if self.tools else [CRM, PCS]
-        lines = [f"* {self.describe(lang)}"]
-        for change in self.changes:
+        for change in changes:
             if change.crm:
                 commands = dict.fromkeys(change.get_command(tool) for tool in tools)
-                alternatives = "    |    ".join(commands)
-                lines.append(f"    {change.node}# {alternatives}")
+                yield f"{change.node}# {'    |    '.join(commands)}"
+
+    def list_remarks(self, lang: str) -> list[str]:
+        """Return the sentences that follow the commands, in the language `lang`, such as the side effects."""
+        remarks = []
+        if self.changes[0].key in PHYSICAL:
+            remarks.append(translate("remedy.physical", lang))
         if self.effects:
             effects = format_list([effect.describe(lang) for effect in self.effects], lang)
-            lines.append("    " + translate("remedy.side_effects", lang, effects=effects))
-        return lines
+            remarks.append(translate("remedy.side_effects", lang, effects=effects))
+        return remarks
 
     def __str__(self) -> str:
         return append_viewpoint(self.describe(self.lang), self.seen_from, self.lang)

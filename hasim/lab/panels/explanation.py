@@ -12,8 +12,8 @@ from hasim.core.settings import get_settings
 from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives
 from hasim.explain.evidence import StatementIndex
-from hasim.explain.remedies import Remedy
-from hasim.i18n import format_list, translate
+from hasim.explain.remedies import Remedy, RemedyChange
+from hasim.i18n import translate
 from hasim.lab.model.caption_answer import CaptionAnswer, explain_caption
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.kill_and_move_targets import list_movable
@@ -23,7 +23,7 @@ from hasim.lab.widgets.remedy_picker import RemedyPicker
 from hasim.session import Session
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
-from hasim.simulator.tools.equivalents.verbs import CRM, PCS
+from hasim.simulator.tools.equivalents.verbs import CRM
 from hasim.views import resource_hierarchy
 from hasim.views.palette import THEME
 
@@ -165,14 +165,14 @@ def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:
 
 def _render_remedy(remedy: Remedy, lang: str, tools: str) -> str:
     """Render a remedy with its description, commands, and side effects."""
-    lines = remedy.pcs if tools == PCS else remedy.commands
-    html = escape(remedy.describe(lang))
-    for line in lines:
-        html += f'<div style="{LINE}">{escape(line)}</div>'
-    effects = format_list([effect.describe(lang) for effect in remedy.effects], lang)
-    if effects:
-        html += _render_footnote(translate("remedy.side_effects", lang, effects=effects))
-    return html
+    html = escape(remedy.describe(lang)) + _render_commands(remedy.changes, tools)
+    if remedy.afterward:
+        html += _render_footnote(translate("remedy.afterward", lang)) + _render_commands(remedy.afterward, tools)
+    return html + "".join(map(_render_footnote, remedy.list_remarks(lang)))
+
+
+def _render_commands(changes: Iterable[RemedyChange], tools: str) -> str:
+    return "".join(f'<div style="{LINE}">{escape(each.get_command(tools))}</div>' for each in changes if each.crm)
 
 
 def _render_breakdowns(scores: ResourceScores, origins: StatementIndex, lang: str, *, is_open: bool) -> str:

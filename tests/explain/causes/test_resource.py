@@ -151,7 +151,7 @@ def test_actual_placement_is_reported_during_split_brain() -> None:
     assert "Fencing is disabled" in session.why("d").cause
     assert "d is running on n1 and n2" in session.why("d").cause
     assert "because of a network partition" in session.why("n2").cause
-    assert session.remedies("n2") == []
+    assert [remedy.changes[0].key for remedy in session.remedies("n2")] == ["reconnect"]
 
 
 def test_why_raises_for_unknown_name() -> None:

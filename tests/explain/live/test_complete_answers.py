@@ -99,6 +99,7 @@ def test_blocked_stop_names_the_resource_that_holds_it() -> None:
         cluster.run("ash", line)
         cluster.wait(30)
     assert cluster.why("disk").summary.endswith("app (is-managed=false); disk stops only after app.")
+    assert cluster.remedies("disk")[0].pcs == ("pcs resource meta app is-managed=true",)
 
 
 def test_fence_race_names_the_token_timeout() -> None:
@@ -171,3 +172,87 @@ def test_move_below_the_threshold_names_the_setting_that_overrode_it() -> None:
     session.run("node1", "echo Nonsense >> /etc/httpd/conf/httpd.conf")
     session.kill("httpd")
     assert "start-failure-is-fatal=true" in str(session.why("httpd")).partition("Evidence:")[0]
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_first_remedy_removes_the_first_obstacle(seed: int) -> None:
+    cluster, obstacles = exclude_every_node(seed)
+    explanation = cluster.why("web")
+    reasons = explanation.reaction.decider if explanation.reaction else explanation.summary
+    first_node = re.search("|".join(NODES), reasons)[0]
+    remedy = explanation.remedies[0]
+    if obstacles[first_node] == "off":
+        assert "physical access" in remedy.list_remarks("en")[0]
+        return
+    assert remedy.commands
+    for line in remedy.commands:
+        cluster.run(first_node, line)
+    cluster.settle()
+    assert cluster.running()["web"] == [first_node]
+
+
+@pytest.mark.parametrize("kills", [0, 1])
+def test_split_brain_is_repaired_before_an_earlier_failure(kills: int) -> None:
+    cluster = Cluster(NODES[:2], no_quorum_policy="ignore")
+    cluster.add_resource("web")
+    for _ in range(kills):
+        cluster.kill("web")
+    cluster.partition(["ash"], ["elm"])
+    assert str(cluster.remedies("web")[0]).startswith("restore the network connection from elm to ash, then")
+
+
+def test_even_split_is_ended_by_repairing_the_network() -> None:
+    cluster = Cluster(NODES)
+    cluster.add_resource("web")
+    cluster.partition(NODES[:2], NODES[2:])
+    assert str(cluster.why("web").remedies[0]) == "restore the network connection from fir and oak to ash and elm"
+
+
+def test_manual_repair_shows_the_cleanup_that_follows() -> None:
+    session = Session("tutorial")
+    session.run("node1", "echo Nonsense >> /etc/httpd/conf/httpd.conf")
+    session.kill("httpd")
+    remedy = session.remedies("httpd")[0]
+    assert not remedy.commands
+    assert remedy.format_lines("en")[1:3] == [
+        "    Afterward:",
+        "    # crm resource cleanup httpd    |    pcs resource cleanup httpd",
+    ]
+
+
+def test_first_step_is_offered_although_another_fault_follows() -> None:
+    session = Session("two-servers", os="el9")
+    session.run("node1", "pcs property set stonith-enabled=false; pcs resource create db ocf:heartbeat:pgsql")
+    session.settle()
+    text = str(session.remedies("db")[0])
+    assert text.startswith("install the package postgresql-server")
+    assert "more is needed" in text
+
+
+def test_ignored_setting_is_corrected_before_a_cleanup() -> None:
+    cluster = Cluster(NODES[:2])
+    cluster.run("ash", "pcs resource create web ocf:pacemaker:Dummy migration-threshold=2 --force")
+    cluster.settle()
+    for _ in range(3):
+        cluster.kill("web")
+    assert "meta web migration-threshold=2" in cluster.remedies("web")[0].pcs[0]
+
+
+def test_cloned_fence_device_is_allowed_as_a_whole() -> None:
+    session = Session.from_config(
+        """
+        node 1: ash
+        node 2: elm
+        node 3: fir
+        primitive web ocf:pacemaker:Dummy
+        primitive switch stonith:null params hostlist="ash elm fir"
+        clone switches switch
+        location first web 10: ash
+        location second web 0: elm
+        property stonith-enabled=true symmetric-cluster=false
+    """.replace("        ", "")
+    )
+    session.power("ash", on=False)
+    session.run("elm", *session.remedies("ash")[0].commands)
+    session.settle()
+    assert session.running()["web"] == ["elm"]

@@ -212,7 +212,7 @@ def test_cleanup_is_not_offered_if_it_would_run_a_resource_in_both_partitions() 
     assert session.running()["app"] == ["node2"]
     explanation = session.why("app", seen_from="node1")
     assert "stonith-enabled=false" in explanation.cause
-    assert explanation.remedies == ()
+    assert [str(remedy) for remedy in explanation.remedies] == ["restore the network connection from node2 to node1"]
 
 
 def test_trial_of_a_resource_that_keeps_failing_ends_early() -> None:
