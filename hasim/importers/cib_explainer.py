@@ -77,7 +77,10 @@ class CibExplainer:
                 yield explain_scheduled_node(decision, node.name, lang, self._facts, self._zone).cause
         yield from (note_fencing(row, lang).describe(lang) for row in decision.summary.fencing)
         causes = [cause for explanation in explanations for cause in explanation.causes]
-        yield from (note.describe(lang) for note in note_operations(decision, dict.fromkeys(cluster.leaves()), causes))
+        yield from (
+            note.describe(lang)
+            for note in note_operations(decision, dict.fromkeys(cluster.leaves()), causes, self._zone)
+        )
         if not cluster.quorate and not any(cause.key in categories.LACKS_QUORUM for cause in causes):
             yield translate("explanation.no-quorum", lang, policy=cluster.options.no_quorum_policy)
         told = {statement for item in explanations for statement in item.headline}

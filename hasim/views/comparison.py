@@ -222,11 +222,13 @@ class ComparisonWriter:
         lead = reasons.locate_divergence(original, alternative, self._lang)
         first, second, reason = self._contrast_decisions(original, alternative)
         short_reason = reason.brief or reason.full
+        is_ending_told = same or self._is_stopped_by_change(original, alternative)
+        ending = "" if is_ending_told else reasons.describe_ending(alternative, self.primitive, self._lang)
         return [
-            [same, lead, first, second, reason.full, risk],
-            [same, lead, first, second, short_reason, risk],
-            [same, first, second, short_reason, risk],
-            [same, first, second, risk],
+            [same, lead, first, second, reason.full, ending, risk],
+            [same, lead, first, second, short_reason, ending, risk],
+            [same, first, second, short_reason, ending, risk],
+            [same, first, second, ending, risk],
         ]
 
     def _contrast_decisions(self, original: Branch, alternative: Branch) -> tuple[str, str, reasons.Reason]:
@@ -242,9 +244,7 @@ class ComparisonWriter:
         old_sentence = "" if old == new else self._translate("why.original", text=old)
 
         # If only the alternative ends with the resource stopped, explain what keeps it stopped.
-        only_alternative_stopped = self.after.state == "stopped" and self.before.is_healthy
-        only_original_acted = original.decision and not alternative.decision
-        if only_alternative_stopped and not only_original_acted:
+        if self._is_stopped_by_change(original, alternative):
             decided_to_stop = alternative.decision and alternative.decision.key[0] == "stopped"
             if not decided_to_stop:
                 new_sentence = self._translate("why.ends_stopped", text=new, resource=self.primitive)
@@ -256,6 +256,11 @@ class ComparisonWriter:
         if not new_reason.full or (original_stayed_down and old_reason.full):
             return new_sentence, old_sentence, old_reason
         return old_sentence, new_sentence, new_reason
+
+    def _is_stopped_by_change(self, original: Branch, alternative: Branch) -> bool:
+        """Return whether only the alternative ends with the resource stopped, and not merely by staying idle."""
+        only_original_acted = original.decision and not alternative.decision
+        return self.after.state == "stopped" and self.before.is_healthy and not only_original_acted
 
     def _describe_sameness(self) -> str:
         """Say that the results are the same, or return ""."""

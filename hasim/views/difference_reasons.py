@@ -23,6 +23,7 @@ from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
+from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.differences import find_longest_interval
@@ -117,6 +118,17 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
     attempts = sum((each.resource, each.node) == (event.resource, event.node) for each in failed_starts)
     name, _, _ = event.resource.partition(":")  # Remove the number of a clone instance.
     return translate("what_if.decision.failed", lang, resource=name, node=event.node, count=attempts), Reason()
+
+
+def describe_ending(alternative: Branch, resource: str, lang: str) -> str:
+    """Say where a primitive ends up in the alternative, or return "" if it is there since the runs first differ."""
+    session = alternative.session
+    earlier = session.history[alternative.end - 1].world if alternative.end else session.replay.initial_world
+    nodes = session.running().get(resource, [])
+    if nodes == find_running(earlier).get(resource, []):
+        return ""
+    key = "what_if.why.ends_running" if nodes else "what_if.why.ends_down"
+    return translate(key, lang, resource=resource, nodes=format_list(nodes, lang))
 
 
 def _is_unrelated(event: object, counterpart: object) -> bool:

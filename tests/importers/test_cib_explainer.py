@@ -97,10 +97,8 @@ def test_failed_member_is_explained_for_its_group() -> None:
     )
     for name in ("", "web"):
         assert CibExplainer(failed).format_lines(name)[0].startswith("httpd will be restarted on node1: its monitor")
-    failure = translate(
-        "explanation.failed", "en", operation="monitor", resource="httpd", node="node1", result="not running"
-    )
-    assert list_findings(session) == [failure]
+    (finding,) = list_findings(session)
+    assert finding.startswith("The monitor operation of httpd failed on node1 at 2026-05-03 09:00:")
 
 
 def test_fail_count_and_pending_operation_are_listed() -> None:

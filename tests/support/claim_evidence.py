@@ -205,6 +205,7 @@ class Evidence:
                 not self._is_operating(record) for record in find("killed", node=node, process=values["process"])
             ),
             "killed.resource": lambda: self._was_killed(name, node, until),
+            "killed.indirectly": lambda: self._was_killed(name, node, until),
             "killed.daemon": lambda: find("killed", node=node, process=values["process"], died=False),
             "died": lambda: find("killed", node=node, process=values["process"], died=True),
             "fault.crash": lambda: find("fault", node=node, fault="crash"),

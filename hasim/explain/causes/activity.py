@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
+from datetime import datetime, tzinfo
 from enum import IntEnum
 
 from hasim.core.cib.score import format_score
@@ -41,7 +42,9 @@ def rank_activity(decision: Decision) -> dict[Primitive, Activity]:
     return ranks
 
 
-def note_operations(decision: Decision, leaves: Collection[Primitive], causes: Iterable[Cause]) -> list[Statement]:
+def note_operations(
+    decision: Decision, leaves: Collection[Primitive], causes: Iterable[Cause], zone: tzinfo
+) -> list[Statement]:
     """Return notes on the failed and unfinished operations of primitives, omitting any already named in `causes`."""
     mentioned = find_cited_elements(causes)
     cluster = decision.cluster
@@ -52,6 +55,7 @@ def note_operations(decision: Decision, leaves: Collection[Primitive], causes: I
         if (failed.id, failure.node.name) not in mentioned:
             fields = {"operation": failed.operation, "resource": failure.resource.name, "node": failure.node.name}
             fields["result"] = describe_result(failed.rc, failed.status, failed.exit_reason)
+            fields["when"] = f"{datetime.fromtimestamp(max(failed.last_rc_change, 0), zone):%Y-%m-%d %H:%M:%S %Z}"
             notes.append(Statement(NOTE, "explanation.failed", fields))
     explained = {(get_failure_name(failure.resource), failure.node) for failure in failures}
     notes += _note_fail_counts(cluster, leaves, explained)

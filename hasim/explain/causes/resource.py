@@ -227,7 +227,7 @@ class ResourceExplainer:
         leaf = self._status.leaf
         explanation = self._build_explanation()
         members = dict.fromkeys(other for other in self._decision.cluster.leaves() if other.configured_id in self._ids)
-        notes = note_operations(self._decision, members, explanation.causes)
+        notes = note_operations(self._decision, members, explanation.causes, self._scheduler.zone)
         notes += self._note_simulation_limits()
         if self._facts.is_status_assumed:
             notes.append(Statement(NOTE, "explanation.no-status"))
@@ -284,7 +284,7 @@ class ResourceExplainer:
         cycle = self._find_cycle()
         if cycle:
             return self._explain_cycle(cycle)
-        return self._explain_running()
+        return self.explain_destination()
 
     def _explain_cycle(self, cycle: list[Cause]) -> Explanation:
         """Explain a resource that keeps running because an ordering cycle blocks its stop."""
@@ -298,8 +298,8 @@ class ResourceExplainer:
             find_remedies=lambda: list_single_remedies(cycle, self._scheduler.cib, self._lang),
         )
 
-    def _explain_running(self) -> Explanation:
-        """Explain the placement of a resource that runs or is going to run."""
+    def explain_destination(self) -> Explanation:
+        """Explain the placement of a resource that runs or is going to run, even if that has to wait for fencing."""
         status = self._status
         search = BlockerSearch(self._decision, self._facts)
         placement = explain_placement(self._scheduler, search, status.leaf, status.state, self._lang)

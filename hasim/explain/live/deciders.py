@@ -234,7 +234,9 @@ class DeciderFinder(ReactionWriter):
             if is_instance and outcome.node in (row.origin, row.destination):
                 name = row.resource
                 break
-        return ResourceExplainer(self._restore_scheduler(outcome), name, self.lang, NO_FACTS).explain()
+        explainer = ResourceExplainer(self._restore_scheduler(outcome), name, self.lang, NO_FACTS)
+        # The outcome shows that a wait for fencing has ended. It did not choose the node.
+        return explainer.explain_destination() if explainer.is_waiting else explainer.explain()
 
     def _predict_nodes(self, outcome: Outcome, edit: CibEdit) -> list[str]:
         """Return the nodes on which the scheduler would have placed the resource of an outcome after an edit."""

@@ -48,8 +48,7 @@ def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: W
         reaction = explainer.explain_fencing(explanation.subject, is_present=explanation.is_problem)
         if reaction:
             # The reaction already tells when and why the node was fenced.
-            statements = (each for each in explanation.statements if each.key not in _PAST_FENCINGS)
-            explanation = replace(explanation, statements=tuple(statements))
+            explanation = _omit_statements(explanation, *_PAST_FENCINGS)
     elif explanation.situation == "running":
         reaction = explainer.explain_placement(explanation)
     elif explanation.situation in DOWN_SITUATIONS:
@@ -60,7 +59,19 @@ def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: W
             explanation = replace(explanation, causes=(*named, *others))
     else:
         reaction = None
+    if reaction and reaction.decider:  # A failure that is not among the causes decides nothing, but reads like one.
+        explanation = _omit_statements(explanation, "explanation.failed")
     return replace(explanation, reaction=reaction)
+
+
+def _omit_statements(explanation: Explanation, *keys: str) -> Explanation:
+    return replace(explanation, statements=tuple(each for each in explanation.statements if each.key not in keys))
+
+
+def _is_held_by_constraint(present: Explanation) -> bool:
+    """Return whether a constraint, rather than a tie or stickiness, now keeps a resource off all other nodes."""
+    keys = present.cause_keys - categories.UNAVAILABLE_NODE - {"restarted", "recovered"}
+    return bool(keys) and keys <= categories.CONSTRAINT_BAN | {"preferred"}
 
 
 def _select_instance_outcome(outcomes: Sequence[Outcome], ran: Sequence[str], running: Sequence[str]) -> Outcome | None:
@@ -115,6 +126,9 @@ class ReactionExplainer(DeciderFinder):
         if is_clone:
             return None if changed_constraint else self._describe_outcome(episode, outcome, clauses)
         later_reasons = self._list_later_reasons(present, episode, outcome)
+        is_tie_outdated = any(clause.is_tie for clause in clauses) and _is_held_by_constraint(present)
+        if is_tie_outdated and not later_reasons:
+            later_reasons = self.list_reasons_to_stay(present)
         if later_reasons:
             clauses = self._update_reasons(outcome, clauses, later_reasons)
         elif changed_constraint:

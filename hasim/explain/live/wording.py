@@ -17,6 +17,7 @@ from hasim.i18n import has_message, translate
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import NODE_LOSSES, Episode, Outcome
 from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.simulator.stack.world import World
 
 _TIES: Final = categories.EQUAL_SCORES | {"allowed"}
@@ -33,6 +34,7 @@ class Clause(NamedTuple):
     brief: str = ""
     """The same in a few words, or "" if that would add nothing to a caption."""
     is_obstacle: bool = False
+    is_tie: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,8 +112,8 @@ class ReactionWriter:
         losses = [trigger for trigger in triggers if trigger.kind.startswith(NODE_LOSSES)]
         lost_nodes = {node for trigger in losses for node in trigger.nodes}
         # A move away from a healthy node must not read as a failover from the lost one.
-        has_left_healthy_node = outcome.origin and outcome.origin not in lost_nodes
-        key = "moved.from" if lost_nodes and has_left_healthy_node else outcome.kind
+        is_origin_lost = outcome.origin in lost_nodes or is_outside_partition(outcome.decision.cib, outcome.origin)
+        key = "moved.from" if losses and outcome.origin and not is_origin_lost else outcome.kind
         fields = {"resource": outcome.resource, "node": outcome.node, "origin": outcome.origin, "when": when}
         about = (outcome.resource, outcome.node, outcome.origin)
         return self.tell(self._translate(f"event.{key}", **fields), triggers, clauses, about)
@@ -154,6 +156,7 @@ class ReactionWriter:
             setting=cause.settings[0] if cause.settings else "",
             elements=(*cause.elements, *constraint_ids),
             brief=self._describe_briefly(cause, is_past=is_past),
+            is_tie=cause.key in categories.EQUAL_SCORES,
         )
 
     def _describe_fully(self, cause: Cause, *, is_past: bool) -> str:

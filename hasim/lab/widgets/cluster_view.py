@@ -202,6 +202,9 @@ class ClusterAnimator:
         if self._shown_world is session.world:
             return
         self._live_caption = None
+        is_first_view = not self.animation.frames
+        if is_first_view and not scene_starts:  # A cluster may come with a history, such as a kill from Python.
+            scene_starts = _find_last_call(session)
         has_shown_scene = self._show_last_scene(session, name, scene_starts)
         if not has_shown_scene:
             still = build_still(session.world)
@@ -502,6 +505,12 @@ def _count_events_until(frames: Sequence[AnimationFrame], time: float) -> int:
 
 def _count_events(steps: tuple[Step, ...]) -> int:
     return sum(len(step.records) for step in steps)
+
+
+def _find_last_call(session: Session) -> list[int]:
+    """Return the index of the first step of the last click or method call, or [] if that only built the cluster."""
+    starts = [index for index, step in enumerate(session.history) if step.input.call][-1:]
+    return [start for start in starts if session.history[start].input.call["verb"] not in ("create", "configure")]
 
 
 def _has_events(animation: ClusterAnimation) -> bool:

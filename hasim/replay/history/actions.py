@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from hasim.core.settings import get_settings
-from hasim.replay.history.effects import Effect, list_effects
+from hasim.replay.history.effects import KILL_COMMANDS, SIGNAL_COMMANDS, Effect, list_effects
 from hasim.replay.history.record_fields import is_requested_by_cluster, strip_instance_number
 from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import (
@@ -29,9 +29,6 @@ from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.tools.subcommands import format_command_name
 
-_SIGNAL_COMMANDS: Final = frozenset({"kill", "killall", "pkill", "systemctl kill"})
-_KILL_COMMANDS: Final = _SIGNAL_COMMANDS | {"rm", "ip address", "ip addr", "ip a"}
-"""The commands that are called a kill if they take down a resource."""
 _EDITORS: Final = frozenset({"cat", "echo", "nano", "printf", "sudoedit", "tee", "vi", "vim"})
 _CLUSTER_TOOLS: Final = frozenset({
     "attrd_updater", "cibadmin", "crm", "crm_attribute", "crm_failcount", "crm_master", "crm_node", "crm_resource",
@@ -166,7 +163,7 @@ def _list_victims(before: World, step: Step, sampler: StateSampler) -> list[str]
             names.append(name)
     if not names:  # The kill may have followed a pause, as in "sleep 5; pkill httpd".
         (effects,) = list_effects(before, [step])
-        names = [effect.resources[0] for effect in effects if effect.kind == "killed.resource"]
+        names = [effect.resources[0] for effect in effects if effect.category == "killed"]
     # A fence device has no process, and disappears only together with Pacemaker.
     victims = [name for name in dict.fromkeys(names) if name not in start.catalog.fence_devices]
     return victims[:_MAX_VICTIMS]
@@ -236,11 +233,11 @@ def _name_command(before: World, step: Step, victims: Sequence[str], sampler: St
     resources = sampler.sample_start(before, step).catalog.members
 
     # Did it take down a process, a resource, or a node?
-    if _SIGNAL_COMMANDS.intersection(commands):
+    if SIGNAL_COMMANDS.intersection(commands):
         label = _name_signal(before, step, victims, resources)
         if label:
             return label
-    if victims and _KILL_COMMANDS.intersection(commands):
+    if victims and KILL_COMMANDS.intersection(commands):
         return "kill", *victims
     label = _name_node_loss(step)
     if label:

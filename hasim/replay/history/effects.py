@@ -30,7 +30,11 @@ from hasim.simulator.stack.status.viewpoint import find_viewpoint, is_outside_pa
 from hasim.simulator.stack.support.settings import SettingScope, SettingUse
 from hasim.simulator.tools.equivalents import changes
 from hasim.simulator.tools.equivalents.diff import diff_configurations
+from hasim.simulator.tools.subcommands import format_command_name
 
+SIGNAL_COMMANDS: Final = frozenset({"kill", "killall", "pkill", "systemctl kill"})
+KILL_COMMANDS: Final = SIGNAL_COMMANDS | {"rm", "ip address", "ip addr", "ip a"}
+"""The commands that are called a kill if they take down a resource."""
 MAX_DESCRIBED_CHANGES: Final = 2
 """The maximum number of configuration changes to describe. Beyond this, none is described."""
 MAX_COMMAND_MS: Final = 3000
@@ -161,7 +165,19 @@ def _find_kills(before: World, step: Step, make_effect: _EffectFactory) -> Itera
             if not is_reported_running:
                 continue  # The cluster has stopped it, or is doing so.
             time, count = _find_kill_time(before, step, name, node)
-            yield make_effect("killed.resource", resources=(name,), nodes=(node,), time=time, event_count=count)
+            kind, values = _classify_takedown(before, step)
+            yield make_effect(kind, resources=(name,), nodes=(node,), values=values, time=time, event_count=count)
+
+
+def _classify_takedown(before: World, step: Step) -> tuple[str, dict[str, str]]:
+    """Return the kind and the values of the effect of a command that took a resource down. Not every one is a kill."""
+    if step.input.call.get("verb") == "kill":
+        return "killed.resource", {}
+    programs = [program for program in StateSampler().list_programs(before, step) if program.has_intervened]
+    commands = [format_command_name(program.name, program.arguments, before.dialect) for program in programs]
+    if not commands or KILL_COMMANDS.intersection(commands):
+        return "killed.resource", {}
+    return "killed.indirectly", {"command": commands[-1]}
 
 
 def _find_kill_time(before: World, step: Step, resource: str, node: str) -> tuple[int, int | None]:

@@ -29,7 +29,7 @@ RecordT = TypeVar("RecordT", bound=EventRecord)
 
 QUIET_MS: Final = 60_000
 """A transition that follows this much silence is the work of a timer, not a part of the earlier reaction."""
-KILLS: Final = ("killed", "killed.resource", "crashed", "service.stopped", "frozen")
+KILLS: Final = ("killed", "killed.resource", "killed.indirectly", "crashed", "service.stopped", "frozen")
 """The triggers that a monitor operation detects."""
 NETWORK_FAULTS: Final = frozenset({
     "fault.unplug", "fault.unplug.link", "fault.plug", "fault.plug.link",

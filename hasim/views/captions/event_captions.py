@@ -115,6 +115,10 @@ class EventCaptioner:
         self.rebooting: set[str] = set()  # Nodes that were reset or fenced and have not been seen since.
         self.operations = {(item.id, node) for item in view.resources for node in item.pending}
         """The (resource, node) pairs with an operation in progress."""
+        self.fail_counts = {
+            (item.id, node): count for item in view.resources for node, count in item.fail_counts.items()
+        }
+        """The fail counts from before the events, until they change."""
 
     def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Claim]:
         """Yield the claims for the events of step number `step`."""
@@ -216,9 +220,11 @@ class EventCaptioner:
         """Caption a monitor failure or an expiry. A jump to INFINITY is captioned by the failed operation instead."""
         count = record.value
         name = record.resource
+        old_count = self.fail_counts.pop((name, record.node), 0)
         if record.cause == "expired":
             return Claim("expired", CAUSE, resources=(name,), nodes=(record.node,))
-        if record.cause != "failure" or not 0 < count < INFINITY:
+        # A count is written again when partitions merge, which is no new failure.
+        if record.cause != "failure" or not 0 < count < INFINITY or count == old_count:
             return None
         limit = self.thresholds.get(name)
         if not limit:

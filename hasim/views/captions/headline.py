@@ -432,7 +432,7 @@ def _is_superseded(earlier: Claim, later: Claim) -> bool:
     is_same_object = is_same_node and is_same_resource
     # A detected failure replaces the kill on that node, and an earlier failure of the same instance.
     if later.family == "failure":
-        if earlier.key in ("killed", "killed.resource", "crashed"):
+        if earlier.key in ("killed", "killed.resource", "killed.indirectly", "crashed"):
             return is_same_node
         return is_same_object and earlier.family == "failure"
     # A successful fencing replaces a failed attempt.

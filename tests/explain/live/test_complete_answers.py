@@ -256,3 +256,69 @@ def test_cloned_fence_device_is_allowed_as_a_whole() -> None:
     session.run("elm", *session.remedies("ash")[0].commands)
     session.settle()
     assert session.running()["web"] == ["elm"]
+
+
+@pytest.mark.parametrize(
+    ("line", "trigger"),
+    [("httpd -k stop", "the command httpd took httpd down on node1"), ("pkill -9 httpd", "httpd was killed on node1")],
+)
+def test_trigger_is_a_kill_only_if_the_user_killed(line: str, trigger: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", line)
+    session.settle()
+    assert f"because {trigger}." in session.why("httpd").summary
+
+
+def test_move_off_a_healthy_node_after_a_fencing_has_a_reason() -> None:
+    cluster = Cluster(NODES[:3], fencing=True)
+    cluster.add_resource("web")
+    cluster.add_resource("db")
+    cluster.partition(["ash"], ["elm", "fir"])
+    text = str(cluster.why("web"))
+    assert "moved web from elm to fir" in text
+    assert "had the same score on elm" in text
+    assert "no stickiness" in text
+
+
+def test_tie_is_named_only_while_it_decides() -> None:
+    cluster = Cluster(NODES[:2])
+    cluster.run("ash", "pcs resource create web ocf:pacemaker:Dummy")
+    cluster.settle()
+    assert "tie" in cluster.why("web").summary
+    cluster.add_location("web", "ash", 100)
+    assert cluster.why("web").summary.endswith("makes web prefer ash.")
+
+
+def test_failure_that_decides_nothing_is_not_appended() -> None:
+    cluster = Cluster(NODES[:2], migration_threshold=3)
+    cluster.add_resource("web")
+    cluster.kill("web")
+    cluster.standby("ash")
+    assert "failed" not in str(cluster.why("web")).partition("Evidence:")[0]
+
+
+def test_what_if_says_how_the_changed_run_ends() -> None:
+    cluster = Cluster(NODES[:2])
+    cluster.add_resource("web", migration_threshold=1, failure_timeout=120, preferred_node="ash")
+    cluster.kill("web")
+    cluster.wait(240)
+    cluster.kill("web")
+    assert cluster.what_if(failure_timeout=600).explanation.endswith("The changed run ends with web down.")
+
+
+def test_new_board_captions_the_last_action() -> None:
+    cluster = Cluster(NODES[:2])
+    cluster.add_resource("web")
+    assert not Board(cluster, autosave=False).caption
+    cluster.kill("web")
+    assert Board(cluster, autosave=False).caption.startswith("web failed on ash")
+
+
+def test_healed_partition_reports_no_old_failure() -> None:
+    cluster = Cluster(NODES, no_quorum_policy="freeze")
+    cluster.add_resource("web", preferred_node="fir")
+    board = Board(cluster, autosave=False)
+    board.partition(NODES[:2], NODES[2:])
+    board.kill("web")
+    board.heal()
+    assert board.caption.startswith("All cut links were restored.")
