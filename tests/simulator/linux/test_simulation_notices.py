@@ -136,3 +136,11 @@ def test_reload_signals_the_main_process() -> None:
     run_for_stderr(session, "dnf install -y nginx; systemctl start nginx; sed -i s/80/8080/ /etc/nginx/nginx.conf")
     assert session.run("node1", "curl -s localhost:8080").exit
     run_for_stderr(session, "systemctl reload nginx && curl -s localhost:8080")
+
+
+@pytest.mark.parametrize(("host", "is_missing"), [("192.168.0.77", False), ("192.168.0.78", True)])
+def test_floating_address_is_a_simulated_ping_target(host: str, is_missing: bool) -> None:
+    session = Session("two-servers", os="el9")
+    session.run("node1", "pcs resource create address IPaddr2 ip=192.168.0.77")
+    result = session.run("node1", f"pcs resource create probe ocf:pacemaker:ping host_list={host}")
+    assert ("gets no response" in result.stdout + result.stderr) == is_missing

@@ -84,7 +84,7 @@ def _find_notice(
     if isinstance(model, IPaddr2) and sim.machines[node].os.is_stock:
         return _find_missing_network(sim, node, primitive, parameters)
     if isinstance(model, Ping) and sim.machines[node].os.is_stock:
-        return _find_missing_ping_host(sim, node, primitive, parameters)
+        return _find_missing_ping_host(sim, node, primitive, parameters, resources)
     if isinstance(model, MysqlAgent) and primitive.id in read_promoted_max(resources):
         return AgentNotice("replication", {"resource": primitive.id})
     if type_ == "drbd":
@@ -167,11 +167,13 @@ def _find_missing_drbd_address(sim: Simulation, node: str, parameters: Mapping[s
 
 
 def _find_missing_ping_host(
-    sim: Simulation, node: str, primitive: Element, parameters: Mapping[str, str]
+    sim: Simulation, node: str, primitive: Element, parameters: Mapping[str, str], resources: Element
 ) -> AgentNotice | None:
     """Return a notice about the first host of a ping resource that is neither simulated nor on the Internet."""
     known = {*sim.network.hosts, *sim.machines, "127.0.0.1"}
     known.update(address for link in sim.network.links for address in link.addresses.values())
+    # A floating address is simulated too, even while its resource is stopped.
+    known.update(pair.get("value") or "" for pair in resources.walk() if pair.get("name") == "ip")
     for host in parameters.get("host_list", "").split():
         known_names = known & {host, resolve(sim, node, host)}
         if not known_names and not is_internet_host(sim, node, host):

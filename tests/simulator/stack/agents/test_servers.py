@@ -275,3 +275,9 @@ def test_fence_agents_run_from_shell() -> None:
     run_for_stdout(session, "dnf install -y fence-agents-virsh")
     result = session.run("node1", "fence_virsh -a 10.0.0.1 -l root -p secret -n node2 -o status")
     assert (result.exit, result.stdout) == (2, "Status: OFF\n")
+
+
+def test_init_script_has_the_actions_that_pacemaker_lists_for_it() -> None:
+    session = install("nginx", "ubuntu")
+    run_for_stdout(session, "pcs resource create app lsb:nginx op restart timeout=30s force-reload timeout=30s")
+    assert 'name="force-reload"' in run_for_stdout(session, "cibadmin --query")

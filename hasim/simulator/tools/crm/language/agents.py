@@ -228,7 +228,7 @@ def get_agent(name: str) -> AgentMetadata | None:
 def get_packaged_agent(name: str) -> AgentMetadata | None:
     """Return the built-in metadata for an agent, ignoring scripts on the node."""
     if name.startswith("lsb:") and name in list_agent_names():
-        return _make_service_metadata(name, timeout="15", interval="15")
+        return _make_service_metadata(name, timeout="15", interval="15", others=("restart", "force-reload"))
     simulated = _list_simulated_agents().get(name)
     return _make_table_metadata(name) if simulated is None else _make_simulated_metadata(name, simulated)
 
@@ -281,8 +281,10 @@ def _make_table_metadata(name: str) -> AgentMetadata | None:
     return AgentMetadata(name, parameters, tuple(AgentAction(entry.pop("name"), entry) for entry in table["actions"]))
 
 
-def _make_service_metadata(name: str, timeout: str = "100", interval: str = "60") -> AgentMetadata:
-    advice = dict.fromkeys(("start", "stop", "status"), timeout)
+def _make_service_metadata(
+    name: str, timeout: str = "100", interval: str = "60", others: tuple[str, ...] = ()
+) -> AgentMetadata:
+    advice = dict.fromkeys(("start", "stop", "status", *others), timeout)
     monitor = AgentAction("monitor", {"timeout": timeout, "interval": interval})
     return AgentMetadata(
         name, {}, (*(AgentAction(setting, {"timeout": advice[setting]}) for setting in advice), monitor)
