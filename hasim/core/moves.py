@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from typing import Final
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.dates import parse_date
 from hasim.core.configuration import append, remove_constraints
 
 PREFERENCE_PREFIX: Final = "cli-prefer-"
@@ -56,6 +57,12 @@ def is_clearable(constraint: Element) -> bool:
         return False
     resource = constraint.get("rsc") or ""
     return constraint.id == format_preference_id(resource) or constraint.id.startswith(format_ban_id(resource, ""))
+
+
+def has_expired(constraint: Element, now: float) -> bool:
+    """Return whether the lifetime of a move or ban ended before a time in epoch seconds."""
+    ends = [parse_date(element.get("end")) for element in constraint.walk() if element.tag == "date_expression"]
+    return any(end is not None and end.timestamp() < now for end in ends)
 
 
 def add_move(cib: Cib, resource: str, node: str, away_from: Iterable[str] = (), role: str = "Started") -> Cib:

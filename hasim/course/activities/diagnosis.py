@@ -23,6 +23,7 @@ from hasim.course.goals.queries import list_inputs
 from hasim.course.solutions import is_wait
 from hasim.course.variants import Table
 from hasim.explain import categories
+from hasim.explain.cause import Cause
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.changing_commands import is_changing_command
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
@@ -127,6 +128,7 @@ class AttemptDiagnoser:
 
     def _iter_clues(self, trial: Inputs) -> Iterator[Clue]:
         """Yield the possible causes, the most specific first. They are computed lazily, because most need a trial."""
+        yield from self._find_exported_file()
         yield from self._iter_pending_changes()
         yield from self._find_wrong_address()
         yield from self._find_new_clues(self._session)
@@ -155,21 +157,26 @@ class AttemptDiagnoser:
         findings = [finding for finding in session.diagnose(lang=self._lang) if self._can_explain(finding)]
         # A resource with a node's address appears to run twice, which is only a symptom.
         findings.sort(key=lambda finding: not _has_statement(finding, _TAKEN_ADDRESS))
-        known = self._list_blameless_keys() if findings else []
+        if not findings:
+            return
+        start = self._rewind(0)
+        solved = self._solve(start)
+        # What exists at the start of the task or after the sample solution is not the learner's mistake.
+        known = self._list_clue_keys(start) + (self._list_clue_keys(solved) if solved else [])
+        required = _list_requested_causes(solved) if solved else []
         for finding in findings:
-            for clue in self._list_clues(finding, session.world):
+            causes = tuple(cause for cause in finding.causes if cause not in required)
+            for clue in self._list_clues(replace(finding, causes=causes), session.world):
                 if clue.key not in known:
                     yield clue
 
-    def _list_blameless_keys(self) -> list[object]:
-        """List the keys of the clues that exist at the start of the task or after a successful sample solution."""
-        start = self._rewind(0)
-        keys = self._list_clue_keys(start)
+    def _solve(self, start: Session) -> Session | None:
+        """Return the task's cluster after the sample solution, or None if that does not meet the goal."""
         with suppress(SessionError):  # An input does not fit the learner's cluster.
             solved = simulate(start, *self._solution)
             if self._is_improved(solved):
-                keys += self._list_clue_keys(solved)
-        return keys
+                return solved
+        return None
 
     def _list_clue_keys(self, session: Session) -> list[object]:
         findings = session.diagnose(lang=self._lang)
@@ -310,6 +317,16 @@ class AttemptDiagnoser:
                 text = translate("clue.uncommitted", self._lang, command=mask_text(lines[-1]))
                 yield Clue(text, text, self._show_config)
 
+    def _find_exported_file(self) -> Iterator[Clue]:
+        """Yield the file that the last command's shell directs commands to, if the goal is about the cluster."""
+        if not self._commands or self._goal_mentions("ran"):
+            return
+        node = self._commands[max(self._commands)].node
+        shell = self._session.world.machines[node].shell
+        if "CIB_file" in shell.exported and shell.variables.get("CIB_file"):
+            text = translate("clue.exported_file", self._lang, node=node, file=shell.variables["CIB_file"])
+            yield Clue(text, text)
+
     def _find_missing_reload(self) -> Iterator[Clue]:
         """Yield the nodes whose saved firewall rules meet the goal once they are loaded."""
         # A rule from "firewall-cmd --permanent" is pending on its node until a later "--reload".
@@ -448,6 +465,12 @@ def _list_words(value: object) -> Iterator[str]:
             yield from _list_words(item)
     elif isinstance(value, str):
         yield value
+
+
+def _list_requested_causes(session: Session) -> list[Cause]:
+    """Return the deliberate settings, such as standby, that a diagnosis finds."""
+    causes = (cause for finding in session.diagnose() for cause in finding.causes)
+    return [cause for cause in causes if cause.key in categories.REQUESTED]
 
 
 def _has_statement(finding: Explanation, *prefixes: str) -> bool:

@@ -59,7 +59,9 @@ class Goal:
         text = Text(table.get("text", ""), tools)
         hint = Text(table.get("hint", ""), tools)
         names = tuple(Text(name, tools) for name in table.get("trial_names", ()))
-        return cls(text, condition, hint, hint_if=table.get("hint_if", {}), trial_names=names)
+        return cls(
+            text, condition, hint, table.get("is_opaque", False), hint_if=table.get("hint_if", {}), trial_names=names
+        )
 
     def examine(self, session: Session, lang: str) -> ConditionResult:
         """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
@@ -75,7 +77,7 @@ class Goal:
             finding = checker.evaluate(self.condition)
         except _LEARNER_ERRORS:
             finding = ConditionResult(False)
-        if self.is_opaque:  # Drop what was observed, which would reveal the cause of an incident.
+        if self.is_opaque:  # Drop what was observed, which would reveal the answer.
             finding = ConditionResult(finding.met)
         self._cached = session.world, key, finding
         return finding

@@ -323,6 +323,7 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     """Return the schema of each form that an activity can have, after its placeholders have been filled in."""
     # The schemas and the groups of keys from which the forms are composed.
     goal_texts = {"text": TEXT, "hint": TEXT, "hint_if": _CONDITION, "trial_names": _describe_list(TEXT)}
+    goal_texts["is_opaque"] = BOOLEAN
     goals = _allow_list(_describe_conditions(goal_texts)) | {"minItems": 1}
     goal_count = len(list_items(activity.get("goals")))
     goal_number = _describe_choice("goal number", range(1, goal_count + 1))

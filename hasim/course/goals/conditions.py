@@ -18,7 +18,7 @@ from hasim.core.cib import INFINITY
 from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.cib.score import add, format_score
 from hasim.core.cib.value_parsing import parse_boolean
-from hasim.core.moves import BAN_PREFIX, PREFERENCE_PREFIX, is_from_move
+from hasim.core.moves import BAN_PREFIX, PREFERENCE_PREFIX, has_expired, is_from_move
 from hasim.core.resource import Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.configured_operations import read_op_options
@@ -484,10 +484,11 @@ class ConditionChecker:
         yield self._report(met, key, type=type, names=", ".join(names))
 
     def check_cli_constraint(self, kind: str, /) -> Iterator[ConditionResult]:
-        """Check that a move has left a constraint of the kind "ban", "prefer", or "any"."""
+        """Check that a move has left a constraint of the kind "ban", "prefer", or "any" that has not expired."""
         prefix = {"any": "cli-", "ban": BAN_PREFIX, "prefer": PREFERENCE_PREFIX}[kind]
         locations = queries.list_constraints(self._session, "rsc_location")
-        names = [each.id for each in locations if is_from_move(each.id) and each.id.startswith(prefix)]
+        current = [each for each in locations if not has_expired(each, self._session.world.now)]
+        names = [each.id for each in current if is_from_move(each.id) and each.id.startswith(prefix)]
         if names:
             yield self._report(True, "constraint", name=names[0])
         else:

@@ -207,3 +207,27 @@ def test_downtime_far_beyond_that_of_the_solution_is_mentioned(seconds: int, is_
     result = attempt_task("failover/bring-back", *(f"crm resource {command}" for command in commands)).check()
     assert result.done
     assert any("was down for 6" in warning for warning in result.warnings) == is_mentioned == bool(result.warnings)
+
+
+def test_exported_cib_file_is_named() -> None:
+    result = attempt_task("moving/preview", "export CIB_file=change.xml", "cibadmin --replace -x change.xml").check()
+    assert "`unset CIB_file`" in result.hint
+
+
+def test_setting_that_the_task_requires_is_not_blamed() -> None:
+    lines = ("crm resource unmanage httpd", "crm configure property maintenance-mode=false")
+    hint = attempt_task("maintenance/unmanage", *lines).check().hint
+    assert "is-managed" not in hint
+    assert "does not start a resource that it does not manage" in hint
+
+
+def test_opaque_goal_does_not_give_the_answer_away() -> None:
+    result = attempt_task("maintenance/dry-run", *list_solution("maintenance/dry-run")[:3]).check()
+    assert [met for _, met in result.goals] == [True, True, False]
+    assert "constraint" not in result.hint
+
+
+def test_expired_move_is_no_obstacle_to_a_failover() -> None:
+    lines = ("crm resource clear web", "crm node online node1", "crm resource move web node1 PT1H")
+    assert not attempt_task("maintenance/restore", *lines).check().done
+    assert attempt_task("maintenance/restore", *lines, {"wait": 3700}).check().done

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from hasim.core import moves
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.dates import add_period, parse_date
+from hasim.core.cib.dates import add_period
 from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.model import Clone, Group, Node, Resource
 from hasim.simulator.tools.common.exit_codes import ToolError
@@ -270,13 +270,8 @@ def _find_expired(run: Invocation, resource_id: str, node: Node | None) -> list[
         if moves.is_from_move(constraint.id)
         and (not resource_id or constraint.get("rsc") == resource_id)
         and (node is None or _is_preference_for(constraint, node.name))
-        and _is_past(constraint, run)
+        and moves.has_expired(constraint, run.context.now)
     ]
-
-
-def _is_past(constraint: Element, run: Invocation) -> bool:
-    ends = [parse_date(element.get("end")) for element in constraint.walk() if element.tag == "date_expression"]
-    return any(end is not None and end.timestamp() < run.context.now for end in ends)
 
 
 def _remove(run: Invocation, removed: list[Element]) -> None:
