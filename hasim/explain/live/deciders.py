@@ -435,7 +435,7 @@ class DeciderFinder(ReactionWriter):
     def _list_fencing_deciders(self, episode: Episode, fencing: Fencing, triggers: Sequence[Effect]) -> list[Clause]:
         """Say who or what had a node fenced, if that is known.
 
-        The first that applies is named: a user's request, the watchdog, a fence race and the token timeout, or
+        The first that applies is named: a user's request, the watchdog, a fence race, the token timeout, or
         the scheduler's reason.
         """
         node = fencing.node
@@ -444,23 +444,27 @@ class DeciderFinder(ReactionWriter):
         if _was_reset_by_watchdog(episode, node):
             return [self._build_clause("takeover.watchdog", node=node)]
         race = self._describe_race(episode, fencing)
+        if race:
+            return [race]
+        silence = self._describe_silence(episode, fencing, triggers)
+        if silence:
+            return [silence, self._build_clause("fenced.necessary", setting="stonith-enabled", node=node)]
+        reason = describe_fencing_reason(fencing, self.world, self.lang)
+        if reason:
+            return [self._build_clause("fenced.reason", setting=self._name_setting(fencing), node=node, reason=reason)]
+        return []
 
-        # A node that falls silent, as after a power loss, is noticed when Corosync's token times out.
+    def _describe_silence(self, episode: Episode, fencing: Fencing, triggers: Sequence[Effect]) -> Clause | None:
+        """Name Corosync's token timeout if the fenced node had fallen silent, as it does after a power loss."""
+        node = fencing.node
         stack = episode.before.stacks.get(node)
         corosync = stack.corosync if stack is not None else None
         follows_silence = triggers and all(trigger.kind.startswith(_SILENCES) for trigger in triggers)
         # A node that fences itself for lack of quorum has not been silent.
         was_lost = fencing.decision is not None and is_outside_partition(fencing.decision.cib, node)
-        if corosync is not None and follows_silence and was_lost:
-            silence = self._build_clause("fenced.silent", node=node, seconds=f"{corosync.conf.token / 1000:g}")
-            necessity = self._build_clause("fenced.necessary", setting="stonith-enabled", node=node)
-            return [race, silence] if race else [silence, necessity]
-        if race:
-            return [race]
-        reason = describe_fencing_reason(fencing, self.world, self.lang)
-        if reason:
-            return [self._build_clause("fenced.reason", setting=self._name_setting(fencing), node=node, reason=reason)]
-        return []
+        if corosync is None or not follows_silence or not was_lost:
+            return None
+        return self._build_clause("fenced.silent", node=node, seconds=f"{corosync.conf.token / 1000:g}")
 
     def describe_quorum(self, node: str) -> list[Clause]:
         """Count the present votes of a node's partition, and name the rule that decides its quorum (votequorum(5))."""

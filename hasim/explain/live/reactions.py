@@ -283,7 +283,13 @@ class ReactionExplainer(DeciderFinder):
             first = self._translate("because", event=event, trigger=self._join([Clause(reason)]))
             decider = self.format_sentence([self._build_clause("fenced.necessary", node=node)])
             return Reaction(first, decider, settings=(self._name_setting(fencing),), triggers=tuple(triggers))
-        return self.tell(event, triggers, self._list_fencing_deciders(episode, fencing, triggers), about=(node,))
+        deciders = self._list_fencing_deciders(episode, fencing, triggers)
+        reaction = self.tell(event, triggers, deciders, about=(node,))
+        # A fence race decides which node is fenced, but the token timeout decides whether any is.
+        silence = self._describe_silence(episode, fencing, triggers)
+        return (
+            replace(reaction, rest=self.format_sentence([silence])) if silence and silence not in deciders else reaction
+        )
 
     def _has_rejoined(self, node: str, since_ms: int) -> bool:
         """Return whether a node has recorded a membership after a given time."""
