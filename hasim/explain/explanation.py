@@ -342,10 +342,8 @@ class Explanation:
         """Join the causes, merged by kind, and their dependencies. The first cause is never shortened."""
         lang = self.lang
         causes = merge_by_kind(self.causes)
-        full: list[str] = []
-        for previous, cause in pairwise([None, *causes]):
-            is_similar = previous is not None and cause.key == previous.key
-            full.append(cause.describe(lang, brief=is_similar))
+        full = [cause.describe(lang) for cause in causes[:1]]
+        full += [cause.describe(lang, brief=cause.key == previous.key) for previous, cause in pairwise(causes)]
         brief = [*full[:1], *(cause.describe(lang, brief=True) for cause in causes[1:])]
         links = describe_links(self.causes, lang)
         room = MAX_CAUSE_WORDS - count_words(" ".join(links), lang)
