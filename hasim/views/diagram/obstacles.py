@@ -5,13 +5,15 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Final
 
-from hasim.core.scheduler import Decision
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
+from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause, CauseDepth
 from hasim.explain.causes.blockers import BlockerSearch
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.i18n import translate
 from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.views.session_protocol import SchedulerInput
 
 _RELATIONS: Final = {
@@ -23,29 +25,41 @@ _RELATIONS: Final = {
 
 
 def label_obstacle(source: SchedulerInput, resource: str, node: str, lang: str) -> str:
-    """Return what keeps a stopped primitive off an available node, or "".
-
-    What stops the resource everywhere, such as its target role or a lack of quorum, is not the node's obstacle.
-    """
-    decision = _schedule_with_reasons(source)
-    if decision is None:
-        return ""
-    search = BlockerSearch(decision)
-    host = search.cluster.node(node)
-    leaves = resolve_primitives(search.cluster, resource)
-    if host is None or not host.available or not leaves:
-        return ""
-    causes = list(search.find_blockers(leaves[0]))
-    if any(not cause.nodes and not cause.links and cause.depth is CauseDepth.STATE for cause in causes):
-        return ""
-    if leaves[0].assigned is None:  # Otherwise, it has a node, and an ordering holds it back on any of them.
-        causes = list(search.reset().find_blockers_on_node(leaves[0], host))
-    return _label_cause(causes[0], lang) if causes else ""
+    """Return what keeps a stopped primitive off an available node, or ""."""
+    cause = _find_obstacles(source).get((resource, node))
+    return _label_cause(cause, lang) if cause else ""
 
 
 @lru_cache(maxsize=4)
-def _schedule_with_reasons(source: SchedulerInput) -> Decision | None:
-    return WhatIfScheduler(source.cib, source.now, get_timezone(source.timezone)).try_schedule(explain=True)
+def _find_obstacles(source: SchedulerInput) -> dict[tuple[str, str], Cause]:
+    """Return the first obstacle by stopped primitive and available node.
+
+    What stops a resource everywhere, such as its target role or a lack of quorum, is no obstacle of a node.
+    """
+    if not _list_stopped(unpack_cached(source.cib, source.now, source.timezone)):
+        return {}  # This spares running the scheduler.
+    decision = WhatIfScheduler(source.cib, source.now, get_timezone(source.timezone)).try_schedule(explain=True)
+    if decision is None:
+        return {}
+    search = BlockerSearch(decision)
+    nodes = [node for node in decision.cluster.nodes if node.available]
+    obstacles = {}
+    for leaf in _list_stopped(decision.cluster):
+        causes = list(search.reset().find_blockers(leaf))
+        if any(not cause.nodes and not cause.links and cause.depth is CauseDepth.STATE for cause in causes):
+            continue
+        for node in nodes:
+            if leaf.assigned is None:  # Otherwise, it has a node, and an ordering holds it back on any of them.
+                causes = list(search.reset().find_blockers_on_node(leaf, node))
+            if causes:
+                obstacles[leaf.configured_id, node.name] = causes[0]
+    return obstacles
+
+
+def _list_stopped(cluster: WorkingSet) -> list[Primitive]:
+    """Return the primitives outside clones that are enabled but not active."""
+    inactive = (leaf for leaf in cluster.leaves() if not (leaf.active_on or leaf.in_clone or leaf.removed))
+    return [leaf for leaf in inactive if leaf.target_role is not Role.STOPPED]
 
 
 def _label_cause(cause: Cause, lang: str) -> str:
