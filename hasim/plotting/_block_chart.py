@@ -177,12 +177,12 @@ class BlockChart(LaneChart):
         self.has_columns = steps is not None
         self.steps = self.list_visible_steps() if steps is None else steps
         self.times = [step.time for step in self.steps]
-        self._boundaries = list_boundaries(self.steps)
+        self.boundaries = list_boundaries(self.steps)
         self.labels = label_columns(self.steps, blocks, timeline.nodes, lang)
         self.all_blocks = self.blocks = tuple(blocks)
         self.selected = selected
         self.has_counts = any(block.needs_fail_counts for block in blocks)
-        self.longest_outage = max(measure_longest(self._list_outages(block), self._boundaries) for block in blocks)
+        self.longest_outage = max(measure_longest(self._list_outages(block), self.boundaries) for block in blocks)
         self.highest_counts = {block.service: _find_highest_count(block) for block in blocks}
         self.rows: list[_BlockRows] = []
         self.label_lines = _MAX_LABEL_LINES if not ax.axison else 0
@@ -213,7 +213,7 @@ class BlockChart(LaneChart):
         # The longest outage leaves room for its length, if a column is wide enough for that.
         share = 1 - _DURATION_EM / self.scale.unit
         share = min(share, 0.8) if share > 0.3 else 0.75
-        times = self._boundaries[:count]
+        times = self.boundaries[:count]
         return sample_block(block, times), sample_outages(
             outages, times, share / max(self.longest_outage, _FULL_OUTAGE_SECONDS)
         )
@@ -321,9 +321,12 @@ class BlockChart(LaneChart):
         is_single = len(self.all_blocks) == 1
         return bool(lane.resource) and self.has_counts and (lane.has_failed or is_single)
 
+    def _count_begun(self, time: float) -> int:
+        return bisect_right(self.boundaries, time) if time < self.timeline.end else len(self.steps)
+
     def list_marks(self, time: float = inf, view: ClusterView | None = None) -> list[Mark]:
         """Return the marks of the blocks as they were at `time`, when the diagram showed `view`."""
-        count = bisect_right(self.times, time)
+        count = self._count_begun(time)
         if self.has_columns:
             self.scale = self._full_scale._replace(end=count + 0.5)
         marks = []
@@ -412,7 +415,7 @@ class BlockChart(LaneChart):
 
     def list_cursor(self, time: float) -> list[Mark]:
         """Return a frame around the column of a moment before the last step."""
-        number = bisect_right(self.times, time)
+        number = self._count_begun(time)
         if number == len(self.steps):
             return []
         rect = self.locate_bar(number - 0.5, number + 0.5, self.rows[0].top, self.bottom)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from math import inf
+from math import ceil, inf
 
 from hasim.explain.live.triggers import describe_triggers
 from hasim.i18n import translate
@@ -22,12 +22,12 @@ def describe_page(chart: BlockChart, moments: Sequence[int], end: float) -> Time
     """Describe the columns and the outages of a page that shows some `moments`, and ends at `end` seconds."""
     timeline = chart.timeline
     columns = []
-    ends = [*chart.times[1:], end]
+    ends = [*chart.boundaries[1:], end]
     for index, label in enumerate(label_steps(chart.steps, chart.lang)):
         clock = to_local_time(timeline.origin + chart.times[index], timeline.timezone)
         time = f"{clock:%H:%M:%S}" if timeline.end < UNIT_SECONDS["days"] else f"{clock:%m-%d %H:%M}"
         area = _locate(chart, index + 0.5, index + 1.5, chart.rows[0].top, chart.bottom + chart.measure_labels())
-        last_ms = None if ends[index] == inf else round(1000 * ends[index]) - 1
+        last_ms = None if ends[index] == inf else ceil(round(1000 * ends[index], 3)) - 1
         columns.append(ColumnDetails(area=area, text=f"{time} {label}", last_ms=last_ms))
 
     outages = []

@@ -12,12 +12,11 @@ from typing import Final, Generic, NamedTuple, Self, TypeVar
 
 from hasim.i18n import has_message, translate
 from hasim.replay.history.actions import HistoryAction
+from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE
 from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import ClusterView
 
-_CONFLICTS: Final = ("double address", "multiple active")
-"""The reasons for an outage in which the service runs on too many nodes."""
 LOST_STATES: Final = ("off", "offline", "fenced", "inquorate", "split")
 """The states of a node that is down or cut off."""
 _TRANSIENT_SECONDS: Final = 1.5
@@ -147,7 +146,7 @@ class ClientSeries(NamedTuple):
     def get_state(self, time: float = inf) -> str:
         """Return the key in `SERVICE_STATES` of the state at a time, by default the last."""
         status = self.status.get(time)
-        if status == "down" and self.reason.get(time) in _CONFLICTS:
+        if status == "down" and self.reason.get(time) == MULTIPLE_ACTIVE:
             return "conflict"
         return status or "none"
 
@@ -278,12 +277,22 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
         status = up_status if span.nodes else "down"
         end = None if span.is_current else span.end / 1000
         statuses.append((status, span.start / 1000, end))
-    reasons = [(row.reason, row.start, row.end) for row in timeline.outage_reasons if row.resource == service]
+    reason = _build_reasons(timeline, service)
+    if service == WEBSITE:  # Whatever the client sees, a second copy counts as it does in `Session.downtime`.
+        own = _build_reasons(timeline, configuration.website)
+        times = sorted({time for time, _ in (*reason.changes, *own.changes)})
+        changes = [(time, MULTIPLE_ACTIVE if own.get(time) == MULTIPLE_ACTIVE else reason.get(time)) for time in times]
+        reason = StepSeries.from_changes(changes[0][1], changes[1:])
     return ClientSeries(
         service=service,
         status=StepSeries.from_intervals(statuses, timeline.start, default=""),
-        reason=StepSeries.from_intervals(reasons, timeline.start, default=""),
+        reason=reason,
     )
+
+
+def _build_reasons(timeline: Timeline, service: str) -> StepSeries[str]:
+    rows = [(row.reason, row.start, row.end) for row in timeline.outage_reasons if row.resource == service]
+    return StepSeries.from_intervals(rows, timeline.start, default="")
 
 
 def is_exclusive(timeline: Timeline, resource: str) -> bool:

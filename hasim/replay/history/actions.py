@@ -267,7 +267,7 @@ def name_from_words(before: World, step: Step, program: ProgramRun, sampler: Sta
     """
     command = format_command_name(program.name, program.arguments, before.dialect)
     resources = sampler.sample_start(before, step).catalog.members
-    if command in _SIGNAL_COMMANDS:
+    if command in SIGNAL_COMMANDS:
         return "kill", *(word for word in program.arguments if word in resources), program.node
     *levels, last_word = command.split()
     is_verb = not {"resource", "node"}.isdisjoint(levels) and last_word in get_verb_specs()
