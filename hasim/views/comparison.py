@@ -348,7 +348,7 @@ class ComparisonWriter:
         original = self._builder.original
         alternative = self._builder.alternative
         if bool(self.before.duplicated) != bool(self.after.duplicated):
-            return self._translate("risk.duplicates")
+            return self._translate("risk.duplicates.original" if self.before.duplicated else "risk.duplicates.changed")
         if reasons.has_acted_without_quorum(original) != reasons.has_acted_without_quorum(alternative):
             return self._translate("risk.quorum")
         if self.before.is_healthy and reasons.is_unprotected(original, alternative):

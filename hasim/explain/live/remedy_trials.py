@@ -453,7 +453,8 @@ class Verifier:
 
             # The second part is the best remedy for the problem that remains.
             follow_ups = self._verify_after(trial, after).remedies
-            first_steps.append(replace(tried, is_partial=True))
+            if after.is_problem:
+                first_steps.append(replace(tried, is_partial=True))
             if not follow_ups:
                 continue
             follow_up = follow_ups[0]

@@ -322,3 +322,10 @@ def test_healed_partition_reports_no_old_failure() -> None:
     board.kill("web")
     board.heal()
     assert board.caption.startswith("All cut links were restored.")
+
+
+def test_running_service_gets_no_partial_remedy() -> None:
+    cluster = Cluster(["node1", "node2"])
+    cluster.add_resource("web", preferred_node="node1")
+    cluster.move("web", "node2")
+    assert not [remedy for remedy in cluster.why("web").remedies if remedy.is_partial]
