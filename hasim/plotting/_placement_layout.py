@@ -136,11 +136,11 @@ def _select_resources(graphs: Sequence[PlacementGraph], names: list[str], capaci
 
 
 def _order_nodes(graph: PlacementGraph, nodes: list[str], resources: list[str]) -> list[str]:
-    """Return the nodes by the mean row of the resources that they run, if fewer edges then cross."""
+    """Return the nodes by the mean row of the resources that they have edges to, if fewer edges then cross."""
     edges = []
     for row, name in enumerate(resources):
-        instances = list_instances(graph, name) if not graph.nodes[name]["cloned"] else []
-        edges += [(row, node) for node, _ in instances if node in nodes]
+        if not graph.nodes[name]["cloned"]:  # A clone has an edge to every node in any order.
+            edges += [(row, node) for node in graph[name] if node in nodes]
 
     def count_crossings(order: list[str]) -> int:
         pairs = combinations(edges, 2)
