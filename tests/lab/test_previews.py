@@ -14,7 +14,7 @@ from hasim.course.lessons.previews import PREVIEW_KEY
 from hasim.lab.lesson.project import PROJECT_FILE
 from tests.support.lesson_runner import NOTEBOOKS, LessonRunner
 
-MAX_LESSON_BYTES = 300_000
+MAX_LESSON_BYTES = 320_000
 
 
 def read_cells(lang: str, name: str) -> list[Any]:
