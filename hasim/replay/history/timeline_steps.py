@@ -106,7 +106,7 @@ def _find_nodes(action: HistoryAction, steps: Sequence[Step], changes: Sequence[
         return (changes[0].node,)
     if action.verb == "partition":
         sides = sorted(read_sides(steps[-1].world), key=len)
-        return tuple(sides[0]) if sides else ()
+        return tuple(sides[0]) if len(sides) == 2 else ()
     return _find_cleaned_nodes(steps)
 
 
