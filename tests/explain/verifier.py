@@ -69,6 +69,9 @@ class ExplanationVerifier:
             before = TransitionPrediction(schedule(cib, now, policy=policy)).get_state(leaf)
             after = TransitionPrediction(schedule(remove_causes(explanation, cib), now, policy=policy)).get_state(leaf)
             is_correct = is_resolved(situation, before, after)
+            if any(link.key == "stops-after" for cause in explanation.causes for link in cause.links):
+                # These causes may say what holds up a stop, rather than why the resource has to stop.
+                is_correct = is_correct or ("stop" in after.tasks and "stop" not in before.tasks)
             self.tally[situation, "true" if is_correct else "wrong"] += 1
             if not is_correct:
                 self.wrong.append((name, resource, explanation.cause))

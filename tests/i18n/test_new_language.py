@@ -70,7 +70,7 @@ assert any("Cofnij" in label for label in labels), labels
 for session in (polish, english):
     session.kill("httpd")
 assert str(polish.why("httpd")) == str(english.why("httpd"))
-assert polish.plot.failcounts().get_xlabel() == "Czas symulacji (s)"
+assert polish.plot.failcounts(x="time").get_xlabel() == "Czas symulacji (s)"
 english.save("session.jsonl")
 assert main(["report", "session.jsonl", "-o", "report.html", "--lang", "pl"]) == 0
 assert "Krok po kroku" in open("report.html", encoding="utf-8").read()

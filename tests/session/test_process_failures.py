@@ -33,7 +33,7 @@ def test_each_crash_is_an_outage_that_a_monitor_detects():
     assert list(outages["trigger"]) == ["web crashed on a"] * 3
     assert (outages["detection"] > 9).all()
     assert "no restart or cleanup cures" in str(cluster.why("web"))
-    assert "resource cleanup" not in str(cluster.why("web"))
+    assert not any(remedy.commands for remedy in cluster.why("web").remedies)  # A cleanup only follows the repair.
 
 
 def test_crash_during_a_monitor_does_not_hide_the_outage():
