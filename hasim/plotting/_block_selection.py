@@ -61,4 +61,5 @@ def _rank_block(block: ServiceBlock, selected: str, marked: Collection[Lane]) ->
     has_fail_count = any(lane.fail_count.current for lane in block.lanes)
     is_marked = any(lane in marked for lane in block.lanes)
     last_change = max(block.list_changes(), default=-inf)
-    return block.includes(selected), is_at_threshold, is_down, is_marked, has_fail_count, last_change
+    was_down = "down" in block.client.status.values  # A failed fence device must not displace an outage.
+    return block.includes(selected), was_down, is_at_threshold, is_down, is_marked, has_fail_count, last_change
