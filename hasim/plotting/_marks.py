@@ -7,6 +7,7 @@ Lengths are multiples of the font size, and y points down.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
@@ -32,6 +33,8 @@ DASHED: Final = (0, (2.5, 2))
 LineStyle: TypeAlias = str | tuple[float, tuple[float, ...]]
 LINE_STYLES: Final[dict[str, LineStyle]] = {"solid": "-", "dotted": (0, (1, 1.5)), "dashed": DASHED}
 """The dash pattern for each `StateStyle.line`."""
+_REPEATED_GIDS: Final = ("outage:", "failcount:", "role:", "lane")
+"""The boxes that never overlap others of their z-order, so that the order of drawing does not matter."""
 _HATCH_SPACING_EM: Final = 0.6
 
 
@@ -267,10 +270,13 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
     em = get_font_size()
     marks_by_moment = [set(marks) for marks in moments]
     distinct_marks = dict.fromkeys(chain.from_iterable(moments))
+    visibilities = {mark: tuple(mark in marks for marks in marks_by_moment) for mark in distinct_marks}
+    if len(moments) > 1:
+        visibilities = _join_boxes(visibilities)
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
     draw_mark = _draw_reusable_mark if len(moments) > 1 else _draw_mark
     artists = []
-    for mark in distinct_marks:
+    for mark, visibility in visibilities.items():
         artist = draw_mark(ax, mark, em)
         if not isinstance(mark, Edge | VertexLabel):  # networkx draws these in data coordinates.
             artist.set_transform(transform)
@@ -278,10 +284,23 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
             artist.set_clip_path(clip_path)
             ax.add_artist(artist)
         artist.set_clip_on(False)
-        visibility = [mark in marks for marks in marks_by_moment]
         artist.set_gid(format_gid(mark.gid, visibility))
         artists.append(artist)
     return artists
+
+
+def _join_boxes(visibilities: dict[Mark, tuple[bool, ...]]) -> dict[Mark, tuple[bool, ...]]:
+    """Replace the plain boxes that differ only in their rectangles, and appear at the same moments, with `Shapes`."""
+    joined: dict[Mark, tuple[bool, ...]] = {}
+    groups: dict[tuple[Shapes, tuple[bool, ...]], list[Rect]] = defaultdict(list)
+    for mark, visibility in visibilities.items():
+        if isinstance(mark, Box) and mark.gid.startswith(_REPEATED_GIDS) and mark.outline == "none":
+            groups[Shapes((), mark.fill, zorder=mark.zorder, gid=mark.gid), visibility].append(mark.rect)
+        else:
+            joined[mark] = visibility
+    for (shapes, visibility), rects in groups.items():
+        joined[shapes._replace(rects=tuple(rects))] = visibility
+    return joined
 
 
 def _create_artist(mark: Label | Box | Rule | Hatch | Shapes, em: float) -> Artist:
