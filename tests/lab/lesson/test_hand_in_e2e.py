@@ -18,6 +18,7 @@ from tests.support.lesson_kernel import read_code_cells
 
 TASK, QUIZ = "failover/bring-back", "failover/one-more"
 SOLUTION = ("crm resource cleanup httpd", "crm node standby node2", "crm node online node2")
+IS_FILLED = "(link) => getComputedStyle(link).backgroundColor !== 'rgba(0, 0, 0, 0)'"
 KILL = "pkill -9 httpd"
 BUTTONS = {"kill-2": ["kill"], "move-force": ["move", "move.mod-warning"]}
 COMMANDS = {"kill-node2-2": [KILL, KILL], "unmove": ["crm resource clear web"]}
@@ -137,6 +138,8 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     (lab_page.path.parent / ".hasim").rename(tmp_path / "autosaves")
     lab_page.run_cell("exercise-bring-back").locator(".hasim-exercise").get_by_text(passed).wait_for()
     cell = reach_cell(page, "exercise-one-more")
+    next_link = page.locator(".hasim-next a[href*='02-status-and-logs']")
+    assert not next_link.evaluate(IS_FILLED)  # An exercise is left.
     cell.locator(".hasim-run").click()
     quiz = cell.locator(".hasim-live .hasim-exercise")
     quiz.get_by_role("button", name="node2").click()
@@ -146,7 +149,8 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     quiz.locator(".hasim-exercise-check").click()
     quiz.get_by_text(f"✔ {translate('exercise.correct', lang)}").wait_for()
     lab_page.save_screenshot("hand-in-quiz")
-    page.locator(".hasim-next a[href*='02-status-and-logs']").click(trial=True)
+    page.wait_for_function(IS_FILLED, arg=next_link.element_handle())
+    next_link.click(trial=True)
     lab_page.save()
     notebook = download_notebook(page)
 
