@@ -197,11 +197,6 @@ class BlockChart(LaneChart):
         """The position of the labels to the right of the last column, even if it has not begun yet."""
         return self._full_scale.locate(inf) + PADDING_EM
 
-    @property
-    def shows_whole_history(self) -> bool:
-        """Whether the blocks have all outages of the session."""
-        return not self.has_columns or sum(step.repeats for step in self.steps if step.verb) == len(self.timeline.steps)
-
     def _list_outages(self, block: ServiceBlock) -> list[Outage]:
         return block.client.split_outages(self.timeline.start)
 
@@ -261,7 +256,8 @@ class BlockChart(LaneChart):
         counted: list[Lane] = []
         for original in self.blocks:
             block, outages = self.convert(original)
-            entries += self.list_outage_key(block.client, outages)
+            totals = original.downtime.current, original.duplicated.current
+            entries += self.list_outage_key(block.client.service, outages, *totals)
             lanes += block.lanes
             counted += filter(self._shows_count, original.lanes)
         return entries + self.list_lane_key(lanes), self.list_count_key(counted)

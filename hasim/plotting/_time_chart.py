@@ -229,25 +229,20 @@ class TimeChart:
             if label.rect.right <= right + 0.1:
                 scene.place([label])
 
-    def list_outage_key(self, client: ClientSeries, outages: Sequence[Outage]) -> list[KeyEntry]:
-        """Return an entry for each kind of visible outage, and the two parts of a total that includes a conflict."""
+    def list_outage_key(
+        self, service: str, outages: Sequence[Outage], total: float, duplicated: float
+    ) -> list[KeyEntry]:
+        """Return an entry for each kind of visible outage, and the parts of a `total` with `duplicated` seconds."""
         visible = [outage for outage in outages if self.scale.overlaps(outage.start, outage.end)]
         entries = []
         for state in sorted({self._classify_outage(outage) for outage in visible}, reverse=True):
             box, style = self._create_outage_box(SWATCH, state)
             entries.append(KeyEntry(translate(f"plot.{state}", self.lang), (box,), style))
-        seconds = {"down": 0.0, "conflict": 0.0}
-        for outage in outages:
-            seconds[outage.state] += sum(min(end, self.timeline.end) - start for start, end in outage.periods)
-        if seconds["down"] and seconds["conflict"] and self.shows_whole_history:
-            parts = format_downtime_parts(round(sum(seconds.values()), 3), seconds["conflict"], self.lang)
-            entries.append(KeyEntry(f"{format_service(client.service, self.lang)} {parts}", gid="downtime"))
+        is_evident = total == duplicated and any(outage.state == "conflict" for outage in visible)
+        if duplicated and not is_evident:
+            parts = format_downtime_parts(total, duplicated, self.lang)
+            entries.append(KeyEntry(f"{format_service(service, self.lang)} {parts}", gid="downtime"))
         return entries
-
-    @property
-    def shows_whole_history(self) -> bool:
-        """Whether the chart has all outages of the session."""
-        return True
 
     # The steps on a time axis
 

@@ -69,7 +69,8 @@ def _build_compared_blocks(
     for block in build_blocks(timeline, services, selected=comparison.primitive):
         if comparison.resource and block.includes(comparison.resource):
             client = _restrict_outages(block.client, timeline, comparison.resource)
-            block = block._replace(client=client, downtime=accumulate_downtime(timeline, client))
+            downtime, duplicated = accumulate_downtime(timeline, client)
+            block = block._replace(client=client, downtime=downtime, duplicated=duplicated)
         blocks.append(block)
     return tuple(blocks)
 

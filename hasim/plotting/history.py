@@ -96,7 +96,10 @@ class _HistoryChart(TimeChart):
         spare_height = self.height - _MIN_ROW_EM * min(len(rows), 3)
         has_strip = spare_height > 5 and any(client.status.values)
 
-        entries = self.count_symbols(steps) + (self.list_outage_key(client, outages) if has_strip else [])
+        downtime, duplicated = (series.current for series in accumulate_downtime(self.timeline, client))
+        entries = self.count_symbols(steps)
+        if has_strip:
+            entries += self.list_outage_key(client.service, outages, downtime, duplicated)
         key = self.wrap_key(entries) if legend and spare_height > 2 else []
         scene.marks += self.list_key_marks(key, top=0)
         top = rows_top = len(key) * LINE_HEIGHT + 0.2
@@ -104,7 +107,7 @@ class _HistoryChart(TimeChart):
             y = top + _STRIP_EM / 2
             scene.marks.append(Label(-NAME_GAP_EM, y, translate("plot.client", self.lang), align="right", gid="name"))
             self.add_strip(scene, client, outages, top, top + _STRIP_EM)
-            total = format_total(accumulate_downtime(self.timeline, client).current, self.lang)
+            total = format_total(downtime, self.lang)
             scene.marks += self.list_margin_label(y, total, self.palette.error, "total")
             rows_top += _STRIP_EM + PADDING_EM
 

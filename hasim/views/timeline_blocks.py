@@ -98,6 +98,8 @@ class ServiceBlock(NamedTuple):
         The strip.
     downtime : StepSeries of float
         The total seconds of downtime, which change at the end of each outage, or at the present if it has not ended.
+    duplicated : StepSeries of float
+        The part of `downtime` in which it ran on too many nodes.
     lanes : tuple of Lane
         The lanes, in the order of the nodes.
     """
@@ -107,6 +109,7 @@ class ServiceBlock(NamedTuple):
     primitive: str
     client: ClientSeries
     downtime: StepSeries[float]
+    duplicated: StepSeries[float]
     lanes: tuple[Lane, ...]
 
     @property
@@ -156,6 +159,7 @@ class ServiceBlock(NamedTuple):
         return self._replace(
             client=ClientSeries(service, status.crop(start, end), reason.crop(start, end)),
             downtime=self.downtime.crop(start, end),
+            duplicated=self.duplicated.crop(start, end),
             lanes=tuple(lane.crop(start, end) for lane in self.lanes),
         )
 
@@ -251,9 +255,9 @@ def build_blocks(
         client = ClientSeries(service, _BLANK, _BLANK)
         if is_single or service in timeline.services:
             client = build_client_series(timeline, service)
-        downtime = accumulate_downtime(timeline, client, timeline.earlier_downtime.get(service, 0))
+        downtime, duplicated = accumulate_downtime(timeline, client)
         all_members = tuple(timeline.list_members(service))
-        block = ServiceBlock(service, all_members, primitive, client, downtime, tuple(lanes))
+        block = ServiceBlock(service, all_members, primitive, client, downtime, duplicated, tuple(lanes))
         blocks.append(block.crop(since, inf))
     return tuple(blocks)
 
@@ -280,14 +284,25 @@ def _group_by_service(timeline: Timeline, resources: Collection[str]) -> dict[st
     return members
 
 
-def accumulate_downtime(timeline: Timeline, client: ClientSeries, initial: float = 0) -> StepSeries[float]:
-    """Return the running total of a strip's outages in seconds. See `ServiceBlock.downtime`."""
+def accumulate_downtime(timeline: Timeline, client: ClientSeries) -> tuple[StepSeries[float], StepSeries[float]]:
+    """Return the running totals of a strip in seconds. See `ServiceBlock.downtime` and `ServiceBlock.duplicated`."""
+    outages = [(outage.start, outage.end) for outage in client.list_outages()]
+    conflicts = [(each.start, each.end) for each in client.split_outages(timeline.start) if each.state == "conflict"]
+    return (
+        _accumulate_periods(timeline, outages, timeline.earlier_downtime.get(client.service, 0)),
+        _accumulate_periods(timeline, conflicts, timeline.earlier_duplicated.get(client.service, 0)),
+    )
+
+
+def _accumulate_periods(
+    timeline: Timeline, periods: Sequence[tuple[float, float]], initial: float
+) -> StepSeries[float]:
     total = initial
     changes = []
-    for outage in client.list_outages():
-        end = min(outage.end, timeline.end)
-        total += end - max(outage.start, timeline.start)
-        changes.append((end, round(total, 3)))
+    for start, end in periods:
+        until = min(end, timeline.end)
+        total += until - max(start, timeline.start)
+        changes.append((until, round(total, 3)))
     return StepSeries.from_changes(initial, changes)
 
 

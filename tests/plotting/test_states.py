@@ -149,6 +149,23 @@ def test_split_brain_is_downtime() -> None:
     assert "web: conflict, active on several nodes" in timeline.get_label()
 
 
+@pytest.mark.parametrize("later_kills", [0, 40])
+def test_total_names_a_split_brain_on_an_earlier_page(later_kills: int) -> None:
+    session = Session.from_config(
+        "property stonith-enabled=false\nprimitive web ocf:pacemaker:Dummy op monitor interval=10s"
+    )
+    session.partition(["node1"])
+    session.wait(20)
+    session.heal()
+    for _ in range(later_kills):
+        session.kill("web")
+        session.cleanup("web")
+    downtime = session.replay.timeline().measure_downtime(["web"])
+    _, timeline = plot_board(session)
+    parts = format_downtime_parts(downtime.seconds, downtime.split_brain, "en")
+    assert read_labels(timeline, "downtime") == [f"web {parts}"]
+
+
 def test_split_brain_is_told_apart_from_an_outage() -> None:
     session = Session.from_config(
         "property stonith-enabled=false\nprimitive web ocf:pacemaker:Dummy op monitor interval=10s"

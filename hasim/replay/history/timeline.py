@@ -145,6 +145,8 @@ class Timeline:
         Whether the session began before `start`.
     earlier_downtime : mapping of str to float
         The seconds for which each resource was down before `start`.
+    earlier_duplicated : mapping of str to float
+        The part of `earlier_downtime` in which a resource ran on too many nodes.
     origin : float
         The start of the session in epoch seconds.
     timezone : str
@@ -176,6 +178,7 @@ class Timeline:
     configuration: SampledConfiguration = field(default_factory=SampledConfiguration)
     is_partial: bool = False
     earlier_downtime: Mapping[str, float] = field(default_factory=dict)
+    earlier_duplicated: Mapping[str, float] = field(default_factory=dict)
     origin: float = 0
     timezone: str = "UTC"
 

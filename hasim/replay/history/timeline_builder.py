@@ -10,7 +10,7 @@ from typing import Final, NamedTuple, TypeVar
 from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps
 from hasim.replay.history.episodes import list_episodes
 from hasim.replay.history.record_fields import strip_instance_number
-from hasim.replay.history.state_sampling import SampledConfiguration, StateSample, StateSampler
+from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, SampledConfiguration, StateSample, StateSampler
 from hasim.replay.history.timeline import (
     WEBSITE,
     FailCountChange,
@@ -45,6 +45,8 @@ class _StepTrace(NamedTuple):
     fencings: Sequence[FenceEvent] = ()
     earlier_downtime: Mapping[str, float] = {}
     """The seconds for which each resource was down before the first sample."""
+    earlier_duplicated: Mapping[str, float] = {}
+    """The part of `earlier_downtime` in which a resource ran on too many nodes."""
     action: HistoryAction | None = None
     user_steps: Sequence[TimelineStep] = ()
     described: Step | None = None
@@ -147,17 +149,21 @@ class TimelineBuilder:
         # Carry the total downtime forward over the previous step. A resource counts only once it has started.
         started = previous.started
         downtime = dict(previous.earlier_downtime)
+        duplicated = dict(previous.earlier_duplicated)
         for sample, following in pairwise([*previous.samples, samples[0]]):
             newly_started = _list_started(sample) - started
             if newly_started:
                 started |= newly_started
             for name in started.intersection(sample.down):
-                downtime[name] = downtime.get(name, 0) + following.time - sample.time
+                seconds = following.time - sample.time
+                downtime[name] = downtime.get(name, 0) + seconds
+                if sample.down[name] == MULTIPLE_ACTIVE:
+                    duplicated[name] = duplicated.get(name, 0) + seconds
 
         fail_counts = list(_diff_fail_counts(previous.samples[-1], samples, step))
         successes = (record for record in step.records if isinstance(record, FenceSuccessRecord))
         fencings = [FenceEvent(record.time / 1000, record.target) for record in successes]
-        return _StepTrace(step, samples, started, fail_counts, fencings, downtime)
+        return _StepTrace(step, samples, started, fail_counts, fencings, downtime, duplicated)
 
 
 def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
@@ -250,6 +256,7 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         configuration=latest,
         is_partial=traces[0].step is not None,
         earlier_downtime=traces[0].earlier_downtime,
+        earlier_duplicated=traces[0].earlier_duplicated,
         origin=world.start,
         timezone=world.timezone,
     )
