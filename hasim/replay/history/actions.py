@@ -35,6 +35,7 @@ _CLUSTER_TOOLS: Final = frozenset({
     "crm_shadow", "crm_standby", "crm_ticket", "pcs", "stonith_admin",
 })  # fmt: skip
 """The programs whose effect is not limited to the node on which they run."""
+_SIGNAL_VERBS: Final = {"STOP": "freeze", "CONT": "resume"}
 _MACHINE_CATEGORIES: Final = ("interface", "killed", "machine", "packages", "quorum", "service", "software")
 """The categories of the effects that are not changes to the configuration."""
 _KILL_VERBS: Final = ("kill", "freeze")
@@ -268,7 +269,9 @@ def name_from_words(before: World, step: Step, program: ProgramRun, sampler: Sta
     command = format_command_name(program.name, program.arguments, before.dialect)
     resources = sampler.sample_start(before, step).catalog.members
     if command in SIGNAL_COMMANDS:
-        return "kill", *(word for word in program.arguments if word in resources), program.node
+        signals = (word.lstrip("-").upper().removeprefix("SIG") for word in program.arguments)
+        verb = next((_SIGNAL_VERBS[name] for name in signals if name in _SIGNAL_VERBS), "kill")
+        return verb, *(word for word in program.arguments if word in resources), program.node
     *levels, last_word = command.split()
     is_verb = not {"resource", "node"}.isdisjoint(levels) and last_word in get_verb_specs()
     return last_word if is_verb else command, *_list_operands(program, [*resources, *before.machines])
