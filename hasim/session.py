@@ -1870,7 +1870,8 @@ class Session(Replay):
                 self.replay.tools
             )
         explanation = verifier.verify(explain_subject(world, records, resource, lang, seen_from))
-        return add_reaction(explanation, self._list_episodes(moment), world).with_tools(self.replay.tools)
+        explanation = add_reaction(explanation, self._list_episodes(moment), world)
+        return verifier.add_move_remedies(explanation).with_tools(self.replay.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
         """Explain the problems that hasim finds in the cluster.
@@ -1953,7 +1954,6 @@ class Session(Replay):
         >>> session.remedies("httpd")[0].commands
         ('crm resource meta web set target-role Started',)
         """
-        from hasim.explain.causes.resource import suggest_remedies
         from hasim.explain.live.remedy_trials import Verifier
         from hasim.explain.live.subject import needs_setup
 
@@ -1964,10 +1964,7 @@ class Session(Replay):
         if node is None or needs_setup(self.world, self.records(), viewpoint, node):
             remedies = list(self.why(node or resource, seen_from=seen_from, lang=lang).remedies)
         else:
-            now, zone = int(self.world.now), get_timezone(self.world.timezone)
-            facts = collect_runtime_facts(self.world, viewpoint.node)
-            remedies = suggest_remedies(viewpoint.cib, now, resource, node, lang=lang, facts=facts, zone=zone)
-            remedies = Verifier(self.world, self.records(), lang, seen_from).verify_placement(remedies, resource, node)
+            remedies = Verifier(self.world, self.records(), lang, seen_from).suggest_placement(resource, node)
         return [replace(remedy, seen_from=viewpoint.label, tools=self.replay.tools) for remedy in remedies]
 
     def _choose_language(self, lang: str) -> str:

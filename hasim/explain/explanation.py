@@ -81,6 +81,8 @@ class Reaction:
         `decider` in a few words, or "" if it has no such wording.
     rest : str
         A sentence with the further reasons, for which `decider` had no room.
+    requested_node : str
+        The destination of a move that had no effect, or "".
     """
 
     event: str
@@ -89,6 +91,7 @@ class Reaction:
     triggers: tuple[Effect, ...] = ()
     brief: str = ""
     rest: str = ""
+    requested_node: str = ""
 
 
 @dataclass(frozen=True)

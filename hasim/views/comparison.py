@@ -219,16 +219,19 @@ class ComparisonWriter:
         self, original: Branch, alternative: Branch, same: str, risk: str
     ) -> list[list[str]]:
         """Return the ways to describe two different decisions, each between the sentences `same` and `risk`."""
-        lead = reasons.locate_divergence(original, alternative, self._lang)
+        members = self._original_timeline.list_members(self.resource)
+        has_new_timeout = any(change.name in ("failure_timeout", COMMAND) for change in self._builder.changes)
+        expiry = reasons.describe_expiry(original, alternative, members, self._lang) if has_new_timeout else ""
+        lead = expiry or reasons.locate_divergence(original, alternative, self._lang)
         first, second, reason = self._contrast_decisions(original, alternative)
         short_reason = reason.brief or reason.full
         is_ending_told = same or self._is_stopped_by_change(original, alternative)
         ending = "" if is_ending_told else reasons.describe_ending(alternative, self.primitive, self._lang)
         return [
             [same, lead, first, second, reason.full, ending, risk],
-            [same, lead, first, second, short_reason, ending, risk],
-            [same, first, second, short_reason, ending, risk],
-            [same, first, second, ending, risk],
+            [same, expiry, first, second, reason.full, ending, risk],
+            [same, expiry, first, second, short_reason, ending, risk],
+            [same, expiry, first, second, ending, risk],
         ]
 
     def _contrast_decisions(self, original: Branch, alternative: Branch) -> tuple[str, str, reasons.Reason]:
@@ -251,11 +254,25 @@ class ComparisonWriter:
             obstacle = reasons.explain_state(self._builder.alternative, self.primitive, self._lang)
             return old_sentence, new_sentence, obstacle
 
+        # A reason that is not about a changed setting usually holds in both sessions.
+        if self._is_about_change(new_reason):
+            return old_sentence, new_sentence, new_reason
         # What kept the original down matters more than how the alternative chose a node.
-        original_stayed_down = not self.before.nodes and self.after.is_healthy and not original.decision
-        if not new_reason.full or (original_stayed_down and old_reason.full):
+        was_left_down = original.decision is None or original.decision.kind == "stopped"
+        if was_left_down and not self.before.nodes and self.after.is_healthy:
+            obstacle = reasons.explain_stop(original, self.primitive, self._lang)
+            if obstacle.full:
+                return new_sentence, old_sentence, obstacle
+        if self._is_about_change(old_reason) or not new_reason.full:
             return new_sentence, old_sentence, old_reason
         return old_sentence, new_sentence, new_reason
+
+    def _is_about_change(self, reason: reasons.Reason) -> bool:
+        """Return whether a reason is about the Pacemaker option of a changed setting."""
+        specs = get_alternative_settings()
+        options = {specs[change.name].option for change in self._builder.changes if change.name != COMMAND}
+        options.discard("failure-timeout")  # The first sentence tells what it has changed.
+        return bool(reason.full) and not options.isdisjoint(filter(None, reason.settings))
 
     def _is_stopped_by_change(self, original: Branch, alternative: Branch) -> bool:
         """Return whether only the alternative ends with the resource stopped, and not merely by staying idle."""

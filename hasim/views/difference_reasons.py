@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import takewhile
@@ -26,6 +27,7 @@ from hasim.replay.replay import Replay
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
+from hasim.simulator.stack.world import World
 from hasim.views.differences import find_longest_interval
 
 FAILURE_SETTINGS: Final = list_topic("failures")
@@ -35,10 +37,11 @@ _JOIN_SECONDS: Final = 10
 
 
 class Reason(NamedTuple):
-    """The two wordings of a reason. Either is "" if there is none."""
+    """The two wordings of a reason, which may be "", and the Pacemaker options that it is about."""
 
     full: str = ""
     brief: str = ""
+    settings: tuple[str, ...] = ()
 
 
 def _explain_present(session: Replay, resource: str, lang: str) -> Explanation | None:
@@ -70,11 +73,12 @@ def explain_state(session: Replay, resource: str, lang: str, *, is_past: bool = 
         clauses = explainer.list_reasons_to_stay(explanation)
     else:  # It runs twice, or the question is about the past, so explain the decision that started it.
         return _get_reason(add_reaction(explanation, episodes, session.world).reaction)
-    return Reason(explainer.format_sentence(clauses), explainer.format_sentence(clauses, brief=True))
+    settings = tuple(clause.setting for clause in clauses)
+    return Reason(explainer.format_sentence(clauses), explainer.format_sentence(clauses, brief=True), settings)
 
 
 def _get_reason(reaction: Reaction | None) -> Reason:
-    return Reason(reaction.decider, reaction.brief) if reaction else Reason()
+    return Reason(reaction.decider, reaction.brief, reaction.settings) if reaction else Reason()
 
 
 def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
@@ -90,6 +94,45 @@ def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
         triggers = [trigger for trigger in first.episode.triggers if trigger.time <= first.time]
     trigger = describe_triggers(triggers[-1:], lang)
     return translate("what_if.first.trigger", lang, trigger=trigger) if trigger else ""
+
+
+def describe_expiry(original: Branch, alternative: Branch, primitives: Sequence[str], lang: str) -> str:
+    """Name the failures that had expired in only one session when the two first differ, or return ""."""
+    old = _list_expiries(original, primitives)
+    new = _list_expiries(alternative, primitives)
+    for key, expiries in (("changed", new - old), ("original", old - new)):
+        if expiries:
+            resources = format_list(sorted({resource for resource, _ in expiries}), lang)
+            nodes = format_list(sorted({node for _, node in expiries}), lang)
+            return translate(f"what_if.first.expired.{key}", lang, resource=resources, nodes=nodes)
+    return ""
+
+
+def _list_expiries(branch: Branch, primitives: Sequence[str]) -> Counter[tuple[str, str]]:
+    """Count the expiries of each (primitive, node) pair up to a branch's decision, or else to its end."""
+    end_ms = branch.decision.event.time if branch.decision else _get_world(branch).time
+    rows = branch.session.replay.timeline().fail_counts
+    expiries = (row for row in rows if row.cause == "expired" and row.time * 1000 <= end_ms)
+    return Counter((row.resource, row.node) for row in expiries if row.resource in primitives)
+
+
+def _get_world(branch: Branch) -> World:
+    """Return the state of a session just before the action that follows the first difference."""
+    session = branch.session
+    return session.history[branch.end - 1].world if branch.end else session.replay.initial_world
+
+
+def _rewind(branch: Branch) -> Replay:
+    """Return a copy of a session that ends just before the action that follows the first difference."""
+    past = branch.session.fork()
+    past.replay.seek(branch.end)
+    return past
+
+
+def explain_stop(branch: Branch, resource: str, lang: str) -> Reason:
+    """Return what kept a primitive down where a session first differs from the other, if it was down."""
+    past = _rewind(branch)
+    return Reason() if past.running().get(resource) else explain_state(past, resource, lang)
 
 
 def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> tuple[str, Reason]:
@@ -111,7 +154,8 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
             return text, _get_reason(explainer.explain_outcome(episode, event))
         case Fencing():
             text = translate("what_if.decision.fenced", lang, node=event.node)
-            return text, _explain_fencing(session, episode, event, lang)
+            reason = _explain_fencing(session, episode, event, lang)
+            return text, reason._replace(settings=(*reason.settings, "stonith-enabled"))
 
     # The event is a failed start.
     failed_starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
@@ -122,10 +166,8 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
 
 def describe_ending(alternative: Branch, resource: str, lang: str) -> str:
     """Say where a primitive ends up in the alternative, or return "" if it is there since the runs first differ."""
-    session = alternative.session
-    earlier = session.history[alternative.end - 1].world if alternative.end else session.replay.initial_world
-    nodes = session.running().get(resource, [])
-    if nodes == find_running(earlier).get(resource, []):
+    nodes = alternative.session.running().get(resource, [])
+    if nodes == find_running(_get_world(alternative)).get(resource, []):
         return ""
     key = "what_if.why.ends_running" if nodes else "what_if.why.ends_down"
     return translate(key, lang, resource=resource, nodes=format_list(nodes, lang))
@@ -143,9 +185,7 @@ def _explain_omission(
     branch: Branch, omitted: Outcome | Fencing | OperationRecord | None, resource: str, lang: str
 ) -> tuple[str, Reason]:
     """Return what happened instead of the `omitted` event, which only the other session had, and the reason."""
-    # Rewind a copy of the session to just before the action that follows the difference.
-    past = branch.session.fork()
-    past.replay.seek(branch.end)
+    past = _rewind(branch)
     timeline = past.replay.timeline()
     if isinstance(omitted, Outcome | OperationRecord):
         resource, _, _ = omitted.resource.partition(":")  # Remove the number of a clone instance.
@@ -155,7 +195,7 @@ def _explain_omission(
         case Outcome(kind="stopped", node=node):
             text = translate("what_if.decision.not_stopped", lang, resource=resource, node=node)
             policy = _describe_policy(past, lang) if node in list_inquorate(timeline) else ""
-            return text, Reason(policy)
+            return text, Reason(policy, settings=("no-quorum-policy",))
         case Outcome(kind="promoted", node=node):
             return translate("what_if.decision.not_promoted", lang, resource=resource, node=node), Reason()
 
@@ -183,9 +223,11 @@ def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: 
 
 
 def is_unprotected(session: Replay, other: Replay) -> bool:
-    """Return whether `session` has fencing disabled, and has fenced no node although `other` has."""
-    has_omitted_fencing = other.replay.timeline().fencings and not session.replay.timeline().fencings
-    return bool(has_omitted_fencing) and not read_setting(session.world, "fencing").get("")
+    """Return whether `session` has fencing disabled, and has fenced no node although `other` fenced a lost one."""
+    fencings = (each for episode in other.replay.timeline().episodes for each in episode.fencings)
+    has_lost_node = any(each.decision and is_outside_partition(each.decision.cib, each.node) for each in fencings)
+    has_omitted_fencing = has_lost_node and not session.replay.timeline().fencings
+    return has_omitted_fencing and not read_setting(session.world, "fencing").get("")
 
 
 def has_acted_without_quorum(session: Replay) -> bool:
@@ -227,7 +269,7 @@ def describe_setting(
         case "migration_threshold":
             return _describe_threshold(counts, change.value, lang)
         case "failure_timeout":
-            return _describe_failure_timeout(change.value, counts, resource, lang, is_on_board)
+            return _describe_failure_timeout(change.value, counts, session.time, resource, lang, is_on_board)
     return ""
 
 
@@ -260,6 +302,7 @@ def _describe_threshold(counts: Sequence[FailCountChange], threshold: int, lang:
 def _describe_failure_timeout(
     seconds: float,
     counts: Sequence[FailCountChange],
+    now: float,
     resource: str,
     lang: str,
     is_on_board: bool,
@@ -270,10 +313,14 @@ def _describe_failure_timeout(
     if any(row.cause == "expired" for row in counts):
         return translate("what_if.why.expired", lang, resource=resource, seconds=seconds)
 
+    latest = {(row.resource, row.node): row for row in counts}
+    remaining = [row for row in latest.values() if row.fail_count]
+    if any(now - row.time > seconds + 1 for row in remaining):
+        return ""  # The time has passed, so something else keeps the failure, such as on-fail=block.
+
     # Nothing has expired yet. If a failure still can, say how to wait for it.
     sentences = [translate("what_if.why.not_expired", lang, seconds=seconds)]
-    latest = {(row.resource, row.node): row.fail_count for row in counts}
-    if any(latest.values()):
+    if remaining:
         key = "what_if.wait.board" if is_on_board else "what_if.wait.python"
         sentences.append(translate(key, lang, seconds=seconds))
     return join_sentences(sentences, lang)

@@ -209,7 +209,7 @@ def test_second_failed_start_is_named() -> None:
     session.kill("httpd")
     text = session.what_if(command="crm configure property start-failure-is-fatal=false").explanation
     _, original, alternative = split_sides(text)
-    assert "failed start" in original
+    assert "start-failure-is-fatal=true" in original
     assert "2 attempts to start httpd on node1 fail" in alternative
 
 

@@ -5,22 +5,29 @@ The episode names the trigger and the transition. The scheduler's explanation of
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Final
 
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
 from hasim.explain import categories
-from hasim.explain.cause import format_names, select_causes
+from hasim.explain.cause import format_names, list_cause_nodes, select_causes
 from hasim.explain.causes.membership import diagnose_link
-from hasim.explain.explanation import NODE_SITUATIONS, Explanation, Reaction
+from hasim.explain.explanation import NODE_SITUATIONS, Explanation, Reaction, add_statements
 from hasim.explain.live.deciders import DeciderFinder, find_previous_hosts, rank_obstacles
 from hasim.explain.live.history import describe_fencing_reason, find_last_placement, format_time
 from hasim.explain.live.triggers import describe_trigger
 from hasim.explain.live.wording import Clause
-from hasim.explain.runtime_facts import is_running
-from hasim.explain.scheduling.transition_prediction import strip_instance
+from hasim.explain.remedies.cib_edits import set_meta_attribute
+from hasim.explain.runtime_facts import is_running, unpack_now
+from hasim.explain.scheduling.transition_prediction import TransitionPrediction, resolve_primitives, strip_instance
+from hasim.explain.scheduling.what_if import WhatIfScheduler
+from hasim.explain.statement import NOTE, Statement
 from hasim.replay.history.effects import Effect
-from hasim.replay.history.episodes import KILLS, NODE_LOSSES, Episode, Outcome
+from hasim.replay.history.episodes import KILLS, NODE_LOSSES, Episode, Outcome, find_ended_constraints
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib
 from hasim.simulator.stack.world import World
@@ -61,7 +68,11 @@ def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: W
         reaction = None
     if reaction and reaction.decider:  # A failure that is not among the causes decides nothing, but reads like one.
         explanation = _omit_statements(explanation, "explanation.failed")
-    return replace(explanation, reaction=reaction)
+    explanation = replace(explanation, reaction=reaction)
+    if explanation.situation != "running":
+        return explanation
+    notes = (Statement(NOTE, "reaction.text", {"text": text}) for text in explainer.list_remarks(explanation))
+    return add_statements(explanation, *notes)
 
 
 def _omit_statements(explanation: Explanation, *keys: str) -> Explanation:
@@ -106,7 +117,7 @@ class ReactionExplainer(DeciderFinder):
         running = find_running(self.world).get(present.primitive, [])
         ineffective_move = self._find_ineffective_move(present)
         if ineffective_move:
-            return self.explain_stay(present, ineffective_move)
+            return replace(self.explain_stay(present, ineffective_move), requested_node=ineffective_move.nodes[0])
 
         # Find the start, move, or other outcome that led to the present placement.
         placement = self._find_placement(present.primitive, running)
@@ -122,27 +133,84 @@ class ReactionExplainer(DeciderFinder):
 
         # Give the reasons at that time, and replace them if they are out of date.
         clauses = self._list_deciders(episode, outcome)
-        changed_constraint = self._find_changed_constraint(outcome, clauses)
+        outdated = self._describe_outdated_constraint(outcome, clauses)
         if is_clone:
-            return None if changed_constraint else self._describe_outcome(episode, outcome, clauses)
+            return None if outdated else self._describe_outcome(episode, outcome, clauses)
         later_reasons = self._list_later_reasons(present, episode, outcome)
         is_tie_outdated = any(clause.is_tie for clause in clauses) and _is_held_by_constraint(present)
         if is_tie_outdated and not later_reasons:
             later_reasons = self.list_reasons_to_stay(present)
         if later_reasons:
-            clauses = self._update_reasons(outcome, clauses, later_reasons)
-        elif changed_constraint:
-            clauses = [self._build_clause("outdated", id=changed_constraint, resource=outcome.resource)]
+            clauses = self._update_reasons(present, outcome, clauses, later_reasons)
+        elif outdated:
+            clauses = [outdated]
         return self._describe_outcome(episode, outcome, clauses)
 
-    def _update_reasons(self, outcome: Outcome, original: Sequence[Clause], later: Sequence[Clause]) -> list[Clause]:
+    def _update_reasons(
+        self, present: Explanation, outcome: Outcome, original: Sequence[Clause], later: Sequence[Clause]
+    ) -> list[Clause]:
         """Replace the original reasons for a placement with the later reasons why the resource stays there."""
         main, *others = later
         # A failure that drove the resource away still explains the move after it has been cleaned up.
         failures = [clause for clause in original if clause.setting == "migration-threshold" and outcome.origin]
+        if failures and present.cause_keys.isdisjoint(categories.FAILURE_BAN):
+            failures = [self._build_clause("threshold_cleared", setting="migration-threshold", node=outcome.origin)]
         reason = main.brief if failures else main.text
         stay = self._build_clause("stays", setting=main.setting, node=outcome.node, reason=reason)
         return [*failures[:1], stay, *others]
+
+    def list_remarks(self, present: Explanation) -> list[str]:
+        """Return sentences with the facts about a running resource that its main reason leaves out."""
+        cib = get_current_cib(self.world)
+        if cib is None:
+            return []
+        remarks = []
+        leaves = resolve_primitives(unpack_now(cib, self.world), present.primitive)
+        if any(leaf.in_clone for leaf in leaves):  # The main reason is about one instance only.
+            remarks += [self._describe_instances(present), self._describe_promotion(present, leaves)]
+        elif self._is_stickiness_redundant(present):
+            remarks.append(self._translate("stays_anyway", resource=present.primitive, node=present.nodes[0]))
+        if not present.reaction and not present.actual_state:
+            remarks += self._describe_survival(present)
+        return [remark for remark in remarks if remark]
+
+    def _describe_survival(self, present: Explanation) -> Iterator[str]:
+        """Say why a resource that has not moved may run without quorum, and which missing nodes were fenced."""
+        for node in present.nodes[:1]:
+            corosync = self.world.stacks[node].corosync if node in self.world.stacks else None
+            if corosync is not None and not corosync.quorate:
+                yield self.format_sentence(self.describe_quorum(node))
+        for node in list_cause_nodes(select_causes(present.causes, *categories.OFFLINE)):
+            fencing = self.explain_fencing(node, is_present=True)
+            if fencing:
+                yield fencing.event
+
+    def _describe_promotion(self, present: Explanation, instances: Sequence[Primitive]) -> str:
+        """Say where a clone is promoted, or return "" if it is not, or if the main reason already tells."""
+        nodes = sorted(node.name for each in instances if each.role is Role.PROMOTED for node in each.active_on)
+        if not nodes or not present.reaction or present.actual_state:
+            return ""
+        return self._translate("promoted", resource=present.primitive, nodes=format_names(nodes, self.lang))
+
+    def _describe_instances(self, present: Explanation) -> str:
+        """Say what keeps a clone off the nodes that have no instance and that the main reason does not name."""
+        if present.reaction:
+            told = {node for trigger in present.reaction.triggers for node in trigger.nodes}
+        else:
+            told = set(list_cause_nodes(present.causes[:1]))
+        missing = tuple(cause for cause in present.causes if not told.union(present.nodes).issuperset(cause.nodes))
+        return self.format_sentence(self.list_obstacles(replace(present, causes=missing)))
+
+    def _is_stickiness_redundant(self, present: Explanation) -> bool:
+        """Return whether stickiness is the main reason for a resource to stay, but it would stay without any."""
+        cib = get_current_cib(self.world)
+        named = present.reaction.settings if present.reaction else present.settings[:1]
+        if cib is None or "sticky" not in present.cause_keys or "resource-stickiness" not in named:
+            return False
+        names = {leaf.configured_id for leaf in unpack_now(cib, self.world).leaves() if not leaf.in_clone}
+        edits = [partial(set_meta_attribute, resource=name, name="resource-stickiness", value="0") for name in names]
+        decision = WhatIfScheduler(cib, int(self.world.now), get_timezone(self.world.timezone)).schedule(*edits)
+        return tuple(TransitionPrediction(decision).get_state(present.primitive).planned) == present.nodes
 
     def _find_ineffective_move(self, present: Explanation) -> Effect | None:
         """Return the last trigger if it asked to move a healthy resource to a node on which that does not run."""
@@ -231,14 +299,18 @@ class ReactionExplainer(DeciderFinder):
                 return None  # An instance was lost with its node, which no earlier outcome explains.
         return None
 
-    def _find_changed_constraint(self, outcome: Outcome, clauses: Sequence[Clause]) -> str:
-        """Return a constraint that decided an outcome and has since been changed or removed, or ""."""
+    def _describe_outdated_constraint(self, outcome: Outcome, clauses: Sequence[Clause]) -> Clause | None:
+        """Name a constraint that decided an outcome and has since been changed or removed, or has ended."""
         cib = get_current_cib(self.world)
+        if cib is None:
+            return None
         ids = {name for clause in clauses for name in clause.elements}
+        ended = find_ended_constraints(cib, outcome.decision.time, self.world.time, self.world)
         for constraint in outcome.decision.cib.constraints.children:
-            if cib and constraint.id in ids and cib.by_id(constraint.id) != constraint:
-                return constraint.id
-        return ""
+            if constraint.id in ids and (cib.by_id(constraint.id) != constraint or constraint.id in ended):
+                key = "outdated.ended" if constraint.id in ended else "outdated"
+                return self._build_clause(key, id=constraint.id, resource=outcome.resource)
+        return None
 
     def explain_outcome(self, episode: Episode, outcome: Outcome) -> Reaction:
         """Explain an outcome with the reason that the scheduler had for it."""

@@ -19,7 +19,7 @@ from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.explain import categories
 from hasim.explain.cause import format_names, list_cause_changes, list_cause_nodes
-from hasim.explain.causes.resource import list_single_remedies
+from hasim.explain.causes.resource import list_single_remedies, suggest_remedies
 from hasim.explain.context import Context
 from hasim.explain.explanation import NODE_SITUATIONS, Explanation, add_statements, select_statements
 from hasim.explain.live.forecast import PLANS, verify_plan
@@ -42,11 +42,13 @@ from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, SideEffect, changes
 from hasim.explain.remedies.candidates import CandidateGenerator
 from hasim.explain.remedies.search import find_side_effects
+from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.explain.scheduling.transition_prediction import is_active_on, strip_instance
 from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.network.reachability import can_ping, resolve
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
@@ -99,6 +101,29 @@ class Verifier:
             updated = verify_plan(updated, Context(self._world, self._records, self._viewpoint, self._lang))
         updated = add_statements(updated, *forecast_resource(updated, self._world))
         return replace(updated, find_remedies=partial(self._select_remedies, explanation, others))
+
+    def add_move_remedies(self, explanation: Explanation) -> Explanation:
+        """If a move has had no effect, start the remedies with those that complete it."""
+        node = explanation.reaction.requested_node if explanation.reaction else ""
+        if not node:
+            return explanation
+
+        def find_remedies() -> list[Remedy]:
+            remedies = [*self.suggest_placement(explanation.subject, node), *explanation.remedies]
+            return list({remedy.commands or remedy: remedy for remedy in remedies}.values())
+
+        return replace(explanation, find_remedies=find_remedies)
+
+    def suggest_placement(self, resource: str, node: str) -> list[Remedy]:
+        """Search for the remedies that leave a resource running on a node, and return those that work."""
+        if self._viewpoint is None:
+            return []
+        world = self._world
+        facts = collect_runtime_facts(world, self._viewpoint.node)
+        zone = get_timezone(world.timezone)
+        cib = self._viewpoint.cib
+        remedies = suggest_remedies(cib, int(world.now), resource, node, lang=self._lang, facts=facts, zone=zone)
+        return self.verify_placement(remedies, resource, node)
 
     def verify_placement(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
         """Return the remedies that leave a resource running on a node, without their needless changes."""

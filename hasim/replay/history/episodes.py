@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import Final, NamedTuple, TypeVar
 
 from hasim.core.cib import Cib
+from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.replay.history.effects import MAX_COMMAND_MS, Effect, classify_reset, list_effects
 from hasim.replay.history.record_fields import is_requested_by_admin, is_requested_by_cluster, strip_instance_number
@@ -19,6 +20,7 @@ from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.partitions import is_link_fault
 from hasim.replay.log.steps import Step
 from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status import records
@@ -47,6 +49,8 @@ NODE_LOSSES: Final = (
     *("interface.down", "killed.daemon", "died", "contact_lost", "frozen.corosync", *SHUTDOWNS),
 )
 """The prefixes of the triggers that Corosync detects."""
+LIFETIME_END: Final = "constraint.ended"
+"""The kind of the trigger for a location constraint whose time is over."""
 _LATE_TRIGGERS: Final = ("expired", "fenced.confirmed")
 """The triggers that are recorded after the transition that finds them or waits for them."""
 _ONE_COMMAND_MS: Final = 1000
@@ -432,6 +436,18 @@ def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
     return episodes
 
 
+def find_ended_constraints(cib: Cib, since_ms: int, until_ms: int, world: World) -> list[str]:
+    """Return the location constraints that apply at `since_ms` but, because of the date, not at `until_ms`."""
+    if not any(element.tag == "date_expression" for element in cib.constraints.walk()):
+        return []
+
+    def list_applying(time_ms: int) -> set[str]:
+        decision = schedule(cib, int(world.start + time_ms / 1000), zone=get_timezone(world.timezone))
+        return {location.id for location in decision.cluster.locations if location.entries}
+
+    return sorted(list_applying(since_ms) - list_applying(until_ms))
+
+
 def _find_waking_command(before: World, step: Step) -> Effect | None:
     """Return an effect for a short command that left the cluster busy, such as one that opens a firewall, or None."""
     command = step.input.action
@@ -609,11 +625,16 @@ class _EpisodeBuilder:
             self._add_trigger(Effect("shutdown", nodes=nodes, time=record.time), record.time)
 
     def _add_transition(self, record: records.TransitionRecord) -> None:
-        """Begin an episode for a transition that follows a rest or a long silence."""
+        """Begin an episode for a transition that follows a rest, a long silence, or the end of a constraint."""
         current = self.episodes[-1]
         latest = current.records[-1].time if current.records else current.start
+        transitions = current.select(records.TransitionRecord)
+        since = transitions[-1].time if transitions else current.start
+        ended = find_ended_constraints(record.cib, since, record.time, self._before)
         if current.is_closed or record.time - latest > QUIET_MS:
             self._begin_unexplained(record.time)
+        for constraint in ended:
+            self._add_trigger(Effect(LIFETIME_END, values={"id": constraint}, time=record.time), record.time)
 
     def _add_or_merge(self, trigger: Effect) -> None:
         """Add a trigger, or merge it with the previous one, because one command can leave several records."""

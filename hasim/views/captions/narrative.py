@@ -8,10 +8,10 @@ from itertools import dropwhile
 from typing import Final
 
 from hasim.replay.history.effects import Effect, list_effects
-from hasim.replay.history.episodes import Episode, list_episodes
+from hasim.replay.history.episodes import LIFETIME_END, Episode, list_episodes
 from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.stack import World
-from hasim.simulator.stack.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord
+from hasim.simulator.stack.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord, TransitionRecord
 from hasim.views.captions.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim
 from hasim.views.captions.context import CaptionContext, build_caption_context
 from hasim.views.captions.event_captions import EventCaptioner
@@ -56,6 +56,7 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
             old = build_cluster_view(world) if number else first
             new = last if step is steps[-1] else build_cluster_view(step.world)
             captioner.thresholds = _find_unchanged_thresholds(old, new)
+        claims += _caption_lifetime_ends(episodes, step, number)
         claims += captioner.caption_events(step.records, number)
         world = step.world
 
@@ -76,6 +77,14 @@ def _caption_effects(effects: Iterable[Effect], step: int, rebooting: Collection
         if effect.is_transient and effect.kind not in ("move_requested", "restart_requested"):
             continue  # The same input undid this change. Only a requested move or restart is still reported.
         yield Claim.from_effect(effect, step)
+
+
+def _caption_lifetime_ends(episodes: Iterable[Episode], step: Step, number: int) -> Iterator[Claim]:
+    """Yield a claim for each constraint whose time ran out in a step. Only the next transition reveals that."""
+    for trigger in (trigger for episode in episodes for trigger in episode.triggers if trigger.kind == LIFETIME_END):
+        for count, record in enumerate(step.records, 1):
+            if isinstance(record, TransitionRecord) and record.time == trigger.time:
+                yield Claim.from_effect(replace(trigger, event_count=count), number)
 
 
 def _find_unchanged_thresholds(old: ClusterView, new: ClusterView) -> dict[str, int | None]:
