@@ -227,6 +227,8 @@ class ComparisonWriter:
         short_reason = reason.brief or reason.full
         is_ending_told = same or self._is_stopped_by_change(original, alternative)
         ending = "" if is_ending_told else reasons.describe_ending(alternative, self.primitive, self._lang)
+        if not ending and any(each.decision and each.decision.kind == "fenced" for each in (original, alternative)):
+            ending = self._explain_downtime()  # The resource ends up in the same place, so say what fencing costs.
         return [
             [same, lead, first, second, reason.full, ending, risk],
             [same, expiry, first, second, reason.full, ending, risk],

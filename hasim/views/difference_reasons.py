@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import takewhile
@@ -98,22 +97,29 @@ def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
 
 def describe_expiry(original: Branch, alternative: Branch, primitives: Sequence[str], lang: str) -> str:
     """Name the failures that had expired in only one session when the two first differ, or return ""."""
-    old = _list_expiries(original, primitives)
-    new = _list_expiries(alternative, primitives)
-    for key, expiries in (("changed", new - old), ("original", old - new)):
-        if expiries:
-            resources = format_list(sorted({resource for resource, _ in expiries}), lang)
-            nodes = format_list(sorted({node for _, node in expiries}), lang)
+    old = _list_fail_counts(original, primitives)
+    new = _list_fail_counts(alternative, primitives)
+    for key, expired in (("changed", _find_expired(new, old)), ("original", _find_expired(old, new))):
+        if expired:
+            resources = format_list(sorted({row.resource for row in expired}), lang)
+            nodes = format_list(sorted({row.node for row in expired}), lang)
             return translate(f"what_if.first.expired.{key}", lang, resource=resources, nodes=nodes)
     return ""
 
 
-def _list_expiries(branch: Branch, primitives: Sequence[str]) -> Counter[tuple[str, str]]:
-    """Count the expiries of each (primitive, node) pair up to a branch's decision, or else to its end."""
+def _list_fail_counts(branch: Branch, primitives: Sequence[str]) -> list[FailCountChange]:
+    """Return the changes in the fail counts of some primitives up to a branch's decision, or else to its end."""
     end_ms = branch.decision.event.time if branch.decision else _get_world(branch).time
     rows = branch.session.replay.timeline().fail_counts
-    expiries = (row for row in rows if row.cause == "expired" and row.time * 1000 <= end_ms)
-    return Counter((row.resource, row.node) for row in expiries if row.resource in primitives)
+    return [row for row in rows if row.resource in primitives and row.time <= end_ms / 1000]
+
+
+def _find_expired(rows: Sequence[FailCountChange], others: Sequence[FailCountChange]) -> list[FailCountChange]:
+    """Return the expiries among `rows` that have left a fail count lower than it is in the `others`."""
+    counts = {(row.resource, row.node): row.fail_count for row in rows}
+    other_counts = {(row.resource, row.node): row.fail_count for row in others}
+    lower = {pair for pair, count in counts.items() if count < other_counts.get(pair, 0)}
+    return [row for row in rows if row.cause == "expired" and (row.resource, row.node) in lower]
 
 
 def _get_world(branch: Branch) -> World:

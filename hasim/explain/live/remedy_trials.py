@@ -103,13 +103,13 @@ class Verifier:
         return replace(updated, find_remedies=partial(self._select_remedies, explanation, others))
 
     def add_move_remedies(self, explanation: Explanation) -> Explanation:
-        """If a move has had no effect, start the remedies with those that complete it."""
+        """If a move has had no effect, start the remedies with the most advisable one that completes it."""
         node = explanation.reaction.requested_node if explanation.reaction else ""
         if not node:
             return explanation
 
         def find_remedies() -> list[Remedy]:
-            remedies = [*self.suggest_placement(explanation.subject, node), *explanation.remedies]
+            remedies = [*self.suggest_placement(explanation.subject, node)[:1], *explanation.remedies]
             return list({remedy.commands or remedy: remedy for remedy in remedies}.values())
 
         return replace(explanation, find_remedies=find_remedies)

@@ -71,7 +71,7 @@ def check_failback(session: Session) -> None:
     assert read_results(compare(session, preferred_node="node1")) == [unchanged, unchanged]
     tie = compare(session, stickiness=0)
     assert read_results(tie) == [unchanged, unchanged]
-    assert "a tie at 0" in tie.explanation
+    assert "this tie gives it no reason to move" in tie.explanation
     assert read_results(compare(session, preferred_node="node1", stickiness=0))[1] == ("httpd", ("node1",), 4)
 
 

@@ -104,7 +104,7 @@ def test_what_if_names_the_run_in_which_failures_expire(before: int, after: int,
     cluster.wait(120)
     cluster.kill("web")
     explanation = cluster.what_if(failure_timeout=after).explanation
-    assert explanation.startswith(f"The failures of web on ash expired in time only in the {run} run.")
+    assert explanation.startswith(f"The failures of web on ash expired in the {run} run, but")
 
 
 def test_what_if_does_not_advise_waiting_for_a_failure_that_cannot_expire() -> None:
