@@ -25,6 +25,8 @@ _SHARED_BRIEF_KEYS = {
 """The causes that differ only in details, and the key of their brief wording."""
 _BANS = categories.CANNOT_START | {"location", "cli-ban", "failures", "failed"}
 """The causes whose brief wording names nothing but a resource and the nodes that it is kept off."""
+_MERGEABLE_LINKS = frozenset({"with", "with-promoted", "after"})
+"""The dependencies in which a resource needs the other one, so that a chain of them can be told as one."""
 
 
 class CauseDepth(IntEnum):
@@ -106,6 +108,16 @@ class Cause:
             key = f"explain.{self.key}"
         fields = {"count": len(self.nodes), **self.fields}
         return translate(key, lang, **fields, nodes=format_names(self.nodes, lang))
+
+    @property
+    def dependency(self) -> ResourceDependency | None:
+        """The chain of `links` as one dependency on the resource that has the problem, or else the first link."""
+        keys = {link.key for link in self.links}
+        if len(self.links) < 2 or not keys <= _MERGEABLE_LINKS:
+            return next(iter(self.links), None)
+        first, *_, last = self.links
+        is_transitive = keys == {"after"} or (keys <= {"with", "with-promoted"} and first.key == "with")
+        return replace(last, key=last.key if is_transitive else "depends", resource=first.resource)
 
     def with_link(self, link: ResourceDependency) -> Cause:
         """Return a copy with `link` prepended to the dependency chain. Consecutive links within a group are merged."""

@@ -115,7 +115,7 @@ def test_start_without_quorum_is_not_explained_by_later_votes(lang: str) -> None
 def test_fencing_after_a_failed_stop_links_to_the_fencing_setting(lang: str) -> None:
     session = create_session()
     animate(session, *run_and_settle("pkill -STOP -x httpd"))
-    assert 'data-hasim-link="what_if:fencing"' in render_answer(session, "httpd", lang, with_link=True)
+    assert 'data-hasim-link="what_if:fencing"' in render_answer(session, "httpd", lang, may_reveal=True)
 
 
 def test_fence_device_in_both_partitions_is_no_duplicate() -> None:

@@ -60,7 +60,7 @@ class BlockerSearch:
             for node in self.cluster.nodes:
                 yield from self.find_blockers_on_node(leaf, node)
         else:  # It has a node, but its actions may be blocked.
-            yield from self._trace_orderings(leaf, "start")
+            yield from list(self._trace_orderings(leaf, "start")) or self._trace_blocked_primaries(leaf)
             if promoted:
                 yield from self._find_promotion_blockers(leaf)
                 yield from self._trace_orderings(leaf, "promote")
@@ -602,6 +602,21 @@ class BlockerSearch:
         for ordering in self.cib.constraints.all("rsc_order"):
             if list_referenced_ids(ordering) & ids:
                 yield self._blame_ordering(leaf, ordering)
+
+    def _trace_blocked_primaries(self, leaf: Primitive) -> Iterator[Cause]:
+        """Yield what blocks the start of the resources that a primitive must run with, which blocks its own too."""
+        if not self._is_start_blocked(leaf):
+            return
+        lineage = set(iter_lineage(leaf))
+        for colocation in self.cluster.colocations:
+            if colocation.dependent in lineage and colocation.score >= INFINITY:
+                link = ResourceDependency("with", leaf.name, colocation.primary.name, colocation.id)
+                for primary in filter(self._is_start_blocked, colocation.primary.leaves()):
+                    yield from (blocker.with_link(link) for blocker in self.find_blockers(primary))
+
+    def _is_start_blocked(self, leaf: Primitive) -> bool:
+        starts = (action for action in self.decision.actions if action.resource is leaf and action.task == "start")
+        return any(not action.runnable for action in starts)
 
     def _trace_awaited_action(self, leaf: Primitive, action: Action) -> Iterator[Cause]:
         """Yield the reasons why an action that a primitive waits for cannot run."""

@@ -27,7 +27,7 @@ from hasim.explain.cause import (
 )
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.preference import deprioritize_redundant_bans, explain_absence
-from hasim.explain.explanation import Explanation, describe_links
+from hasim.explain.explanation import Explanation
 from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles, select_instances
 from hasim.explain.scheduling.what_if import WhatIfScheduler
@@ -272,8 +272,8 @@ def _explain_other_nodes(
             names = format_list([node.name for node in promoted], lang)
             clauses.append(translate("placement_reason.promoted", lang, nodes=names))
     main = select_deciding(causes)
-    first_dependency = describe_links(main, lang)[:1]
-    return causes, [*clauses, *main, *first_dependency]
+    dependencies = [cause.dependency.describe(lang) for cause in main if cause.dependency]
+    return causes, [*clauses, *main, *dependencies[:1]]
 
 
 def select_deciding(causes: Sequence[Cause]) -> Sequence[Cause]:

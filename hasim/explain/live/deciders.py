@@ -165,10 +165,10 @@ class DeciderFinder(ReactionWriter):
         if causes and causes[0].key in categories.LACKS_QUORUM:
             causes = causes[:1]  # The missing nodes are the reason for that, and no further obstacle.
         clauses = []
-        named_links: set[ResourceDependency] = set()
+        named_links: set[ResourceDependency | None] = set()
         for cause in causes:
-            is_link_named = not named_links.isdisjoint(cause.links[:1])
-            named_links.update(cause.links[:1])
+            is_link_named = cause.dependency in named_links
+            named_links.add(cause.dependency)
             clause = self._describe_cause(replace(cause, links=()) if is_link_named else cause)
             clauses.append(clause._replace(is_obstacle=True))
         return clauses

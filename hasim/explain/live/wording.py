@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from hasim.explain import categories
 from hasim.explain.cause import Cause, format_names, join_clauses
-from hasim.explain.explanation import MAX_REACTION_WORDS, Reaction, describe_links
+from hasim.explain.explanation import MAX_REACTION_WORDS, Reaction
 from hasim.explain.live.history import format_time
 from hasim.explain.live.triggers import join_triggers, merge_triggers, select_triggers
 from hasim.explain.summary import count_words, fit_clauses
@@ -145,7 +145,7 @@ class ReactionWriter:
 
         With `is_past`, what may have changed without a change of the configuration is put in the past tense.
         """
-        texts = describe_links([cause], self.lang)[:1]
+        texts = [cause.dependency.describe(self.lang)] if cause.dependency else []
         # If the resource only followed another one whose scores were tied, the dependency alone explains the past.
         is_tie_of_other_resource = cause.links and cause.key in _TIES
         if not (is_past and is_tie_of_other_resource):
@@ -175,7 +175,7 @@ class ReactionWriter:
             # Of the past causes, only a preference for a node adds anything to the trigger.
             return text if cause.key == "preferred" else ""
         # The diagram shows groups, so only a dependency through a constraint is named. An ordering has no id here.
-        link = cause.links[0] if cause.links else None
-        if link and (link.id or link.key == "after") and not link.is_implicit:
+        link = cause.dependency
+        if link and (link.id or link.key in ("after", "depends")) and not link.is_implicit:
             return join_clauses([link.describe(self.lang), text], self.lang)
         return text

@@ -65,7 +65,7 @@ class ExplanationPanel:
         # `render_answer` needs a subject even if the caption has none.
         if lead and not name:
             name = session.nodes[0]
-        answer = render_answer(session, name or None, self._lang, controller.tools, lead=lead, with_link=may_reveal)
+        answer = render_answer(session, name or None, self._lang, controller.tools, lead=lead, may_reveal=may_reveal)
         self._answer.value = answer
         primitive = _find_primitive(session, name)
         self._remedies.widget.layout.display = None if primitive else "none"
@@ -98,11 +98,12 @@ def render_answer(
     tools: str = CRM,
     *,
     lead: CaptionAnswer | None = None,
-    with_link: bool = False,
+    may_reveal: bool = False,
 ) -> str:
     """Render a summary, and fold the cause, evidence, remedies and scores below it. Commands follow `tools`.
 
-    A `lead` with a text replaces the summary. `with_link` adds a link to the What if control of the deciding setting.
+    A `lead` with a text replaces the summary. `may_reveal` adds what could give away an answer: the first remedy for a
+    problem, and a link to the What if control of the deciding setting.
     """
     viewpoint = find_viewpoint(session.world)
     if viewpoint is None:
@@ -116,7 +117,7 @@ def render_answer(
         summary, settings = lead.text, lead.settings
     else:
         summary, settings = explanation.summary, explanation.settings
-    link = _render_what_if_link(settings, lang) if with_link else ""
+    link = _render_what_if_link(settings, lang) if may_reveal else ""
     paragraphs = [text for text in (explanation.summary, *explanation.details) if text != summary]
     evidence = [_render_evidence(line, origins, lang) for line in explanation.evidence]
     remedies = [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies]
@@ -133,7 +134,12 @@ def render_answer(
         details += _render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem)
     details += _render_footnote(translate("panel.why.view", lang, node=viewpoint.node))
     forecast = f"<p>{escape(explanation.forecast)}</p>" if explanation.forecast else ""
-    return _wrap(f'<p class="hasim-cause">{escape(summary)}</p>{forecast}{link}{render_more(details, lang)}', lang)
+    first_remedy = ""
+    if may_reveal and explanation.is_problem and remedies:
+        title = escape(translate("panel.why.first_remedy", lang))
+        first_remedy = f'<div class="hasim-first-remedy"><b>{title}</b> {remedies[0]}</div>'
+    answer = f'<p class="hasim-cause">{escape(summary)}</p>{first_remedy}{forecast}{link}'
+    return _wrap(answer + render_more(details, lang), lang)
 
 
 def _render_without_cluster(session: Session, lead: CaptionAnswer | None, lang: str) -> str:

@@ -143,3 +143,15 @@ def test_ban_that_has_ended_is_not_said_to_apply() -> None:
     assert "bans web from ash" in cluster.why("web").summary
     cluster.wait(200)
     assert "has since run out" in cluster.why("web").summary
+
+
+@pytest.mark.parametrize("link", ["add_colocation", "add_order"])
+def test_chain_of_dependencies_leads_to_the_resource_with_the_problem(link: str) -> None:
+    cluster = create_cluster()
+    for name in ("vip", "db"):
+        cluster.add_resource(name)
+    cluster.add_colocation("web", "vip")
+    getattr(cluster, link)(*(("vip", "db") if link == "add_colocation" else ("db", "vip")))
+    cluster.stop("db")
+    relation = "must run with" if link == "add_colocation" else "depends on"
+    assert f"web {relation} db; db is disabled" in cluster.why("web").summary

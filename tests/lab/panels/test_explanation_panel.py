@@ -242,3 +242,11 @@ def test_picker_warns_about_a_risk_and_runs_the_commands_of_the_edition(monkeypa
     assert "crm configure" not in view._page.value
     view.apply()
     assert "pcs property set stonith-enabled=false" in [step.input.to_json().get("run") for step in session.history]
+
+
+@pytest.mark.parametrize("may_reveal", [True, False])
+def test_first_remedy_of_a_problem_is_not_folded(start: Session, may_reveal: bool) -> None:
+    session = start.fork("stopped")
+    session.stop("web")
+    unfolded, _, _ = render_answer(session, "httpd", "en", may_reveal=may_reveal).partition("<details")
+    assert (session.remedies("httpd")[0].commands[0] in unfolded) == may_reveal
