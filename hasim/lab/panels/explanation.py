@@ -9,7 +9,7 @@ import ipywidgets as widgets
 from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.scores import ScoreCause
 from hasim.core.settings import get_settings
-from hasim.explain import ScoreBreakdown, describe_score_cause
+from hasim.explain import Explanation, ScoreBreakdown, describe_score_cause
 from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives
 from hasim.explain.evidence import StatementIndex
 from hasim.explain.remedies import Remedy, RemedyChange
@@ -134,12 +134,18 @@ def render_answer(
         details += _render_breakdowns(scores, origins, lang, is_open=not explanation.is_problem)
     details += _render_footnote(translate("panel.why.view", lang, node=viewpoint.node))
     forecast = f"<p>{escape(explanation.forecast)}</p>" if explanation.forecast else ""
-    first_remedy = ""
-    if may_reveal and explanation.is_problem and remedies:
-        title = escape(translate("panel.why.first_remedy", lang))
-        first_remedy = f'<div class="hasim-first-remedy"><b>{title}</b> {remedies[0]}</div>'
+    first_remedy = _render_first_remedy(explanation, lang, tools) if may_reveal else ""
     answer = f'<p class="hasim-cause">{escape(summary)}</p>{first_remedy}{forecast}{link}'
     return _wrap(answer + render_more(details, lang), lang)
+
+
+def _render_first_remedy(explanation: Explanation, lang: str, tools: str) -> str:
+    """Render what to try first, if the explanation is about a problem and has a remedy."""
+    if not explanation.is_problem or not explanation.remedies:
+        return ""
+    title = escape(translate("panel.why.first_remedy", lang))
+    remedy = _render_remedy(explanation.remedies[0], lang, tools)
+    return f'<div class="hasim-first-remedy"><b>{title}</b> {remedy}</div>'
 
 
 def _render_without_cluster(session: Session, lead: CaptionAnswer | None, lang: str) -> str:
