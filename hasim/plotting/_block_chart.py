@@ -257,7 +257,8 @@ class BlockChart(LaneChart):
         for original in self.blocks:
             block, outages = self.convert(original)
             totals = original.downtime.current, original.duplicated.current
-            entries += self.list_outage_key(block.client.service, outages, *totals)
+            service = block.name if len(self.all_blocks) > 1 else block.client.service  # As the strip is named.
+            entries += self.list_outage_key(service, outages, *totals)
             lanes += block.lanes
             counted += filter(self._shows_count, original.lanes)
         return entries + self.list_lane_key(lanes), self.list_count_key(counted)
