@@ -9,9 +9,10 @@ import ipywidgets as widgets
 from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.scores import ScoreCause
 from hasim.core.settings import get_settings
-from hasim.explain import Explanation, ScoreBreakdown, describe_score_cause
+from hasim.explain import ScoreBreakdown, describe_score_cause
 from hasim.explain.causes.scores import ResourceScores, compare_scores, list_primitives
 from hasim.explain.evidence import StatementIndex
+from hasim.explain.explanation import Explanation
 from hasim.explain.remedies import Remedy, RemedyChange
 from hasim.i18n import translate
 from hasim.lab.model.caption_answer import CaptionAnswer, explain_caption
