@@ -163,7 +163,7 @@ class Explanation:
     def remedies(self) -> tuple[Remedy, ...]:
         """The remedies, most advisable first, computed on first use. The first removes what the text names first."""
         remedies = list(dict.fromkeys(self.find_remedies()))
-        starts_with_causes = self.is_problem and not (self.mistake or self.hidden_cause)
+        starts_with_causes = self.is_problem and not (self.mistake or self.hidden_cause or self.agent_error)
         if starts_with_causes:
             remedies.sort(key=self._rank_remedy)
         return tuple(remedies)

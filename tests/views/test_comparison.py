@@ -63,7 +63,9 @@ def test_text_is_short_and_agrees_with_placement_and_downtime(seed: int) -> None
     assert len(runs) == len(set(runs)), text
     for session, outcome, seconds in zip(sessions, comparison.outcomes, comparison.summary()["downtime"], strict=True):
         assert seconds == pytest.approx(session.downtime(comparison.resource)["seconds"].sum())
-        assert not seconds or f"down for {format_downtime(session, comparison.resource)}" in outcome
+        total = format_downtime(session, comparison.resource)
+        # A total that includes a split brain is followed by its parts.
+        assert not seconds or any(text in outcome for text in (f"down for {total}", f"{total}: ", f"nodes {total}"))
 
 
 def test_subject_is_resource_that_differs_and_not_last_one_affected() -> None:
