@@ -370,6 +370,9 @@ class BlockChart(LaneChart):
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 text = format_current_count(lane, self.lang)
                 scene.marks += self.list_margin_label(y, text, color, gid, bold=bool(lane.fail_count.current))
+        for symbol in symbols:  # Unlike a fail count, the name of a state can move out of the way.
+            scene.reserve(symbol.rect)
+        for lane, row in zip(shown.lanes, rows.lanes, strict=True):
             self.add_states(scene, lane, row)
         return scene.marks
 
