@@ -149,10 +149,15 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
     quiz.locator(".hasim-exercise-check").click()
     quiz.get_by_text(f"✔ {translate('exercise.correct', lang)}").wait_for()
     lab_page.save_screenshot("hand-in-quiz")
-    page.wait_for_function(IS_FILLED, arg=next_link.element_handle())
     next_link.click(trial=True)
     lab_page.save()
     notebook = download_notebook(page)
+
+    # The task was started over, so it is open again. Solving it makes the link the main button.
+    task = reach_cell(page, "exercise-bring-back")
+    for command in SOLUTION:
+        type_command(task, command)
+    page.wait_for_function(IS_FILLED, arg=next_link.element_handle())
 
     answered = get_exercise(QUIZ).setup.create_session(lang, QUIZ)
     answered.replay.set_metadata("answer", "nowhere")
