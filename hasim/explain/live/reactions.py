@@ -153,11 +153,17 @@ class ReactionExplainer(DeciderFinder):
         main, *others = later
         # A failure that drove the resource away still explains the move after it has been cleaned up.
         failures = [clause for clause in original if clause.setting == "migration-threshold" and outcome.origin]
-        if failures and present.cause_keys.isdisjoint(categories.FAILURE_BAN):
+        if failures and present.cause_keys.isdisjoint(categories.FAILURE_BAN) and self._is_clean(outcome.origin):
             failures = [self._build_clause("threshold_cleared", setting="migration-threshold", node=outcome.origin)]
         reason = main.brief if failures else main.text
         stay = self._build_clause("stays", setting=main.setting, node=outcome.node, reason=reason)
         return [*failures[:1], stay, *others]
+
+    def _is_clean(self, node: str) -> bool:
+        """Return whether every fail count that was recorded on a node is back to 0."""
+        changes = (record for episode in self.episodes for record in episode.select(records.FailCountRecord))
+        counts = {record.resource: record.value for record in changes if record.node == node}
+        return not any(counts.values())
 
     def list_remarks(self, present: Explanation) -> list[str]:
         """Return sentences with the facts about a running resource that its main reason leaves out."""

@@ -41,6 +41,15 @@ def test_cleared_failures_are_not_quoted() -> None:
     assert "fail count 1" not in summary
 
 
+def test_failures_below_a_raised_threshold_are_not_said_to_be_gone() -> None:
+    cluster = create_cluster(migration_threshold=1, stickiness=100)
+    cluster.kill("web")
+    cluster.configure(migration_threshold=5)
+    cluster.add_location("web", "ash", 50)
+    assert cluster.fail_count("web", "ash") == 1
+    assert "gone" not in cluster.why("web").summary
+
+
 def test_resource_without_quorum_names_the_policy() -> None:
     cluster = create_cluster(3, no_quorum_policy="freeze")
     cluster.partition(["ash"], ["elm"], ["fir"])
