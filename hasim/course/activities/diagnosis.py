@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from difflib import get_close_matches
+from functools import cached_property
 from itertools import chain, combinations, islice
 from typing import Any, Final, NamedTuple
 
@@ -159,24 +160,27 @@ class AttemptDiagnoser:
         findings.sort(key=lambda finding: not _has_statement(finding, _TAKEN_ADDRESS))
         if not findings:
             return
-        start = self._rewind(0)
-        solved = self._solve(start)
         # What exists at the start of the task or after the sample solution is not the learner's mistake.
-        known = self._list_clue_keys(start) + (self._list_clue_keys(solved) if solved else [])
-        required = _list_requested_causes(solved) if solved else []
+        known = self._list_clue_keys(self._rewind(0))
+        if self._solved:
+            known += self._list_clue_keys(self._solved)
         for finding in findings:
-            causes = tuple(cause for cause in finding.causes if cause not in required)
-            for clue in self._list_clues(replace(finding, causes=causes), session.world):
-                if clue.key not in known:
-                    yield clue
+            yield from (clue for clue in self._list_clues(finding, session.world) if clue.key not in known)
 
-    def _solve(self, start: Session) -> Session | None:
-        """Return the task's cluster after the sample solution, or None if that does not meet the goal."""
+    @cached_property
+    def _solved(self) -> Session | None:
+        """The task's cluster after the sample solution, or None if that does not meet the goal."""
         with suppress(SessionError):  # An input does not fit the learner's cluster.
-            solved = simulate(start, *self._solution)
+            solved = simulate(self._rewind(0), *self._solution)
             if self._is_improved(solved):
                 return solved
         return None
+
+    @cached_property
+    def _required_causes(self) -> list[Cause]:
+        """The deliberate settings, such as standby, that remain after the sample solution."""
+        findings = self._solved.diagnose() if self._solved else []
+        return [cause for finding in findings for cause in finding.causes if cause.key in categories.REQUESTED]
 
     def _list_clue_keys(self, session: Session) -> list[object]:
         findings = session.diagnose(lang=self._lang)
@@ -222,6 +226,9 @@ class AttemptDiagnoser:
 
     def _list_clues(self, finding: Explanation, world: World) -> Iterator[Clue]:
         """Yield the causes in a finding, the deepest first, without its symptoms and its history."""
+        # A clue's key lists its causes, so those that the task requires are left out in every state that is compared.
+        causes = tuple(cause for cause in finding.causes if cause not in self._required_causes)
+        finding = replace(finding, causes=causes)
         if finding.situation == "refused":
             statements = tuple(select_statements(finding, ACTUAL_STATE))
             yield Clue(finding.subject, replace(finding, statements=statements).cause)
@@ -465,12 +472,6 @@ def _list_words(value: object) -> Iterator[str]:
             yield from _list_words(item)
     elif isinstance(value, str):
         yield value
-
-
-def _list_requested_causes(session: Session) -> list[Cause]:
-    """Return the deliberate settings, such as standby, that a diagnosis finds."""
-    causes = (cause for finding in session.diagnose() for cause in finding.causes)
-    return [cause for cause in causes if cause.key in categories.REQUESTED]
 
 
 def _has_statement(finding: Explanation, *prefixes: str) -> bool:
