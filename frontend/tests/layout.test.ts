@@ -62,6 +62,16 @@ test("a small cluster has full detail at a legible size", () => {
   assert.ok(laptop.size >= 12 && projector.size >= 20);
 });
 
+test("adding a fence device keeps the density", () => {
+  const inventory = createInventory(2);
+  const fenced = { ...inventory, has_fence_device: true };
+  for (const room of [LAPTOP, PROJECTOR])
+    for (let height = 150; height < 600; height += 5) {
+      const [before, after] = [inventory, fenced].map((each) => chooseLayout(each, 2, { ...room, height }));
+      assert.equal(after.density, before.density, `${room.width}x${height}`);
+    }
+});
+
 test("detail is reduced before text becomes smaller than 11 px", () => {
   const layouts = Array.from({ length: 100 }, (_, count) => chooseLayout(createInventory(count), 2, LAPTOP));
   const densities = layouts.map(({ density }) => density);

@@ -100,9 +100,10 @@ export function chooseLayout(inventory: InventoryData, nodeCount: number, { widt
       const isNarrow = rows === 1 && cardWidth < NARROW_CARD_EM;
       const voteLines = isNarrow ? Math.min(4, Math.ceil(VOTES_WIDTH_EM / cardWidth)) : 2;
       const cardHeight = (height / size - MARGIN_ROWS_EM - voteLines * LINE_EM) / rows;
-      // At the smallest size, names matter more than the room for facts.
-      const isLastChance = density === "compact" && size - FONT_SIZE_STEP_PX < minSize;
-      const factLines = MIN_FACT_LINES + Number(isNarrow) + Number(inventory.has_fence_device);
+      // At the smallest size, names matter more than the room for facts, and a new fence device keeps the density.
+      const isSmallest = size - FONT_SIZE_STEP_PX < minSize;
+      const isLastChance = density === "compact" && isSmallest;
+      const factLines = MIN_FACT_LINES + Number(isNarrow) + Number(inventory.has_fence_device && !isSmallest);
       const factHeight = isLastChance ? 0 : factLines * LINE_EM;
       const needed = HEADER_EM + factHeight + estimateResourceHeight(inventory, nodeCount, density, cardWidth);
       if (needed <= cardHeight) return { density, size, columns, voteLines };
