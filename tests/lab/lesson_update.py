@@ -44,7 +44,7 @@ def build_versions(folder: Path) -> list[dict[str, str]]:
     return versions
 
 
-def check_update_keeps_work(page: Any, folder: Path) -> None:
+def check_update_keeps_work(page: Any, folder: Path, *, has_autorun: bool = False) -> None:
     """Do half of the lesson in an open JupyterLab page, hand out the correction, and reload."""
     first, second = build_versions(folder)
     page.set_viewport_size(LAPTOP)
@@ -52,7 +52,11 @@ def check_update_keeps_work(page: Any, folder: Path) -> None:
         page.evaluate(UPLOAD, file)
     page.evaluate(OPEN, "week3.ipynb")
     page.wait_for_function(browser.READY)
-    page.get_by_role("button", name="Start", exact=True).click()
+    if has_autorun:  # The lesson starts by itself, but its first question waits for a click.
+        page.wait_for_selector(CLUSTER_VIEW)
+        page.get_by_role("button", name="Show the question").click()
+    else:
+        page.get_by_role("button", name="Start", exact=True).click()
     page.locator("[data-hasim-cell=question] .hasim-live").get_by_role("button", name="node2", exact=True).click()
     page.locator(".hasim-stop[data-hasim-cell=step]").scroll_into_view_if_needed()
     page.locator(".hasim-live .hasim-step-show").click()
@@ -75,6 +79,8 @@ def check_update_keeps_work(page: Any, folder: Path) -> None:
     page.wait_for_function(IS_IN_VIEW, arg=open_card.element_handle())
     page.screenshot(path=folder / "updated.png")
     after = page.evaluate(READ_NOTEBOOK)
+    for cell in before["cells"] + after["cells"]:
+        cell["metadata"].pop("trusted", None)  # JupyterLite distrusts every cell that it loads.
     [own] = [cell for cell in before["cells"] if cell["source"] == OWN_CELL]
     assert own["outputs"][0]["text"] == "my note\n"
     assert own in after["cells"]

@@ -172,7 +172,7 @@ def test_update_keeps_work(site: jupyterlite.ServedSite, page: Any, tmp_path: Pa
     page.goto(f"{site.address}/lab/index.html")
     page.set_default_timeout(4 * MINUTE_MS)  # Pyodide starts twice.
     page.wait_for_selector(".jp-Launcher")
-    check_update_keeps_work(page, tmp_path)
+    check_update_keeps_work(page, tmp_path, has_autorun=True)
 
 
 def test_front_page_leads_to_first_failover(folder: Path, site: jupyterlite.ServedSite, page: Any) -> None:
