@@ -29,7 +29,7 @@ from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import KILLS, NODE_LOSSES, Episode, Outcome, find_ended_constraints
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status import records
-from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_fail_counts
 from hasim.simulator.stack.world import World
 
 DOWN_SITUATIONS: Final = ("stopped", "waiting", "blocked", "stop-blocked")
@@ -136,34 +136,43 @@ class ReactionExplainer(DeciderFinder):
         outdated = self._describe_outdated_constraint(outcome, clauses)
         if is_clone:
             return None if outdated else self._describe_outcome(episode, outcome, clauses)
+        clauses = [self._update_failures(clause) for clause in clauses]
         later_reasons = self._list_later_reasons(present, episode, outcome)
         is_tie_outdated = any(clause.is_tie for clause in clauses) and _is_held_by_constraint(present)
         if is_tie_outdated and not later_reasons:
             later_reasons = self.list_reasons_to_stay(present)
         if later_reasons:
-            clauses = self._update_reasons(present, outcome, clauses, later_reasons)
+            clauses = self._update_reasons(outcome, clauses, later_reasons)
         elif outdated:
             clauses = [outdated]
         return self._describe_outcome(episode, outcome, clauses)
 
-    def _update_reasons(
-        self, present: Explanation, outcome: Outcome, original: Sequence[Clause], later: Sequence[Clause]
-    ) -> list[Clause]:
+    def _update_reasons(self, outcome: Outcome, original: Sequence[Clause], later: Sequence[Clause]) -> list[Clause]:
         """Replace the original reasons for a placement with the later reasons why the resource stays there."""
         main, *others = later
         # A failure that drove the resource away still explains the move after it has been cleaned up.
         failures = [clause for clause in original if clause.setting == "migration-threshold" and outcome.origin]
-        if failures and present.cause_keys.isdisjoint(categories.FAILURE_BAN) and self._is_clean(outcome.origin):
-            failures = [self._build_clause("threshold_cleared", setting="migration-threshold", node=outcome.origin)]
         reason = main.brief if failures else main.text
         stay = self._build_clause("stays", setting=main.setting, node=outcome.node, reason=reason)
         return [*failures[:1], stay, *others]
 
-    def _is_clean(self, node: str) -> bool:
-        """Return whether every fail count that was recorded on a node is back to 0."""
-        changes = (record for episode in self.episodes for record in episode.select(records.FailCountRecord))
-        counts = {record.resource: record.value for record in changes if record.node == node}
-        return not any(counts.values())
+    def _update_failures(self, clause: Clause) -> Clause:
+        """Reword a clause about a reached migration threshold if any of its fail counts is back to 0."""
+        cause = clause.cause
+        if cause is None or cause.key != "failures":
+            return clause
+        resource = strip_instance(cause.fields["resource"])
+        fail_counts = read_fail_counts(self.world)
+        cleared = [node for node in cause.nodes if (resource, node) not in fail_counts]
+        if not cleared:
+            return clause
+        return self._build_clause(
+            "threshold_cleared" if len(cleared) == len(cause.nodes) else "threshold_cleared.partly",
+            setting=clause.setting,
+            resource=resource,
+            nodes=format_names(cause.nodes, self.lang),
+            cleared=format_names(cleared, self.lang),
+        )
 
     def list_remarks(self, present: Explanation) -> list[str]:
         """Return sentences with the facts about a running resource that its main reason leaves out."""

@@ -34,7 +34,13 @@ class Clause(NamedTuple):
     brief: str = ""
     """The same in a few words, or "" if that would add nothing to a caption."""
     is_obstacle: bool = False
-    is_tie: bool = False
+    cause: Cause | None = None
+    """The scheduler's cause that the clause describes, if any."""
+
+    @property
+    def is_tie(self) -> bool:
+        """Whether the clause is about equal scores."""
+        return self.cause is not None and self.cause.key in categories.EQUAL_SCORES
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,7 +162,7 @@ class ReactionWriter:
             setting=cause.settings[0] if cause.settings else "",
             elements=(*cause.elements, *constraint_ids),
             brief=self._describe_briefly(cause, is_past=is_past),
-            is_tie=cause.key in categories.EQUAL_SCORES,
+            cause=cause,
         )
 
     def _describe_fully(self, cause: Cause, *, is_past: bool) -> str:

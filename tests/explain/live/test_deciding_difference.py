@@ -1,6 +1,7 @@
 """Tests that an answer names what decides, and not a fact that would hold anyway."""
 
 import random
+import re
 
 import pytest
 
@@ -39,6 +40,36 @@ def test_cleared_failures_are_not_quoted() -> None:
     summary = cluster.why("web").summary
     assert "those failures are gone" in summary
     assert "fail count 1" not in summary
+
+
+@pytest.mark.exhaustive(sample=8)
+@pytest.mark.parametrize("seed", range(60))
+def test_failures_behind_a_move_are_said_to_be_gone_exactly_where_they_are(seed: int) -> None:
+    rng = random.Random(seed)
+    cluster = create_cluster(rng.randint(2, 3), stickiness=1000, migration_threshold=1)
+    cluster.add_resource("db", migration_threshold=5, preferred_node=rng.choice(cluster.nodes))
+    cluster.kill("db")
+    failed = []
+    for _ in cluster.nodes[1:]:
+        failed += cluster.running()["web"]
+        cluster.kill("web")
+    cleaned = rng.sample(failed, rng.randint(0, len(failed)))
+    for node in cleaned:
+        cluster.cleanup("web", node)
+
+    summary = cluster.why("web").summary
+    claim = re.search(r"(?:threshold|failures) on ([\w ]+)(?:, but those failures)? are gone", summary)
+    said_to_be_gone = claim[1].split(" and ") if claim else []
+    assert sorted(said_to_be_gone) == sorted(cleaned), summary
+    assert ("fail count 1" in summary) == (not cleaned), summary
+
+
+def test_cleared_failures_are_attributed_to_the_group_member_that_failed() -> None:
+    session = Session("tutorial")
+    for _ in range(3):
+        session.kill("httpd")
+    session.cleanup("httpd")
+    assert "httpd had reached its migration threshold on node1, but" in session.why("vip").summary
 
 
 def test_failures_below_a_raised_threshold_are_not_said_to_be_gone() -> None:
