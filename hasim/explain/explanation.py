@@ -14,7 +14,6 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.statement import (
     ACTUAL_STATE,
     AGENT_ERROR,
-    FORECAST,
     GROUP_STATE,
     HIDDEN_CAUSE,
     MISTAKE,
@@ -152,6 +151,7 @@ class Explanation:
     is_outdated: bool = False
     reaction: Reaction | None = None
     find_evidence: Callable[[], tuple[str, ...]] = field(default=tuple, repr=False, compare=False)
+    find_forecast: Callable[[], str] = field(default=str, repr=False, compare=False)
     find_remedies: Callable[[], Sequence[Remedy]] = field(default=tuple, repr=False, compare=False)
 
     @cached_property
@@ -197,10 +197,10 @@ class Explanation:
         """The facts that the cluster's status does not show."""
         return join_sentences(self._describe(ACTUAL_STATE), self.lang)
 
-    @property
+    @cached_property
     def forecast(self) -> str:
-        """What happens if nobody intervenes, such as the expiry of a failure. It follows the summary."""
-        return join_sentences(self._describe(FORECAST), self.lang)
+        """What happens if nobody intervenes, such as the expiry of a failure, computed on first use."""
+        return self.find_forecast()
 
     @property
     def warnings(self) -> tuple[str, ...]:

@@ -10,12 +10,10 @@ from hasim.explain.cause import Cause
 from hasim.i18n import format_list, translate
 
 StatementRole = IntEnum(
-    "StatementRole", "SYMPTOM GROUP_STATE HIDDEN_CAUSE AGENT_ERROR MISTAKE SITUATION ACTUAL_STATE FORECAST WARNING NOTE"
+    "StatementRole", "SYMPTOM GROUP_STATE HIDDEN_CAUSE AGENT_ERROR MISTAKE SITUATION ACTUAL_STATE WARNING NOTE"
 )
 """The parts of an explanation, in reading order. The attributes of `Explanation` with these names describe them."""
-SYMPTOM, GROUP_STATE, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE, SITUATION, ACTUAL_STATE, FORECAST, WARNING, NOTE = (
-    StatementRole
-)
+SYMPTOM, GROUP_STATE, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE, SITUATION, ACTUAL_STATE, WARNING, NOTE = StatementRole
 
 
 @dataclass(frozen=True, slots=True)

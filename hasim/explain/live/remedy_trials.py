@@ -99,8 +99,11 @@ class Verifier:
         updated = self._add_masked_fault(self._update_faults(explanation))
         if self._viewpoint is not None and updated.situation in PLANS:
             updated = verify_plan(updated, Context(self._world, self._records, self._viewpoint, self._lang))
-        updated = add_statements(updated, *forecast_resource(updated, self._world))
-        return replace(updated, find_remedies=partial(self._select_remedies, explanation, others))
+        return replace(
+            updated,
+            find_forecast=partial(forecast_resource, updated, self._world),
+            find_remedies=partial(self._select_remedies, explanation, others),
+        )
 
     def add_move_remedies(self, explanation: Explanation) -> Explanation:
         """If a move has had no effect, start the remedies with the most advisable one that completes it."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Final
 
 from hasim.core.cib.score import INFINITY
@@ -13,10 +14,11 @@ from hasim.explain.explanation import Explanation
 from hasim.explain.live.history import format_time
 from hasim.explain.live.trial import Trial, is_failure, list_leaves, run_scheduler, run_until
 from hasim.explain.scheduling.transition_prediction import resolve_primitives, strip_instance
-from hasim.explain.statement import FORECAST, Statement
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
+from hasim.simulator.engine.events import ScheduledEvent
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.events import RecheckDue
+from hasim.simulator.stack.daemons.transition_engine import get_recheck_interval
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import FailCountRecord, OperationResultRecord
@@ -25,58 +27,96 @@ MAX_RECHECKS: Final = 6
 """The number of deadlines that are examined. Some of them concern only other resources."""
 MAX_EVENTS: Final = 2
 HORIZON_SECONDS: Final = 31 * 86_400
+MIN_SIMULATED_MS: Final = 15 * 60_000
+"""The time before a deadline that is never skipped."""
 
 
-def forecast_resource(explanation: Explanation, world: World) -> list[Statement]:
-    """State what will expire and what follows from that, or else that the failures of a resource never expire."""
+class _TrialInterruptedError(Exception):
+    """Raised when a copy of the cluster has used up its execution budget before a deadline."""
+
+
+def forecast_resource(explanation: Explanation, world: World) -> str:
+    """Say what will expire and what follows from that, or else that the failures of a resource never expire."""
     if not explanation.primitive or not is_only_monitoring(Simulation(world)):
-        return []
+        return ""
     leaves = list_leaves(world, explanation.primitive)
     if not leaves:
-        return []
+        return ""
     # The failures of its group count, and so do those of the resources that it waits for.
     related = {leaf.configured_id for leaf in leaves[0].top.leaves()}
     related.update(cause.fields.get("resource", "") for cause in explanation.causes)
 
-    statements: list[Statement] = []
-    for before, time_ms, trial in _pass_deadlines(world):
-        fields = _describe_deadline(explanation, related, before, trial)
-        if fields:
-            key = "forecast.later" if statements else "forecast.first"
-            statements.append(Statement(FORECAST, key, {**fields, "when": format_time(world, time_ms)}))
-        if len(statements) == MAX_EVENTS or _has_failure(trial):
-            break
-    if statements and not Simulation(world).dialect.uses_dynamic_recheck:
-        statements.append(Statement(FORECAST, "forecast.recheck"))
+    lang = explanation.lang
+    sentences: list[str] = []
+    try:
+        for before, time_ms, trial in _pass_deadlines(world):
+            fields = _describe_deadline(explanation, related, before, trial)
+            if fields:
+                key = "forecast.later" if sentences else "forecast.first"
+                sentences.append(translate(key, lang, **fields, when=format_time(world, time_ms)))
+            if len(sentences) == MAX_EVENTS or _has_failure(trial):
+                break
+    except _TrialInterruptedError:
+        sentences.append(translate("forecast.unknown", lang))
+    if sentences and not Simulation(world).dialect.uses_dynamic_recheck:
+        sentences.append(translate("forecast.recheck", lang))
     if _do_failures_add_up(leaves[0]):
-        statements.append(Statement(FORECAST, "forecast.never", {"resource": explanation.primitive}))
-    return statements
+        sentences.append(translate("forecast.never", lang, resource=explanation.primitive))
+    return join_sentences(sentences, lang)
 
 
 def _pass_deadlines(world: World) -> Iterator[tuple[World, int, Trial]]:
     """Yield a world before each deadline, the time in ms at which the scheduler notices it, and the trial from then."""
     horizon = world.now + HORIZON_SECONDS
+    original_start = world.start
     for _ in range(MAX_RECHECKS):
-        decision = run_scheduler(world) if _find_recheck_ms(world) else None
+        decision = run_scheduler(world) if _find_recheck(world) else None
         if decision is None:
             return
         deadline = decision.recheck_by or world.now  # It may have passed without the cluster noticing.
         if deadline > horizon:
             return
-        # The periodic runs before the deadline change nothing.
-        early = run_until(world, int((deadline - world.start) * 1000) - 1)
-        waited = run_until(early.world, _find_recheck_ms(early.world) - 1)
-        if _has_failure(early) or _has_failure(waited) or not _find_recheck_ms(waited.world):
+        advanced = _advance_clock(world, deadline)
+        early = _run_until_before(advanced, int((deadline - advanced.start) * 1000))
+        recheck = _find_recheck(early.world)
+        if _has_failure(early) or recheck is None:
             return  # A fault that is still undetected decides what happens first.
-        time_ms = _find_recheck_ms(waited.world)
-        trial = run_until(waited.world, time_ms, should_settle=True)
-        yield world, time_ms, trial
+        waited = _run_until_before(early.world, recheck.time)
+        recheck = _find_recheck(waited.world)
+        if _has_failure(waited) or recheck is None:
+            return
+        trial = run_until(waited.world, recheck.time, should_settle=True)
+        skipped_ms = (advanced.start - original_start) * 1000
+        yield world, recheck.time + skipped_ms, trial
         world = trial.world
 
 
-def _find_recheck_ms(world: World) -> int:
-    """Return the simulated time of the next timed run of the scheduler, or 0."""
-    return min((event.time for event in world.agenda if isinstance(event.data, RecheckDue)), default=0)
+def _advance_clock(world: World, deadline: float) -> World:
+    """Return a copy whose wall clock is set forward to shortly before a deadline, given in epoch seconds.
+
+    Waiting would be too slow, because a monitor that changes its machine is simulated every time. Skipping whole
+    recheck intervals keeps the times of the later rechecks, and the rest lets the monitors find an undetected fault.
+    """
+    recheck = _find_recheck(world)
+    if recheck is None:
+        return world
+    interval_ms = get_recheck_interval(Simulation(world), recheck.node)
+    remaining_ms = int((deadline - world.now) * 1000)
+    skipped_intervals = max(0, (remaining_ms - max(interval_ms, MIN_SIMULATED_MS)) // interval_ms)
+    return replace(world, start=world.start + skipped_intervals * interval_ms // 1000)
+
+
+def _run_until_before(world: World, time_ms: int) -> Trial:
+    """Continue a copy up to the last ms before a simulated time. Only failures may end it earlier."""
+    trial = run_until(world, time_ms - 1)
+    if trial.world.time < time_ms - 1 and not _has_failure(trial):
+        raise _TrialInterruptedError
+    return trial
+
+
+def _find_recheck(world: World) -> ScheduledEvent[object] | None:
+    """Return the next timed run of the scheduler, if any."""
+    return min((event for event in world.agenda if isinstance(event.data, RecheckDue)), default=None)
 
 
 def _has_failure(trial: Trial) -> bool:

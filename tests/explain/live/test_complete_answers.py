@@ -6,7 +6,11 @@ import re
 import pytest
 
 from hasim import INFINITY, Cluster, Session
+from hasim.course import load_task
+from hasim.explain.live.history import format_time
 from hasim.lab import Board
+from hasim.simulator.stack.status.records import FailCountRecord
+from hasim.util.execution_budget import MAX_STEPS, limit_work
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import serialize_view
 
@@ -137,6 +141,53 @@ def test_forecast_of_an_expiry_comes_true(seed: int) -> None:
     assert cluster.running()["web"] == [host]
     board.settle()
     assert "expired" in board.caption
+
+
+def add_slow_monitor(session: Session) -> None:
+    """Add a resource whose monitor writes a file, so that none of its runs can be skipped."""
+    line = "crm configure primitive slow ocf:pacemaker:Dummy params op_sleep=5 op monitor interval=30s"
+    assert session.run("node1", line).exit == 0
+    session.settle()
+
+
+@pytest.mark.exhaustive(sample=4)
+@pytest.mark.parametrize("seed", range(24))
+def test_forecast_of_distant_expiries_matches_waiting_for_them(seed: int) -> None:
+    rng = random.Random(seed)
+    session = Session("tutorial", dialect=rng.choice(["1.1", "2.1", "3.0"]))
+    timeout = rng.randint(2000, 9000)
+    session.configure(failure_timeout=timeout, migration_threshold=1)
+    session.run("node1", f"crm_attribute --name cluster-recheck-interval --update {rng.choice([70, 300, 900])}s")
+    if rng.random() < 0.5:
+        add_slow_monitor(session)
+    for _ in range(rng.randint(1, 2)):
+        session.kill("httpd")
+        session.wait(rng.randint(1, 900))
+    session.settle()
+    times = re.findall(r"\d\d:\d\d:\d\d", session.why("httpd").forecast)
+
+    session.wait(timeout + 1000)
+    changes = [record for record in session.records() if isinstance(record, FailCountRecord)]
+    expiries = {format_time(session.world, record.time) for record in changes if record.cause == "expired"}
+    assert times
+    assert times == sorted(expiries)
+
+
+def test_forecast_of_two_days_takes_little_work_despite_a_slow_monitor() -> None:
+    session = load_task("failures/return-node").session
+    with limit_work(MAX_STEPS):
+        assert "the fail count of httpd on node2 expires" in session.why("httpd").forecast
+
+
+def test_forecast_that_is_out_of_reach_says_so_and_does_not_delay_a_diagnosis() -> None:
+    session = Session("tutorial")
+    add_slow_monitor(session)
+    session.configure(failure_timeout="240h")
+    session.run("node1", "crm_attribute --name cluster-recheck-interval --update 240h")
+    session.kill("httpd")
+    with limit_work(MAX_STEPS):
+        assert session.diagnose()
+    assert "cannot simulate that far ahead" in session.why("httpd").forecast
 
 
 def test_forecast_names_the_end_of_a_move() -> None:

@@ -81,12 +81,13 @@ def _has_stop_only_recovery(cluster: WorkingSet) -> bool:
 
 def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> None:
     """Reschedule the recheck for cluster-recheck-interval from now, or for `within` ms from now if that is sooner."""
-    wait = _get_recheck_interval(sim, dc)
+    wait = get_recheck_interval(sim, dc)
     sim.cancel(get_controller(sim, dc).recheck)
     set_controller(sim, dc, recheck=sim.schedule(min(wait, within or wait), events.RecheckDue(), dc))
 
 
-def _get_recheck_interval(sim: Simulation, dc: str) -> int:
+def get_recheck_interval(sim: Simulation, dc: str) -> int:
+    """Return cluster-recheck-interval in ms."""
     interval = get_cluster_option(sim, dc, "cluster-recheck-interval")
     return parse_duration(interval) or DEFAULT_RECHECK_INTERVAL_MS
 
@@ -106,7 +107,7 @@ def skip_idle_rechecks(sim: Simulation, dc: str) -> bool:
     decision_now = schedule_cached(cib, int(sim.now), zone)
     if decision_now.recheck_by is None or not _is_idle(decision_now):
         return False
-    interval_ms = _get_recheck_interval(sim, dc)
+    interval_ms = get_recheck_interval(sim, dc)
     until_change_ms = int((decision_now.recheck_by - sim.now) * 1000)
     skipped_rechecks = min(quiet_ms, until_change_ms) // interval_ms - 1
     skipped_ms = skipped_rechecks * interval_ms
