@@ -134,8 +134,9 @@ def _describe_deadline(explanation: Explanation, related: set[str], before: Worl
     for resource, hosts in _list_expiries(trial).items():
         if resource in related or has_changed:
             events.append(translate("forecast.event.expiry", lang, resource=resource, nodes=format_names(hosts, lang)))
+    # Only the time may differ. A rule that follows a node attribute changes as a result, and is not a deadline.
     old_ids = _list_applying_locations(before, name)
-    new_ids = _list_applying_locations(trial.world, name)
+    new_ids = _list_applying_locations(replace(before, start=trial.world.start, time=trial.world.time), name)
     events += [translate("forecast.event.ends", lang, id=id) for id in sorted(old_ids - new_ids)]
     events += [translate("forecast.event.begins", lang, id=id) for id in sorted(new_ids - old_ids)]
     if not events and not has_changed:

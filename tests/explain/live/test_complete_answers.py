@@ -190,6 +190,15 @@ def test_forecast_that_is_out_of_reach_says_so_and_does_not_delay_a_diagnosis() 
     assert "cannot simulate that far ahead" in session.why("httpd").forecast
 
 
+def test_forecast_does_not_say_that_a_rule_without_a_date_ends() -> None:
+    session = Session("tutorial")
+    session.configure("httpd", on_fail="standby", failure_timeout=600)
+    session.kill("httpd")  # ping stops on node1, so that web_location excludes the node until the expiry.
+    forecast = session.why("httpd").forecast
+    assert "expires" in forecast
+    assert "web_location" not in forecast
+
+
 def test_forecast_names_the_end_of_a_move() -> None:
     cluster = Cluster(NODES[:2], stickiness=0)
     cluster.add_resource("web", preferred_node="ash")
