@@ -16,6 +16,7 @@ _SHARED_BRIEF_KEYS = {
     **dict.fromkeys(categories.AWAITS_FENCING - {"unclean", "unfenced"}, "cannot-fence"),
     **dict.fromkeys(categories.LACKS_QUORUM, "no-quorum"),
     **dict.fromkeys(categories.ATTRIBUTE | {"unreachable.some", "reachable", "no-hosts"}, "attribute"),
+    "attribute-unwritten": "no-writer",
     "unclean-maintenance": "maintenance-mode",
     "unclean-no-device": "no-fence-device",
     "unclean-no-fencing": "split_brain",

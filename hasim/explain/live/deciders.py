@@ -77,7 +77,8 @@ def rank_obstacles(present: Explanation, triggers: Sequence[Effect]) -> list[Cau
     obstacle_counts = Counter(list_cause_nodes(causes))
 
     def rank(cause: Cause) -> tuple[bool, bool]:
-        is_alone = not cause.nodes or any(obstacle_counts[node] == 1 for node in cause.nodes)
+        blocks_all_nodes = not cause.nodes or cause.key in categories.AWAITS_FENCING
+        is_alone = blocks_all_nodes or any(obstacle_counts[node] == 1 for node in cause.nodes)
         return cause.key in categories.OFFLINE, not is_alone
 
     return sorted(informative or causes, key=rank)

@@ -67,6 +67,19 @@ def test_obstacles_of_one_kind_share_a_clause() -> None:
     assert "constraints ban web from elm and fir" in cluster.diagnose()[0].summary
 
 
+def test_unfenced_node_comes_before_the_rule_that_waits_for_ping() -> None:
+    session = Session("tutorial")
+    session.configure(fencing=True, no_quorum_policy="stop")
+    session.run("node2", "systemctl enable corosync pacemaker")
+    session.run("node1", "systemctl disable corosync pacemaker")
+    session.power("node1", on=False)
+    session.run("node2", "reboot")
+    session.settle()
+    summary = session.why("httpd").summary
+    assert "UNCLEAN" in summary.partition("ping")[0]
+    assert "without ping running, a rule excludes" in session.diagnose()[0].cause
+
+
 def test_diagram_shows_a_colocation_and_an_ordering() -> None:
     cluster = Cluster(NODES[:3], migration_threshold=1)
     for name in ("vip", "db", "web"):
