@@ -302,7 +302,7 @@ class DeciderFinder(ReactionWriter):
         before_trigger = explain_resource(cib, now, outcome.resource, lang=self.lang, zone=zone)
         for cause in before_trigger.causes:
             if outcome.node in cause.nodes and cause.key in (*categories.FAILURE_BAN, "cli-ban"):
-                obstacle = self._describe_cause(replace(cause, nodes=(outcome.node,)))
+                obstacle = self._describe_cause(replace(cause, nodes=(outcome.node,), links=()))
                 # The full wording of a failed start quotes its error, which no longer matters.
                 text = obstacle.brief if cause.key == "start-failed" else obstacle.text
                 return self._build_clause("former_obstacle", setting=obstacle.setting, obstacle=text)

@@ -45,6 +45,8 @@ _RETURNS: Final = (
 )
 """The prefixes of the triggers that can make a node eligible again."""
 _PROBE_FINDINGS: Final = ("not-installed", "no-agent")
+_COUNTED_FAILURES: Final = ("failures", "start-failed", "standby-on-fail")
+"""The causes that keep a resource off a node until a fail count is cleared."""
 _PAST_FENCINGS: Final = ("actual_state.fenced", "actual_state.fenced.no_reason")
 
 
@@ -151,28 +153,25 @@ class ReactionExplainer(DeciderFinder):
         """Replace the original reasons for a placement with the later reasons why the resource stays there."""
         main, *others = later
         # A failure that drove the resource away still explains the move after it has been cleaned up.
-        failures = [clause for clause in original if clause.setting == "migration-threshold" and outcome.origin]
+        failures = [clause for clause in original if clause.cause and clause.cause.key in _COUNTED_FAILURES]
         reason = main.brief if failures else main.text
         stay = self._build_clause("stays", setting=main.setting, node=outcome.node, reason=reason)
         return [*failures[:1], stay, *others]
 
     def _update_failures(self, clause: Clause) -> Clause:
-        """Reword a clause about a reached migration threshold if any of its fail counts is back to 0."""
+        """Reword a clause about past failures if any of their fail counts is back to 0."""
         cause = clause.cause
-        if cause is None or cause.key != "failures":
+        if cause is None or cause.key not in _COUNTED_FAILURES:
             return clause
         resource = strip_instance(cause.fields["resource"])
         fail_counts = read_fail_counts(self.world)
         cleared = [node for node in cause.nodes if (resource, node) not in fail_counts]
         if not cleared:
             return clause
-        return self._build_clause(
-            "threshold_cleared" if len(cleared) == len(cause.nodes) else "threshold_cleared.partly",
-            setting=clause.setting,
-            resource=resource,
-            nodes=format_names(cause.nodes, self.lang),
-            cleared=format_names(cleared, self.lang),
-        )
+        reason = self._translate(f"cleared.{cause.key}", **cause.fields, nodes=format_names(cause.nodes, self.lang))
+        key = "cleared.all" if len(cleared) == len(cause.nodes) else "cleared.some"
+        text = self._translate(key, reason=reason, nodes=format_names(cleared, self.lang))
+        return Clause(text, clause.setting, cause=cause)
 
     def list_remarks(self, present: Explanation) -> list[str]:
         """Return sentences with the facts about a running resource that its main reason leaves out."""

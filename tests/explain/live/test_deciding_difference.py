@@ -72,6 +72,31 @@ def test_cleared_failures_are_attributed_to_the_group_member_that_failed() -> No
     assert "httpd had reached its migration threshold on node1, but" in session.why("vip").summary
 
 
+def test_failed_start_still_explains_a_move_after_a_cleanup() -> None:
+    session = Session("tutorial")
+    session.run("node1", "echo Nonsense >> /etc/httpd/conf/httpd.conf")
+    session.kill("httpd")
+    session.cleanup("httpd")
+    assert "had failed to start on node1 (start-failure-is-fatal=true), but" in session.why("httpd").summary
+
+
+def test_standby_on_failure_is_said_to_have_ended_where_it_has() -> None:
+    cluster = create_cluster(3, on_fail="standby", stickiness=100)
+    cluster.kill("web")
+    cluster.kill("web")
+    cluster.cleanup("web", "ash")
+    assert "(on-fail=standby), but its failures on ash are gone" in cluster.why("web").summary
+
+
+def test_cleanup_is_not_said_to_have_removed_a_colocation() -> None:
+    cluster = create_cluster(migration_threshold=1, stickiness=0, preferred_node="ash")
+    cluster.add_resource("vip")
+    cluster.add_group("site", ["vip", "web"])
+    cluster.kill("web")
+    cluster.cleanup("web")
+    assert "That removed this obstacle: web reached" in cluster.why("vip").summary
+
+
 def test_failures_below_a_raised_threshold_are_not_said_to_be_gone() -> None:
     cluster = create_cluster(migration_threshold=1, stickiness=100)
     cluster.kill("web")
