@@ -26,7 +26,7 @@ from hasim.simulator.stack.status.records import FailCountRecord, OperationResul
 MAX_RECHECKS: Final = 6
 """The number of deadlines that are examined. Some of them concern only other resources."""
 MAX_EVENTS: Final = 2
-HORIZON_SECONDS: Final = 31 * 86_400
+HORIZON_SECONDS: Final = 10 * 365 * 86_400
 MIN_SIMULATED_MS: Final = 15 * 60_000
 """The time before a deadline that is never skipped."""
 

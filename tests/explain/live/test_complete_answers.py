@@ -222,6 +222,14 @@ def test_forecast_names_the_end_of_a_move() -> None:
     assert cluster.why("web").forecast == expected
 
 
+def test_forecast_reveals_a_lifetime_of_months_in_place_of_minutes() -> None:
+    cluster = Cluster(NODES[:2], stickiness=0)
+    cluster.add_resource("web", preferred_node="ash")
+    cluster.run("ash", "crm resource move web elm P5M")
+    cluster.settle()
+    assert "stops applying at 2026-10-03" in cluster.why("web").forecast
+
+
 def test_forecast_waits_for_the_recheck_interval_of_an_old_pacemaker() -> None:
     session = Session("tutorial", dialect="1.1")
     session.configure(failure_timeout=60)
