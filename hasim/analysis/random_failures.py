@@ -125,7 +125,7 @@ class RandomHistory:
         while (seconds := round(end - session.time, 3)) > 0:
             before = session.world
             limit = _LOOP_WAIT_SECONDS if list_crash_loops(before) else MAX_WAIT_SECONDS
-            is_finished = session.wait(min(seconds, limit)).settled
+            is_finished = session.apply({"wait": min(seconds, limit)}).settled
             if list_crash_loops(before):
                 self._loop_events += session.world.number - before.number
             if not is_finished or self._loop_events > _MAX_LOOP_EVENTS:

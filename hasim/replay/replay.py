@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
@@ -13,7 +14,7 @@ from hasim.core.cib import Cib
 from hasim.core.durations import Duration, read_seconds
 from hasim.core.errors import SessionError, check_name
 from hasim.i18n import translate
-from hasim.i18n.display import display_text
+from hasim.i18n.display import display_text, format_duration
 from hasim.replay.files.autosave_journal import has_same_start
 from hasim.replay.files.masking import mask_header
 from hasim.replay.log.board_actions import resolve_input
@@ -366,12 +367,22 @@ class Replay:
         SessionError
             If `seconds` is not a duration in that range.
 
+        Warns
+        -----
+        UserWarning
+            If the wait ends early because it has too many events to simulate at once.
+
         Examples
         --------
         >>> Session("bare").wait(30)
         <Step wait=30, time=30.0s>
         """
-        return self.apply({"wait": self._convert_wait("seconds", seconds)})
+        start = self.time
+        step = self.apply({"wait": self._convert_wait("seconds", seconds)})
+        if step.result.exit:
+            duration = format_duration(self.time - start, self.lang)
+            warnings.warn(translate("session.wait_interrupted", self.lang, duration=duration), stacklevel=2)
+        return step
 
     def _convert_wait(self, name: str, value: object) -> float:
         seconds = read_seconds(value)

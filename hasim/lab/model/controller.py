@@ -11,6 +11,7 @@ from hasim.core.configuration import MONITOR_SECONDS
 from hasim.course.lessons.notebooks import detect_command_language
 from hasim.course.questions.predictions import PredictionLog
 from hasim.i18n import format_list, translate
+from hasim.i18n.display import format_duration
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.autosave import Autosave
 from hasim.lab.model.branches import BranchSet
@@ -313,7 +314,14 @@ class BoardController(ObservableBoardState):
     def wait(self, seconds: float) -> None:
         """Let simulated time pass."""
         note = translate("panel.history.wait", self.lang, seconds=f"{seconds:g}")
-        self.run_step(note, lambda: self.session.wait(seconds), grouped=True)
+
+        def wait() -> None:
+            start = self.session.time
+            if self.session.apply({"wait": seconds}).result.exit:
+                duration = format_duration(self.session.time - start, self.lang)
+                self.outcome.error = translate("session.wait_interrupted", self.lang, duration=duration)
+
+        self.run_step(note, wait, grouped=True)
 
     def undo(self) -> None:
         """Revert the last click or cell."""

@@ -192,6 +192,19 @@ def test_forecast_of_two_days_takes_little_work_despite_a_slow_monitor() -> None
         assert "the fail count of httpd on node2 expires" in session.why("httpd").forecast
 
 
+def test_wait_that_ends_early_says_how_much_time_has_passed() -> None:
+    session = Session("tutorial")
+    add_slow_monitor(session)
+    start = session.time
+    with pytest.warns(UserWarning, match="Only .* passed") as caught:
+        session.wait("48h")
+    assert f"{round((session.time - start) / 3600, 1):g} h" in str(caught[0].message)
+    session.undo()
+    controller = Board(session, autosave=False).controller
+    controller.wait(48 * 3600)
+    assert controller.outcome.error == str(caught[0].message)
+
+
 def test_forecast_that_is_out_of_reach_says_so_and_does_not_delay_a_diagnosis() -> None:
     session = Session("tutorial")
     add_slow_monitor(session)
