@@ -59,8 +59,9 @@ from hasim.replay.log.inputs import (
     SettleAction,
 )
 from hasim.replay.log.steps import Step
-from hasim.replay.replay import Replay, ReplayAccessor, ReplayMismatch
+from hasim.replay.replay import Replay, ReplayAccessor
 from hasim.replay.serialization import ReplayError
+from hasim.replay.state import ReplayMismatch
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import index_resources
@@ -305,7 +306,7 @@ class Session(Replay):
         )
         session.replay.header.update(config.build_gap_metadata(lang))
         paths = [str(item) for item in (source, corosync_conf) if isinstance(item, PathLike)]
-        session._allowed_mode = read_allowed_mode(paths)
+        session._restrict_mode(read_allowed_mode(paths))
         if has_addresses:
             warn_about_added_networks(config, session.world, lang)
         warn_about_differences(config, session.world, lang)
@@ -621,7 +622,7 @@ class Session(Replay):
     def _read_defaults(self) -> dict[str, Any]:
         """Return the settings that `configure` has given to all resources."""
         defaults: dict[str, Any] = {}
-        for step in self._steps:
+        for step in self._state.steps:
             defaults |= step.input.metadata.get(DEFAULTS_KEY, {})
         return defaults
 
@@ -630,7 +631,7 @@ class Session(Replay):
         """Yield an editor whose commands become one undo step, after which the cluster settles."""
         if new_name in self.nodes:  # Graphs and explanations identify both by name.
             raise VerbError(translate("session.name_in_use", self.lang, name=new_name))
-        is_initial = self.replay.header.get(CLUSTER_KEY) and all(step.input.is_initial for step in self._steps)
+        is_initial = self.replay.header.get(CLUSTER_KEY) and all(step.input.is_initial for step in self._state.steps)
         with self._open_transaction() as draft:
             editor = ConfigEditor(draft, {INITIAL_KEY: True} if is_initial else {})
             yield editor
@@ -1259,7 +1260,7 @@ class Session(Replay):
         >>> session.events().query("kind == 'monitor-failed'")["node"].tolist()
         ['node1']
         """
-        records = (record for step in self._steps for record in step.records)
+        records = (record for step in self._state.steps for record in step.records)
         rows = [
             (record.time / 1000, record.node, record.kind, describe_record(record, self.lang)) for record in records
         ]
@@ -1853,11 +1854,11 @@ class Session(Replay):
         from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 
         lang = self._choose_language(lang)
-        if moment is not None and abs(moment) > len(self._steps):
-            raise SessionError(translate("session.moment", lang, moment=moment, count=len(self._steps)))
-        steps = self._steps[:moment]
-        world = steps[-1].world if steps else self._initial_world
-        records = [record for step in (*self._setup_steps, *steps) for record in step.records]
+        if moment is not None and abs(moment) > len(self._state.steps):
+            raise SessionError(translate("session.moment", lang, moment=moment, count=len(self._state.steps)))
+        steps = self._state.steps[:moment]
+        world = steps[-1].world if steps else self._state.initial_world
+        records = [record for step in (*self._state.setup_steps, *steps) for record in step.records]
         viewpoint = _require_subject(world, resource, node, seen_from, lang)
         verifier = Verifier(world, records, lang, seen_from)
         if node is not None:
@@ -1905,8 +1906,8 @@ class Session(Replay):
 
         lang = self._choose_language(lang)
         commands = []
-        before = self._initial_world
-        for step in self._steps:
+        before = self._state.initial_world
+        for step in self._state.steps:
             action = step.input.action
             if isinstance(action, RunAction):
                 commands.append(PastCommand(action.node, action.line, step.result, before))
@@ -2071,7 +2072,7 @@ class Session(Replay):
         save : Write a session file, with an example.
         """
         session = cls.loads(read_text(str(path), cut=True))
-        session._allowed_mode = read_allowed_mode([str(path)])
+        session._restrict_mode(read_allowed_mode([str(path)]))
         return session
 
     def mask_secrets(self) -> Session:

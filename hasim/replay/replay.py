@@ -6,7 +6,7 @@ import warnings
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Self
 
 from hasim._version import __version__
@@ -16,7 +16,6 @@ from hasim.core.errors import SessionError, check_name
 from hasim.i18n import translate
 from hasim.i18n.display import display_text, format_duration
 from hasim.replay.files.autosave_journal import has_same_start
-from hasim.replay.files.masking import mask_header
 from hasim.replay.log.board_actions import resolve_input
 from hasim.replay.log.fault_arguments import check_crash_loop
 from hasim.replay.log.inputs import (
@@ -39,10 +38,9 @@ from hasim.replay.log.steps import (
     count_joined,
     find_last_group,
     merge_ticks,
-    run_setup_steps,
     run_step,
 )
-from hasim.replay.scenarios import build_initial_world
+from hasim.replay.state import ReplayMismatch, ReplayState
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.status import cluster_status
 from hasim.simulator.stack.status.cluster_status import ClusterStatus
@@ -54,24 +52,7 @@ if TYPE_CHECKING:
     from hasim.replay.history.episodes import Episode
     from hasim.replay.history.state_sampling import StateSampler
     from hasim.replay.history.timeline import Timeline
-    from hasim.replay.history.timeline_builder import TimelineBuilder
     from hasim.simulator.engine import EventRecord
-
-
-@dataclass(frozen=True, slots=True)
-class ReplayMismatch:
-    """The first point at which a replayed session differs from the saved one.
-
-    Attributes
-    ----------
-    input_count : int
-        Number of inputs applied when the difference appeared.
-    version : str
-        The hasim version that saved the session.
-    """
-
-    input_count: int
-    version: str
 
 
 class Replay:
@@ -96,28 +77,17 @@ class Replay:
     <Step wait=5, time=5.0s>
     """
 
-    _mismatch: ReplayMismatch | None = None
-    _tools = ""
-    _allowed_mode = 0o777
-    """The broadest permissions of a saved copy, which are those of the files that the session was read from."""
-    _sampler: StateSampler | None = None
-    """The sampler that runs new inputs if their timeline is certain to be needed. A fork does not inherit it."""
-    _before_adoption: tuple[Replay, tuple[Step, ...]] | None = None
-    """The session that `adopt` last replaced, and the history that replaced it."""
-    _undone_adoption: tuple[Replay, World] | None = None
-    """The adopted session that `undo` last reverted, and the world to which that returned."""
-
     def __init__(self, header: Mapping[str, Any]) -> None:
-        self._header = mask_header(header)
-        self.name = ""
-        self._scenario_world = build_initial_world(self._header)
-        self._setup_steps = run_setup_steps(self._scenario_world, self._header)
-        self._initial_world = self._setup_steps[-1].world if self._setup_steps else self._scenario_world
-        self._steps: list[Step] = []
-        self._undone: list[Step] = []
+        self._attach(ReplayState.from_header(header))
+
+    def _attach(self, state: ReplayState, name: str = "") -> None:
+        """Set all attributes of a new session."""
+        self._state = state
+        self.name = name
         self._listeners: list[Callable[[], None]] = []
         self._group_start: int | None = None
-        self._timeline: TimelineBuilder | None = None
+        self._sampler: StateSampler | None = None
+        """The sampler that runs new inputs if their timeline is certain to be needed."""
 
     @classmethod
     def _from_header(cls, header: Mapping[str, Any]) -> Self:
@@ -129,13 +99,21 @@ class Replay:
     def _derive(self, header: Mapping[str, Any]) -> Self:
         """Create a session as `_from_header` does, from data of this one. Its files are just as private."""
         session = self._from_header(header)
-        session._allowed_mode = self._allowed_mode
+        session._state.options = self._state.options
         return session
+
+    @property
+    def _allowed_mode(self) -> int:
+        return self._state.options.allowed_mode
+
+    def _restrict_mode(self, allowed_mode: int) -> None:
+        """Limit the permissions of the files that are saved from this session."""
+        self._state.options = replace(self._state.options, allowed_mode=self._allowed_mode & allowed_mode)
 
     _repr_pretty_ = display_text
 
     def __repr__(self) -> str:
-        state = f"nodes={list(self.nodes)}, inputs={len(self._steps)}, time={self.time:.1f}s"
+        state = f"nodes={list(self.nodes)}, inputs={len(self._state.steps)}, time={self.time:.1f}s"
         return f"<{type(self).__name__} {self.name or self.replay.scenario!r}, dialect={self.dialect}, {state}>"
 
     def __str__(self) -> str:
@@ -145,27 +123,30 @@ class Replay:
         return "\n".join(lines)
 
     def __getstate__(self) -> dict[str, Any]:
-        inputs = (step.input for step in (*self._steps, *self.replay.redo_stack))
-        return {"text": format_session_file(self._header, inputs), "position": len(self._steps), "name": self.name}
+        inputs = (step.input for step in (*self._state.steps, *self.replay.redo_stack))
+        text = format_session_file(self._state.header, inputs)
+        return {"text": text, "position": len(self._state.steps), "name": self.name, "options": self._state.options}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # A pickle is trusted, so the work limit of `loads` does not apply.
         header, rows = parse_session_file(state["text"])
         Replay.__init__(self, header)
         self.name = state["name"]
+        self._state.options = state["options"]
         for _, data in rows:
             self.apply(data)
         self.replay.seek(state["position"])
 
     def __copy__(self) -> Self:
-        duplicate = self.fork(self.name)
-        duplicate._header = deepcopy(self._header)
-        duplicate._undone = list(self._undone)
-        duplicate._mismatch = self._mismatch
+        duplicate = object.__new__(type(self))
+        duplicate._attach(self._state.copy(), self.name)
+        duplicate._state.discard_adoption()
         return duplicate
 
     def __deepcopy__(self, memo: dict[int, object]) -> Self:
-        return self.__copy__()  # Steps are immutable, so no replay is needed.
+        duplicate = self.__copy__()  # Steps are immutable, so no replay is needed.
+        duplicate._state.header = deepcopy(self._state.header)
+        return duplicate
 
     # State
 
@@ -177,7 +158,7 @@ class Replay:
     @property
     def world(self) -> World:
         """The current immutable state of all machines, the network, and the cluster software."""
-        return self._steps[-1].world if self._steps else self._initial_world
+        return self._state.steps[-1].world if self._state.steps else self._state.initial_world
 
     @property
     def history(self) -> tuple[Step, ...]:
@@ -190,12 +171,12 @@ class Replay:
         >>> session.history
         (<Step wait=5, time=5.0s>,)
         """
-        return tuple(self._steps)
+        return tuple(self._state.steps)
 
     @property
     def lang(self) -> str:
         """The language of explanations and errors, such as "en" or "ja"."""
-        return str(self._header.get("lang", "en"))
+        return str(self._state.header.get("lang", "en"))
 
     @property
     def dialect(self) -> str:
@@ -465,12 +446,12 @@ class Replay:
             data = SessionInput(action).to_json()
         elif isinstance(action, Mapping):
             data = dict(action)
-        resolved = resolve_input(data, self.world, self._tools or CRM)
+        resolved = resolve_input(data, self.world, self._state.options.tools or CRM)
         session_input = parse_input(resolved, self.world.machines)
         check_crash_loop(self.world, session_input.action, self.lang)
         if self._group_start is not None:
             # Within an undo group, each input but the first is joined to the previous one.
-            session_input = session_input.with_joined(len(self._steps) > self._group_start)
+            session_input = session_input.with_joined(len(self._state.steps) > self._group_start)
         return self._append(self._run_input(session_input))
 
     @contextmanager
@@ -481,9 +462,9 @@ class Replay:
         draft._sampler = self._sampler
         with draft.replay.undo_group():
             yield draft
-        self._steps = draft._steps
-        self._undone.clear()
-        self._undone_adoption = None
+        self._state.steps = draft._state.steps
+        self._state.undone.clear()
+        self._state.undone_adoption = None
         self._notify_listeners()
 
     @contextmanager
@@ -506,8 +487,8 @@ class Replay:
         # A saved checksum looks like "0.1.0 5c1f0a22". That of a new input is empty.
         saved_version, _, saved_fingerprint = session_input.checksum.rpartition(" ")
         has_diverged = saved_fingerprint and saved_fingerprint != fingerprint
-        if has_diverged and self._mismatch is None:
-            self._mismatch = ReplayMismatch(len(self._steps) + 1, saved_version)
+        if has_diverged and self._state.mismatch is None:
+            self._state.mismatch = ReplayMismatch(len(self._state.steps) + 1, saved_version)
 
         checked_input = replace(session_input, checksum=f"{__version__} {fingerprint}")
         checked = replace(step, input=checked_input)
@@ -516,9 +497,9 @@ class Replay:
 
     def _append(self, step: Step) -> Step:
         """Add a step to the history, discard the undone steps, and return the step."""
-        self._steps.append(step)
-        self._undone.clear()
-        self._undone_adoption = None
+        self._state.steps.append(step)
+        self._state.undone.clear()
+        self._state.undone_adoption = None
         self._notify_listeners()
         return step
 
@@ -549,12 +530,12 @@ class Replay:
         if earlier is not None:  # The last action was `adopt`.
             adopted = self._take_over(earlier)  # This restores `earlier`, and returns the state that it replaces.
             # Redo can return to that state for as long as the world stays the same.
-            self._undone_adoption = adopted, self.world
+            self._state.undone_adoption = adopted, self.world
             self._notify_listeners()
             return True
-        before = len(self._steps)
-        self.replay.seek(find_last_group(self._steps))
-        return len(self._steps) < before
+        before = len(self._state.steps)
+        self.replay.seek(find_last_group(self._state.steps))
+        return len(self._state.steps) < before
 
     def redo(self) -> bool:
         """Restore what the last `undo` reverted.
@@ -576,10 +557,10 @@ class Replay:
             self._take_over(adopted)
             self._notify_listeners()
             return True
-        before = len(self._steps)
+        before = len(self._state.steps)
         group_length = 1 + count_joined(self.replay.redo_stack[1:])
         self.replay.seek(before + group_length)
-        return len(self._steps) > before
+        return len(self._state.steps) > before
 
     def reset(self) -> None:
         """Undo all inputs; `redo` can restore them.
@@ -594,41 +575,31 @@ class Replay:
         """
         self.replay.seek(0)
 
-    def _take_over(self, other: Replay) -> Replay:
-        """Take the state of another session, keeping the name and the listeners, and return the previous state."""
-        previous = self.__copy__()
-        previous._before_adoption = self._before_adoption
-        previous._undone_adoption = self._undone_adoption
-
+    def _take_over(self, other: ReplayState) -> ReplayState:
+        """Continue from a copy of another state, keeping this session's options, and return the previous state."""
+        previous = self._state
+        self._state = replace(other.copy(), options=previous.options)
+        self._restrict_mode(other.options.allowed_mode)
         # If both have the same initial world, keep this header, whose metadata (such as answers) is newer.
-        if not has_same_start(self._header, other._header):
-            self._header = dict(other._header)
-        self._allowed_mode &= other._allowed_mode
-        self._scenario_world = other._scenario_world
-        self._initial_world = other._initial_world
-        self._setup_steps = other._setup_steps
-        self._timeline = other._timeline
-        self._steps = list(other._steps)
-        self._undone = list(other._undone)
-        self._before_adoption = other._before_adoption
-        self._undone_adoption = other._undone_adoption
+        if has_same_start(previous.header, other.header):
+            self._state.header = dict(previous.header)
         return previous
 
-    def _find_state_before_adoption(self) -> Replay | None:
-        """Return the session that `adopt` replaced if that was the last action, or else None."""
-        if self._before_adoption is None:
+    def _find_state_before_adoption(self) -> ReplayState | None:
+        """Return the state that `adopt` replaced if that was the last action, or else None."""
+        if self._state.before_adoption is None:
             return None
-        earlier, adopted = self._before_adoption
+        earlier, adopted = self._state.before_adoption
         # It was the last action if the history still has the same steps, apart from the waits of a running clock.
         adopted_ids = [id(step) for step in adopted if not step.input.is_tick]
-        current_ids = [id(step) for step in self._steps if not step.input.is_tick]
+        current_ids = [id(step) for step in self._state.steps if not step.input.is_tick]
         return earlier if adopted_ids == current_ids else None
 
-    def _find_redo_target(self) -> Replay | None:
-        """Return the adopted session that `undo` reverted, unless the world has changed since."""
-        if self._undone_adoption is None:
+    def _find_redo_target(self) -> ReplayState | None:
+        """Return the adopted state that `undo` reverted, unless the world has changed since."""
+        if self._state.undone_adoption is None:
             return None
-        adopted, world = self._undone_adoption
+        adopted, world = self._state.undone_adoption
         return adopted if world is self.world else None
 
     def fork(self, name: str = "") -> Self:
@@ -651,19 +622,10 @@ class Replay:
         >>> session.running()["httpd"]
         ['node1']
         """
-        duplicate = object.__new__(type(self))
-        duplicate._header = dict(self._header)
+        duplicate = self.__copy__()
         duplicate.name = name
-        duplicate._tools = self._tools
-        duplicate._allowed_mode = self._allowed_mode
-        duplicate._scenario_world = self._scenario_world
-        duplicate._setup_steps = self._setup_steps
-        duplicate._initial_world = self._initial_world
-        duplicate._steps = list(self._steps)
-        duplicate._undone = []
-        duplicate._listeners = []
-        duplicate._group_start = None
-        duplicate._timeline = self._timeline.copy() if self._timeline else None
+        duplicate._state.undone = []
+        duplicate._state.mismatch = None
         return duplicate
 
     # Event history
@@ -683,15 +645,15 @@ class Replay:
         >>> [record.node for record in session.records() if record.kind == "monitor-failed"]
         ['node1']
         """
-        return [record for step in (*self._setup_steps, *self._steps) for record in step.records]
+        return [record for step in (*self._state.setup_steps, *self._state.steps) for record in step.records]
 
     def _list_episodes(self, moment: int | None = None) -> tuple[Episode, ...]:
         """Return the episodes of the history after the initial configuration, optionally of the first inputs only."""
         from hasim.replay.history.episodes import list_episodes
 
-        steps = self._steps[:moment]
+        steps = self._state.steps[:moment]
         count = count_initial(steps)
-        start = steps[count - 1].world if count else self._initial_world
+        start = steps[count - 1].world if count else self._state.initial_world
         return list_episodes(start, steps[count:])
 
     def _check_node(self, node: str) -> None:
@@ -720,25 +682,26 @@ class ReplayAccessor:
     @property
     def header(self) -> dict[str, Any]:
         """The first line of the session file, which describes the initial world and holds metadata."""
-        return self._session._header
+        return self._session._state.header
 
     @header.setter
     def header(self, header: dict[str, Any]) -> None:
-        self._session._header = header
+        self._session._state.header = header
 
     @property
     def tools(self) -> str:
         """The tool whose commands remedies show, "crm" or "pcs"; by default, both. A lesson sets it to its edition."""
-        return self._session._tools
+        return self._session._state.options.tools
 
     @tools.setter
     def tools(self, tools: str) -> None:
-        self._session._tools = tools
+        state = self._session._state
+        state.options = replace(state.options, tools=tools)
 
     @property
     def mismatch(self) -> ReplayMismatch | None:
         """The first difference between this replay and the saved session, or None."""
-        return self._session._mismatch
+        return self._session._state.mismatch
 
     @property
     def scenario(self) -> str:
@@ -748,32 +711,32 @@ class ReplayAccessor:
     @property
     def scenario_world(self) -> World:
         """The world that the scenario built, before `setup_steps`."""
-        return self._session._scenario_world
+        return self._session._state.scenario_world
 
     @property
     def setup_steps(self) -> tuple[Step, ...]:
         """The steps that prepared `initial_world`, such as the fault of an exercise. They cannot be undone."""
-        return self._session._setup_steps
+        return self._session._state.setup_steps
 
     @property
     def initial_world(self) -> World:
         """The world before the first input in `history`."""
-        return self._session._initial_world
+        return self._session._state.initial_world
 
     @property
     def redo_stack(self) -> tuple[Step, ...]:
         """The undone steps, starting with the next one to redo."""
-        return tuple(reversed(self._session._undone))
+        return tuple(reversed(self._session._state.undone))
 
     @property
     def can_undo(self) -> bool:
         """Whether `undo` would revert anything."""
-        return bool(self._session._steps) or self._session._find_state_before_adoption() is not None
+        return bool(self._session._state.steps) or self._session._find_state_before_adoption() is not None
 
     @property
     def can_redo(self) -> bool:
         """Whether `redo` would restore anything."""
-        return bool(self._session._undone) or self._session._find_redo_target() is not None
+        return bool(self._session._state.undone) or self._session._find_redo_target() is not None
 
     def set_metadata(self, name: str, value: Any) -> None:
         """Store metadata in the header of the session.
@@ -795,7 +758,7 @@ class ReplayAccessor:
         header = {key: text for key, text in self.header.items() if key != name}
         if value:
             header[name] = value
-        self._session._header = header
+        self._session._state.header = header
         self._session._notify_listeners()
 
     def add_listener(self, listener: Callable[[], None]) -> None:
@@ -861,7 +824,7 @@ class ReplayAccessor:
         (<Step wait=1.5, time=1.5s>,)
         """
         session = self._session
-        steps = self._session._steps
+        steps = self._session._state.steps
         seconds = session._convert_wait("seconds", seconds)
         wait = parse_input({"wait": seconds, CLOCK_KEY: True, JOINED_KEY: True}, nodes=())
         step = session._run_input(wait)
@@ -889,7 +852,7 @@ class ReplayAccessor:
         session = self._session
         outer = session._group_start
         if outer is None:
-            session._group_start = len(session._steps)
+            session._group_start = len(session._state.steps)
         try:
             yield
         finally:
@@ -911,8 +874,8 @@ class ReplayAccessor:
         >>> session.time, len(session.replay.redo_stack)
         (5.0, 1)
         """
-        steps = self._session._steps
-        undone = self._session._undone
+        steps = self._session._state.steps
+        undone = self._session._state.undone
         before = len(steps)
         while len(steps) > max(position, 0):
             undone.append(steps.pop())
@@ -944,12 +907,11 @@ class ReplayAccessor:
         (['node1'], False)
         """
         session = self._session
-        if not has_same_start(self.header, checkpoint._header):
+        if not has_same_start(self.header, checkpoint._state.header):
             raise ValueError("checkpoint has another initial state; create it with fork()")
-        session._steps = list(checkpoint.history)
-        session._undone = []
-        session._before_adoption = None
-        session._undone_adoption = None
+        session._state.steps = list(checkpoint.history)
+        session._state.undone = []
+        session._state.discard_adoption()
         session._notify_listeners()
 
     def adopt(self, other: Replay) -> None:
@@ -970,8 +932,8 @@ class ReplayAccessor:
         >>> session.running()["httpd"], session.undo(), session.running()["httpd"]
         (['node2'], True, ['node1'])
         """
-        previous = self._session._take_over(other.__copy__())
-        self._session._before_adoption = previous, other.history
+        previous = self._session._take_over(other.__copy__()._state)
+        self._session._state.before_adoption = previous, other.history
         self._session._notify_listeners()
 
     def timeline(self, *, actions: int | None = None) -> Timeline:
@@ -996,9 +958,9 @@ class ReplayAccessor:
         from hasim.replay.history.timeline_builder import TimelineBuilder
 
         session = self._session
-        steps = self._session._steps
-        session._timeline = session._timeline or TimelineBuilder()
-        builder = session._timeline
+        steps = self._session._state.steps
+        session._state.timeline = session._state.timeline or TimelineBuilder()
+        builder = session._state.timeline
         count = count_initial(steps)
         if count and not self.setup_steps:
             # The timeline starts after the inputs that built the initial configuration.

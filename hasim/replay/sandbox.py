@@ -76,10 +76,9 @@ def hide_history(session: ReplayT, count: int) -> ReplayT:
     fork = session.fork()
     hidden = session.history[:count]
     if hidden:
-        fork._setup_steps = (*fork._setup_steps, *hidden)
-        fork._initial_world = hidden[-1].world
-        fork._steps = fork._steps[count:]
-        fork._timeline = None
+        fork._state.setup_steps = (*fork._state.setup_steps, *hidden)
+        fork._state.steps = fork._state.steps[count:]
+        fork._state.timeline = None
     return fork
 
 
@@ -94,5 +93,5 @@ def simulate(session: ReplayT, *inputs: Mapping[str, Any], settle: bool = True) 
         if settle:
             sandbox.settle()
     fork = session.fork()
-    fork._steps += sandbox.steps
+    fork._state.steps += sandbox.steps
     return fork

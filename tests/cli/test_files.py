@@ -6,10 +6,12 @@ import bz2
 import gzip
 import io
 import os
+import pickle
 import stat
 import sys
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from copy import copy, deepcopy
 from pathlib import Path
 
 import pytest
@@ -237,10 +239,22 @@ def test_outputs_are_as_private_as_the_input(command: str, mode: int) -> None:
     assert {stat.S_IMODE(path.stat().st_mode) for path in outputs if path.is_file()} == {mode & default_mode}
 
 
-def test_saved_session_is_as_private_as_its_source() -> None:
+def adopt_session(session: Session) -> Session:
+    other = Session("bare")
+    other.replay.adopt(session)
+    other.undo()  # Redo can still bring back the private cluster.
+    return other
+
+
+@pytest.mark.parametrize(
+    "derive",
+    [Session.fork, copy, deepcopy, adopt_session, lambda session: pickle.loads(pickle.dumps(session))],
+    ids=["fork", "copy", "deepcopy", "adopt", "pickle"],
+)
+def test_saved_session_is_as_private_as_its_source(derive: Callable[[Session], Session]) -> None:
     Path("cib.xml").chmod(0o600)
     Session.from_config(Path("cib.xml")).save("first")
-    Session.load("first").fork().save("second")
+    derive(Session.load("first")).save("second")
     assert stat.S_IMODE(Path("second").stat().st_mode) == 0o600
 
 

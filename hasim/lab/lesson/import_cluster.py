@@ -26,7 +26,7 @@ class ClusterImportPanel:
 
     def _open(self, imported: ImportedConfig) -> None:
         session = Session._from_header(imported.build_header(self.lang))
-        session._allowed_mode = self._allowed_mode
+        session._restrict_mode(self._allowed_mode)
         if self.board is not None:
             self.board.controller.open(session)
             return

@@ -162,7 +162,7 @@ class Playground:
         # The inputs of a shared session would displace the saved work that the Board is about to resume.
         initial = self._create_session(start) if shared is None or DOCK.resuming else shared
         if shared is not None:  # The saved work is derived from it.
-            initial._allowed_mode = shared._allowed_mode
+            initial._restrict_mode(shared._allowed_mode)
         self.board = Board(initial, lang=lang, title=translate("playground.title", lang))
         self.board.view.is_wide = True
         DOCK.send_state()
@@ -291,7 +291,7 @@ def _open_shared(source: str, lang: str) -> Playground:
         # IPython shows this error without a traceback.
         raise UsageError(translate("playground.unreadable", lang, error=error)) from error
     if not is_link(source):
-        session._allowed_mode = read_allowed_mode([source])
+        session._restrict_mode(read_allowed_mode([source]))
     playground = Playground("web", environment={}, lang=lang, shared=session)
     if problems:
         message = escape(" ".join(problems))

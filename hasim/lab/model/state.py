@@ -214,7 +214,7 @@ class ObservableBoardState(HasTraits):
     def replace_branches(self, branches: BranchSet, note: str = "") -> None:
         """Replace all branches, after restoring a saved session or opening another one."""
         for session in branches.sessions.values():  # Saved work does not record that it came from a private file.
-            session._allowed_mode &= self.session._allowed_mode
+            session._restrict_mode(self.session._allowed_mode)
 
         def replace() -> None:
             with self.hold_trait_notifications():
