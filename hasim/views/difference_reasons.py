@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
 from hasim.explain.explanation import Explanation, Reaction
-from hasim.explain.live.forecast import PLANS
+from hasim.explain.live.plan_verification import PLANS
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject

@@ -22,9 +22,9 @@ from hasim.explain.cause import format_names, list_cause_changes, list_cause_nod
 from hasim.explain.causes.resource import list_single_remedies, suggest_remedies
 from hasim.explain.context import Context
 from hasim.explain.explanation import NODE_SITUATIONS, Explanation, add_statements, select_statements
-from hasim.explain.live.forecast import PLANS, verify_plan
 from hasim.explain.live.installation import suggest_power_switch
 from hasim.explain.live.outage import explain_outage, is_website_up
+from hasim.explain.live.plan_verification import PLANS, verify_plan
 from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention, repair_network
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject

@@ -10,7 +10,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from hasim import Cluster, Session
-from hasim.explain.live.forecast import PLANS
+from hasim.explain.live.plan_verification import PLANS
 from hasim.simulator.stack.status.records import FenceSuccessRecord, OperationRecord
 from tests.support.cib_strategies import make_settings
 
