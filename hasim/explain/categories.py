@@ -44,3 +44,16 @@ CONSTRAINT_BAN |= {"anti-colocation-promoted"}
 COLOCATION = {"colocation", "colocation-unpromoted", "colocation-elsewhere"}
 EQUAL_SCORES = {"equal", "equal-stays", "equal-balanced", "equal-starts"}
 UNCERTAIN = {"unknown-attribute.stub", "unknown-attribute.no-status", "unknown-ticket"}
+TIE = EQUAL_SCORES | {"allowed"}
+ABSENCE = OFFLINE | {"standby"}
+PARTITION = LACKS_QUORUM | {"offline-network"}
+# These only repeat a trigger such as "node1 lost power".
+NODE_STATE = AWAITS_FENCING | ABSENCE | {"shutting-down", "pending"}
+# These pass by themselves.
+TRANSIENT = {"unclean", "unfenced", "loss-undetected", "loss-undetected.booting", "monitor-interval"}
+UNMONITORED = {"unmonitored", "monitor-disabled", "monitor-idle"}
+PROBE_FINDING = {"not-installed", "no-agent"}
+# These keep a resource off a node until a fail count is cleared.
+COUNTED_FAILURE = {"failures", "start-failed", "standby-on-fail"}
+RECOVERED = {"restarted", "recovered"}
+PAST_FAILURE = RECOVERING | RECOVERED

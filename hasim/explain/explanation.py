@@ -7,10 +7,12 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import pairwise
+from typing import Final
 
 from hasim.explain import categories
 from hasim.explain.cause import Cause, join_clauses, merge_by_kind
 from hasim.explain.remedies import Remedy
+from hasim.explain.situations import Situation
 from hasim.explain.statement import (
     ACTUAL_STATE,
     AGENT_ERROR,
@@ -37,23 +39,26 @@ MIN_CAUSES = 3
 MAX_CAUSE_WORDS = 34
 """The room for causes in the sentence about a situation."""
 MAX_REPR_LENGTH = 240
-RUNNING_SITUATIONS = {"running", "running.assumed", "running.brief", "running.reported"}
-RESTART_SITUATIONS = {"restarts", "restarts.multiple-active", "restarts.stop-unexpected"}
-_START_SITUATIONS = {"starts", "starts.unconfirmed"}
-_MOVE_SITUATIONS = {"moves", "moves.instance", "instance.leaves", "instance.leaves.unclean"}
-_AVAILABLE_NODE_SITUATIONS = {"node-busy", "node-idle", "node-fencing", "node-unknown"}
-NODE_SITUATIONS = _AVAILABLE_NODE_SITUATIONS | {"node", "missing"}
-EXPECTED_SITUATIONS = (
-    RUNNING_SITUATIONS
-    | RESTART_SITUATIONS
-    | _START_SITUATIONS
-    | _MOVE_SITUATIONS
-    | _AVAILABLE_NODE_SITUATIONS
-    | {"reloads", "promotes", "demotes", "removed"}
-)
+RUNNING_SITUATIONS: Final[set[Situation]] = {"running", "running.assumed", "running.brief", "running.reported"}
+RESTART_SITUATIONS: Final[set[Situation]] = {"restarts", "restarts.multiple-active", "restarts.stop-unexpected"}
+_START_SITUATIONS: Final[set[Situation]] = {"starts", "starts.unconfirmed"}
+_MOVE_SITUATIONS: Final[set[Situation]] = {"moves", "moves.instance", "instance.leaves", "instance.leaves.unclean"}
+_AVAILABLE_NODE_SITUATIONS: Final[set[Situation]] = {"node-busy", "node-idle", "node-fencing", "node-unknown"}
+NODE_SITUATIONS: Final[set[Situation]] = {*_AVAILABLE_NODE_SITUATIONS, "node", "missing"}
+EXPECTED_SITUATIONS: Final[set[Situation]] = {
+    *RUNNING_SITUATIONS,
+    *RESTART_SITUATIONS,
+    *_START_SITUATIONS,
+    *_MOVE_SITUATIONS,
+    *_AVAILABLE_NODE_SITUATIONS,
+    "reloads",
+    "promotes",
+    "demotes",
+    "removed",
+}
 """The situations that are not problems."""
 _ROUTINE_OPERATIONS = re.compile(r"(?: op (?!monitor )\S+ interval=0s? timeout=\S+(?= op | meta |$)){2,}")
-_OUTDATED_MESSAGES = {
+_OUTDATED_MESSAGES: Final[dict[Situation, Situation]] = {
     "running": "running.reported",
     "unmanaged": "unmanaged.reported",
     "unpromoted": "unpromoted.reported",
@@ -138,7 +143,7 @@ class Explanation:
     """
 
     subject: str
-    situation: str
+    situation: Situation
     fields: Mapping[str, str] = field(default_factory=dict)
     causes: tuple[Cause, ...] = ()
     is_proven: bool = True

@@ -20,6 +20,7 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.remedies.changes import adapt_changes
 from hasim.explain.runtime_facts import RuntimeFacts
 from hasim.explain.scheduling.reason_text import describe_reason
+from hasim.explain.situations import Situation
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n import format_list
 
@@ -67,7 +68,7 @@ def _explain_available_node(
         fields = {"reason": fencing_notes[0].describe(lang)}
         return Explanation(node.name, "node-fencing", fields, statements=fencing_notes[1:], lang=lang)
     running = [leaf.id for leaf in node.running]
-    situation = "node-busy" if running else "node-idle"
+    situation: Situation = "node-busy" if running else "node-idle"
     fields = {"resources": format_list(running[:8], lang)}
     explanation = Explanation(node.name, situation, fields, lang=lang)
     return add_statements(explanation, _state_circumstance(search, node, lang))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.cib.status import HistoryEntry
@@ -31,6 +31,7 @@ from hasim.explain.explanation import Explanation
 from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles, select_instances
 from hasim.explain.scheduling.what_if import WhatIfScheduler
+from hasim.explain.situations import Situation
 from hasim.i18n import format_list, translate
 
 RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
@@ -40,7 +41,7 @@ RESTART_VERBS = ("Restart", "Recover", "Reload", "Re-promote")
 class _Change(NamedTuple):
     """What happens to a resource, on which nodes, and the clauses that say why."""
 
-    situation: str
+    situation: Situation
     nodes: list[str]
     reasons: Sequence[Cause | str]
 
@@ -208,7 +209,7 @@ def _explain_first_restart(search: BlockerSearch, instances: list[Primitive], la
 
 def _classify_placement(
     instances: list[Primitive], state: PredictedResourceRoles, *, restarts: bool
-) -> tuple[str, list[str]]:
+) -> tuple[Situation, list[str]]:
     """Return the situation of a resource that is going to run, and the nodes that the situation is about.
 
     A change of nodes takes precedence over a restart, and a restart over a start or a promotion.
@@ -304,7 +305,7 @@ def _sort_by_relevance(causes: list[Cause], state: PredictedResourceRoles) -> li
     return sorted(causes, key=rank)
 
 
-_SITUATION_BY_VERB = {
+_SITUATION_BY_VERB: Final[dict[str, tuple[Situation, str]]] = {
     "Demote": ("demotes", "placement_reason.rebalanced"),
     "Start": ("starts", "placement_reason.rebalanced"),
     "Stop": ("instance.leaves", "placement_reason.rebalanced"),
@@ -363,6 +364,7 @@ def _explain_multiple_active(search: BlockerSearch, leaf: Primitive, lang: str) 
         "reason": join_clauses((cause.describe(lang) for cause in causes), lang),
     }
     keeps_running = leaf.assigned in leaf.active_on and leaf.assigned.name not in stopped
+    situation: Situation
     if keeps_running:
         situation = "restarts.stop-unexpected"
         targets = tuple(stopped)

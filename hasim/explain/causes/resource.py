@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, tzinfo
 from functools import partial
+from typing import Final, cast
 
 from hasim.core.cib import Cib
 from hasim.core.resource import Primitive
@@ -36,10 +37,11 @@ from hasim.explain.scheduling.transition_prediction import (
     select_instances,
 )
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
+from hasim.explain.situations import Situation
 from hasim.explain.statement import NOTE, Statement
 from hasim.i18n import format_list
 
-SITUATIONS = (
+SITUATIONS: Final[tuple[Situation, ...]] = (
     "blocked",
     "stop-blocked",
     "stopped",
@@ -52,7 +54,7 @@ SITUATIONS = (
     "removed",
 )
 """All situations of a resource, most serious first."""
-HEALTHY_SITUATIONS = ("instance", "running", "removed")
+HEALTHY_SITUATIONS: Final[tuple[Situation, ...]] = ("instance", "running", "removed")
 """Situations that are not problems; "instance" is a spare clone instance without a node."""
 MAX_REMEDIES = 4
 MAX_SEARCH_ROUNDS = 3
@@ -113,7 +115,7 @@ class PrimitiveSituation:
 
     leaf: Primitive
     state: PredictedResourceRoles
-    situation: str
+    situation: Situation
     is_resolved: StatePredicate
 
 
@@ -133,7 +135,7 @@ def classify_resource(prediction: TransitionPrediction, leaf: Primitive) -> Prim
     if not state.planned and any(node.unclean for node in leaf.active_on):
         return PrimitiveSituation(leaf, state, "stop-blocked", lambda other: not other.current)
     if not state.planned:
-        situation = "stopping" if state.current else "stopped"
+        situation: Situation = "stopping" if state.current else "stopped"
         return PrimitiveSituation(leaf, state, situation, lambda other: bool(other.planned))
     if state.awaited_fencing:
         return PrimitiveSituation(
@@ -318,7 +320,7 @@ class ResourceExplainer:
         """
         status = self._status
         causes, is_proven = self.find_causes()
-        situation = status.situation if causes else f"{status.situation}.unknown"
+        situation = status.situation if causes else cast("Situation", f"{status.situation}.unknown")
         targets = self._list_targets()
         # It should stop, but the transition has no stop that can run.
         if situation == "stopping" and "stop" not in status.state.tasks:
@@ -345,7 +347,7 @@ class ResourceExplainer:
             find_remedies=partial(self._list_remedies, causes, unverifiable),
         )
 
-    def _explain_instance_stop(self, causes: list[Cause]) -> tuple[str, list[Cause]]:
+    def _explain_instance_stop(self, causes: list[Cause]) -> tuple[Situation, list[Cause]]:
         """Return the situation and the causes of an active clone instance for which `causes` leave no node."""
         leaf = self._status.leaf
         if all(node.unclean and not can_fence(self._decision.cluster, node) for node in leaf.active_on):

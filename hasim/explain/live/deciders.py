@@ -25,22 +25,26 @@ from hasim.explain.scheduling.transition_prediction import TransitionPrediction,
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
+from hasim.replay.history.kinds import EffectKind
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, unpack_cached
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 
-_ABSENCES: Final = categories.OFFLINE | {"standby"}
-_NODE_STATES: Final = categories.UNAVAILABLE_NODE - {"standby-on-fail"} | {"shutting-down", "pending"}
-"""The causes that only repeat a trigger such as "node1 lost power"."""
-_LINK_LOSSES: Final = ("fault.unplug", "fault.cut", "interface.down", "contact_lost", "command")
-_RELEASES: Final = ("cleanup", "cleared", "ban_removed", "role.started")
+_LINK_LOSSES: Final[tuple[EffectKind, ...]] = ("fault.unplug", "fault.cut", "interface.down", "contact_lost", "command")
+_RELEASES: Final[tuple[EffectKind, ...]] = ("cleanup", "cleared", "ban_removed", "role.started")
 """The triggers that remove an obstacle."""
 _HIGH_SCORE: Final = str(INFINITY // 10)
-_SILENCES: Final = ("fault.power-off", "fault.crash", "fault.unplug", "fault.cut", "interface.down", "frozen.corosync")
+_SILENCES: Final[tuple[EffectKind, ...]] = (
+    "fault.power-off",
+    "fault.crash",
+    "fault.unplug",
+    "fault.cut",
+    "interface.down",
+    "frozen.corosync",
+)
 """The prefixes of the triggers that the other nodes notice only when Corosync's token times out."""
-_PAST_FAILURES: Final = categories.RECOVERING | {"restarted", "recovered"}
 
 
 def find_previous_hosts(episode: Episode, outcome: Outcome) -> list[str]:
@@ -54,7 +58,7 @@ def find_previous_hosts(episode: Episode, outcome: Outcome) -> list[str]:
 
 def _find_main_cause(placement: Explanation, hosts: Sequence[str]) -> Cause | None:
     """Return the first cause other than a node state or a past failure, preferably one on the previous `hosts`."""
-    causes = [cause for cause in placement.causes if cause.key not in _PAST_FAILURES | _NODE_STATES]
+    causes = [cause for cause in placement.causes if cause.key not in categories.PAST_FAILURE | categories.NODE_STATE]
     for cause in causes:
         if any(node in hosts for node in cause.nodes):
             return cause
@@ -70,7 +74,7 @@ def rank_obstacles(present: Explanation, triggers: Sequence[Effect]) -> list[Cau
     trigger_nodes = set(triggers[-1].nodes if triggers else ())
 
     def repeats_trigger(cause: Cause) -> bool:
-        return cause.key in _ABSENCES and trigger_nodes.issuperset(cause.nodes)
+        return cause.key in categories.ABSENCE and trigger_nodes.issuperset(cause.nodes)
 
     causes = [cause for cause in present.causes if cause.depth is not CauseDepth.DETAIL]
     informative = [cause for cause in causes if not repeats_trigger(cause)]
@@ -151,7 +155,7 @@ class DeciderFinder(ReactionWriter):
 
     def list_reasons_to_stay(self, present: Explanation, target: str = "") -> list[Clause]:
         """Return what keeps a resource on its node, or off the node `target`."""
-        causes = [cause for cause in present.causes if cause.key not in _PAST_FAILURES]
+        causes = [cause for cause in present.causes if cause.key not in categories.PAST_FAILURE]
         if target:
             causes = [cause for cause in causes if cause.applies_to(target)]
         if not causes:
@@ -252,7 +256,7 @@ class DeciderFinder(ReactionWriter):
         if past.cause_keys & categories.NO_QUORUM:
             return self._describe_past_quorum(outcome)
         local = [cause for cause in past.causes if cause.applies_to(outcome.node)]
-        if not local or local[0].key in _NODE_STATES:
+        if not local or local[0].key in categories.NODE_STATE:
             return []
         return [self._describe_cause(local[0], is_past=True)]
 
@@ -277,7 +281,7 @@ class DeciderFinder(ReactionWriter):
         if not self._unpack(outcome.decision).quorate:
             return self._describe_past_quorum(outcome)
 
-        if not node_reasons and past.cause_keys & _NODE_STATES:
+        if not node_reasons and past.cause_keys & categories.NODE_STATE:
             # The other nodes were unavailable, for example offline or in standby.
             return [self._build_clause("only_node", node=outcome.node)]
         # A cause with links applies only through a dependency on another resource.

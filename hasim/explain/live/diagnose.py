@@ -34,6 +34,7 @@ from hasim.explain.mistakes.options import find_unknown_parameters
 from hasim.explain.mistakes.resources import check_node_addresses
 from hasim.explain.runtime_facts import is_running
 from hasim.explain.scheduling.transition_prediction import is_active_on, resolve_primitives, strip_instance
+from hasim.explain.situations import Situation
 from hasim.explain.statement import AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, NOTE, SYMPTOM, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.fencing.devices import read_devices
@@ -313,7 +314,7 @@ def _detect_mistakes(context: Context) -> Iterator[Finding]:
             continue
         # Pacemaker ignores a wrong option, except that an invalid score counts as 0 and so overrides a default.
         is_ignored = error.key.startswith("option:") and error.message != "check.error.score"
-        situation = "ignored-option" if is_ignored else "config-error"
+        situation: Situation = "ignored-option" if is_ignored else "config-error"
         remedies = partial(error.list_remedies, context.lang)
         statements = (error.to_statement(),)
         item = Explanation(error.subject, situation, statements=statements, lang=context.lang, find_remedies=remedies)

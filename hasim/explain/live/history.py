@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime, tzinfo
+from typing import Final
 
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
@@ -19,6 +20,7 @@ from hasim.explain.scheduling.transition_prediction import resolve_primitives, s
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import translate
 from hasim.replay.history.episodes import Fencing, Outcome
+from hasim.replay.history.kinds import OutcomeKind
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import unpack_cached
@@ -29,7 +31,7 @@ from hasim.simulator.stack.status.records import (
 )
 from hasim.simulator.stack.world import World
 
-STOP_OUTCOMES = ("stopped", "demoted")
+STOP_OUTCOMES: Final[tuple[OutcomeKind, ...]] = ("stopped", "demoted")
 """The kinds of outcome in which a resource gives up a node or a role."""
 
 

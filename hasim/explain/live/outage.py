@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from typing import Final
 
 from hasim.core.resource import Primitive
 from hasim.explain.context import Context
 from hasim.explain.explanation import RUNNING_SITUATIONS, Explanation, add_statements, select_statements
 from hasim.explain.live.subject import explain_in_context
 from hasim.explain.runtime_facts import unpack_now
+from hasim.explain.situations import Situation
 from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, MISTAKE, SYMPTOM, Statement
 from hasim.i18n import format_list
 from hasim.simulator.linux.machine import Machine
@@ -21,7 +23,7 @@ from hasim.simulator.stack.status.service_availability import WEB_AGENT_PREFIXES
 from hasim.simulator.stack.status.viewpoint import Viewpoint
 from hasim.simulator.stack.world import Simulation, World
 
-_APACHE_FAULTS = {0: "silent", 403: "denied", 404: "no-root"}
+_APACHE_FAULTS: Final[dict[int, Situation]] = {0: "outage.silent", 403: "outage.denied", 404: "outage.no-root"}
 """The kind of outage for each HTTP status of Apache that has its own message."""
 
 
@@ -84,14 +86,12 @@ def explain_outage(context: Context) -> Explanation | None:
             continue
         if explanation.situation == "running" and explanation.hidden_cause and not explanation.actual_state:
             explanation = replace(explanation, situation="running.brief")  # Its placement is not to blame.
-        if server_fault == "silent":  # The server accepts connections, but does not answer.
+        if server_fault == "outage.silent":  # The server accepts connections, but does not answer.
             symptoms.append(Statement(SYMPTOM, "situation.outage.silent", {"nodes": nodes}))
         return add_statements(explanation, *symptoms)
 
     # No resource is to blame, so the server's answer is all that can be told.
-    explanation = Explanation(
-        server.configured_id, f"outage.{server_fault}", {"nodes": nodes, **fields}, lang=context.lang
-    )
+    explanation = Explanation(server.configured_id, server_fault, {"nodes": nodes, **fields}, lang=context.lang)
     return add_statements(explanation, *symptoms)
 
 
@@ -139,40 +139,40 @@ def _list_suspects(
     return [server, address, *others.values()]
 
 
-def _inspect_server(world: World, response: http_client.ClientResponse, lang: str) -> tuple[str, dict[str, str]]:
-    """Return the message key and fields for what the machine with the address does with the client's request."""
+def _inspect_server(world: World, response: http_client.ClientResponse, lang: str) -> tuple[Situation, dict[str, str]]:
+    """Return the situation and fields for what the machine with the address does with the client's request."""
     holders = [name for name, item in world.machines.items() if item.on and response.address in item.addresses]
     if holders and all(name in world.network.unplugged for name in holders):
-        return "unplugged", {"nodes": format_list(holders, lang)}
+        return "outage.unplugged", {"nodes": format_list(holders, lang)}
     if len(response.servers) != 1:
-        return "unknown", {}
+        return "outage.unknown", {}
     return _inspect_machine(world, world.machines[response.servers[0]], response.address, lang)
 
 
-def _inspect_machine(world: World, machine: Machine, address: str, lang: str) -> tuple[str, dict[str, str]]:
-    """Follow the client's request through a machine, and return the message key and fields for where it fails."""
+def _inspect_machine(world: World, machine: Machine, address: str, lang: str) -> tuple[Situation, dict[str, str]]:
+    """Follow the client's request through a machine, and return the situation and fields for where it fails."""
     target = (address, http_client.PORT)
     if machine.is_blocking(f"{http_client.PORT}/tcp", source=http_client.ADDRESS):
-        return "firewall", {}
+        return "outage.firewall", {}
     listeners = find_listeners(machine, *target)
     if not listeners:
         # Nothing listens there, so a web server either uses another socket or does not run.
         sockets = _list_sockets(machine)
-        kind = "port" if sockets else "no-server"
+        kind: Situation = "outage.port" if sockets else "outage.no-server"
         return kind, {"sockets": format_list(sockets, lang)}
     request = HttpRequest(http_client.PATH, is_logged=False)
     connection = accept_connection(Simulation(world), machine.name, target, http_client.ADDRESS, request)
     if connection is None or connection.response is None:
-        return "unknown", {}
+        return "outage.unknown", {}
     # The server has answered, but not with the expected page.
     page = connection.response
     config = listeners[0].data["server"]
     fields = {"root": config.site_root or config.document_root, "status": f"{page.status} {page.reason}".strip()}
     if page.lacks_index:
-        return "no-index", fields | {"index": format_list(list(config.index), lang)}
+        return "outage.no-index", fields | {"index": format_list(list(config.index), lang)}
     if page.server == "Apache" and page.status in _APACHE_FAULTS:
         return _APACHE_FAULTS[page.status], fields
-    return "page", fields
+    return "outage.page", fields
 
 
 def _list_sockets(machine: Machine) -> list[str]:

@@ -14,12 +14,13 @@ from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.live.trial import Trial, run_trial
 from hasim.explain.scheduling.transition_prediction import select_instances
+from hasim.explain.situations import Situation
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n import translate
 from hasim.simulator.stack.status.cluster_status import read_cib_status
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
-PLANS: Final = {
+PLANS: Final[dict[Situation, str]] = {
     **dict.fromkeys(("stopping", "stopping.unknown", "instance.stops", "instance.leaves", "moves.instance"), "stop"),
     **dict.fromkeys(("starts", "moves", "restarts.multiple-active"), "start"),
     "restarts.stop-unexpected": "stop",
@@ -54,7 +55,7 @@ def verify_plan(explanation: Explanation, context: Context) -> Explanation:
     reason = explanation.fields.get("reason")
     if not reason and explanation.causes:
         reason = explanation.causes[0].describe(lang)
-    situation = "stalled" if obstacle else "stalled.unknown"
+    situation: Situation = "stalled" if obstacle else "stalled.unknown"
     stalled = replace(explanation, situation=situation, fields={"action": action, "obstacle": obstacle})
     motive = Statement(ACTUAL_STATE, "plan.reason", {"reason": reason}) if reason else None
     # Drop the notes, which only say why the other nodes were not chosen, and often repeat the obstacle.

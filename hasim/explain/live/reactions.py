@@ -24,17 +24,19 @@ from hasim.explain.remedies.cib_edits import set_meta_attribute
 from hasim.explain.runtime_facts import is_running, unpack_now
 from hasim.explain.scheduling.transition_prediction import TransitionPrediction, resolve_primitives, strip_instance
 from hasim.explain.scheduling.what_if import WhatIfScheduler
+from hasim.explain.situations import Situation
 from hasim.explain.statement import NOTE, Statement
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import KILLS, NODE_LOSSES, Episode, Outcome, find_ended_constraints
+from hasim.replay.history.kinds import EffectKind
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_fail_counts
 from hasim.simulator.stack.world import World
 
-DOWN_SITUATIONS: Final = ("stopped", "waiting", "blocked", "stop-blocked")
+DOWN_SITUATIONS: Final[tuple[Situation, ...]] = ("stopped", "waiting", "blocked", "stop-blocked")
 """The situations of a resource that does not come back by itself."""
-_RETURNS: Final = (
+_RETURNS: Final[tuple[EffectKind, ...]] = (
     "node.standby.off",
     "fault.power-on",
     "fault.heal",
@@ -44,9 +46,6 @@ _RETURNS: Final = (
     "expired",
 )
 """The prefixes of the triggers that can make a node eligible again."""
-_PROBE_FINDINGS: Final = ("not-installed", "no-agent")
-_COUNTED_FAILURES: Final = ("failures", "start-failed", "standby-on-fail")
-"""The causes that keep a resource off a node until a fail count is cleared."""
 _PAST_FENCINGS: Final = ("actual_state.fenced", "actual_state.fenced.no_reason")
 
 
@@ -83,7 +82,7 @@ def _omit_statements(explanation: Explanation, *keys: str) -> Explanation:
 
 def _is_held_by_constraint(present: Explanation) -> bool:
     """Return whether a constraint, rather than a tie or stickiness, now keeps a resource off all other nodes."""
-    keys = present.cause_keys - categories.UNAVAILABLE_NODE - {"restarted", "recovered"}
+    keys = present.cause_keys - categories.UNAVAILABLE_NODE - categories.RECOVERED
     return bool(keys) and keys <= categories.CONSTRAINT_BAN | {"preferred"}
 
 
@@ -153,7 +152,7 @@ class ReactionExplainer(DeciderFinder):
         """Replace the original reasons for a placement with the later reasons why the resource stays there."""
         main, *others = later
         # A failure that drove the resource away still explains the move after it has been cleaned up.
-        failures = [clause for clause in original if clause.cause and clause.cause.key in _COUNTED_FAILURES]
+        failures = [clause for clause in original if clause.cause and clause.cause.key in categories.COUNTED_FAILURE]
         reason = main.brief if failures else main.text
         stay = self._build_clause("stays", setting=main.setting, node=outcome.node, reason=reason)
         return [*failures[:1], stay, *others]
@@ -161,7 +160,7 @@ class ReactionExplainer(DeciderFinder):
     def _update_failures(self, clause: Clause) -> Clause:
         """Reword a clause about past failures if any of their fail counts is back to 0."""
         cause = clause.cause
-        if cause is None or cause.key not in _COUNTED_FAILURES:
+        if cause is None or cause.key not in categories.COUNTED_FAILURE:
             return clause
         resource = strip_instance(cause.fields["resource"])
         fail_counts = read_fail_counts(self.world)
@@ -272,7 +271,7 @@ class ReactionExplainer(DeciderFinder):
     def _list_later_reasons(self, present: Explanation, episode: Episode, outcome: Outcome) -> list[Clause]:
         """Say why a resource stays although it prefers another node, or although its previous node is back."""
         # The scheduler places a new resource before its probes show where it cannot run.
-        was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(_PROBE_FINDINGS)
+        was_premature = outcome.kind == "started" and not present.cause_keys.isdisjoint(categories.PROBE_FINDING)
         # Stickiness outweighs, or ties with, a preference for another node.
         is_held_back = "sticky" in present.cause_keys and present.cause_keys & {"outweighed", "tied"}
         if was_premature or (is_held_back and outcome.kind != "restarted"):
@@ -390,7 +389,7 @@ class ReactionExplainer(DeciderFinder):
                 return [trigger for trigger in episode.triggers if trigger.time <= times[-1]]
         return []
 
-    def explain_membership(self, event: str, node: str, kinds: tuple[str, ...]) -> Reaction:
+    def explain_membership(self, event: str, node: str, kinds: tuple[EffectKind, ...]) -> Reaction:
         """Explain the last change of a node's membership or quorum.
 
         `event` is the clause that states the change. Only the triggers whose kind starts with one of `kinds` are named.

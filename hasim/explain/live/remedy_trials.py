@@ -13,6 +13,7 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 from itertools import chain, takewhile
+from typing import Final
 
 from hasim.core.cib import Cib
 from hasim.core.resource import Primitive
@@ -45,6 +46,7 @@ from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.explain.scheduling.transition_prediction import is_active_on, strip_instance
 from hasim.explain.scheduling.what_if import keep_cib
+from hasim.explain.situations import Situation
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.network.reachability import can_ping, resolve
@@ -60,9 +62,13 @@ MAX_FOLLOW_UPS = 2
 """The number of further problems that a remedy is extended to solve if it uncovers them."""
 _CORRECTIONS = frozenset({"cleanup.all", "colocate", "repair.order", "timeout"})
 """The steps that show that a remedy corrects the configuration behind a failure."""
-_MEMBERSHIP_SITUATIONS = NODE_SITUATIONS | {"no-cluster", "no-cluster.starting", "electing", "electing.blocked"}
-_PARTITION_CAUSES = categories.LACKS_QUORUM | {"offline-network"}
-_UNMONITORED = frozenset({"unmonitored", "monitor-disabled", "monitor-idle"})
+_MEMBERSHIP_SITUATIONS: Final[set[Situation]] = {
+    *NODE_SITUATIONS,
+    "no-cluster",
+    "no-cluster.starting",
+    "electing",
+    "electing.blocked",
+}
 _PLACEHOLDER = re.compile(r"[=:]PLUG\b")
 
 Goal = Callable[[Remedy, Trial], bool]
@@ -389,7 +395,7 @@ class Verifier:
         """Return the repair of the network if nodes are missing because of it, and that solves the problem."""
         view = self._viewpoint
         world = self._world
-        if view is None or not explanation.is_problem or explanation.cause_keys.isdisjoint(_PARTITION_CAUSES):
+        if view is None or not explanation.is_problem or explanation.cause_keys.isdisjoint(categories.PARTITION):
             return []
         outsiders = [node for node in world.nodes if world.stacks[node].corosync and node not in view.members]
         cut_off = [node for node in outsiders if not world.network.is_connected(view.node, node)]
@@ -406,7 +412,7 @@ class Verifier:
             return []
         cib = self._viewpoint.cib
         found = []
-        if explanation.cause_keys & _UNMONITORED:
+        if explanation.cause_keys & categories.UNMONITORED:
             # A promoted instance needs a monitor for its own role.
             promoted = [leaf for leaf in leaves if leaf.role is Role.PROMOTED]
             is_promoted = any(is_active_on(promoted, node) for node in explanation.nodes)

@@ -20,7 +20,6 @@ from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.simulator.stack.world import World
 
-_TIES: Final = categories.EQUAL_SCORES | {"allowed"}
 _ORIGINAL_WORDING: Final = re.compile(r" ?[\[［][a-z][^]］]*[]］]")
 """Pacemaker's own words for a reason, which only the details need."""
 
@@ -153,7 +152,7 @@ class ReactionWriter:
         """
         texts = [cause.dependency.describe(self.lang)] if cause.dependency else []
         # If the resource only followed another one whose scores were tied, the dependency alone explains the past.
-        is_tie_of_other_resource = cause.links and cause.key in _TIES
+        is_tie_of_other_resource = cause.links and cause.key in categories.TIE
         if not (is_past and is_tie_of_other_resource):
             texts.append(self._describe_fully(cause, is_past=is_past))
         constraint_ids = [link.id for link in cause.links]

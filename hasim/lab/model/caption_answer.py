@@ -15,6 +15,7 @@ from hasim.i18n import has_message, join_sentences, translate
 from hasim.lab.model.history import get_world_after
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import NODE_LOSSES
+from hasim.replay.history.kinds import EffectKind
 from hasim.session import Session, SessionError
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.settle import is_only_monitoring
@@ -22,24 +23,27 @@ from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationStartRecord
 from hasim.views.captions.claims import MINOR, START_KEYS, Claim
 from hasim.views.captions.headline import compose_headline
+from hasim.views.captions.keys import ClaimKey
 from hasim.views.captions.narrative import build_narrative
 from hasim.views.captions.results import PROBLEM_KEYS, RUNNING_KEYS
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import choose_resource
 
-PROBLEM_CLAIMS: Final = (*PROBLEM_KEYS, "result.inactive")
+PROBLEM_CLAIMS: Final[tuple[ClaimKey, ...]] = (*PROBLEM_KEYS, "result.inactive")
 """The key prefixes of the results that last until someone intervenes."""
-PLACEMENT_CLAIMS: Final = (*RUNNING_KEYS, "result.running", "promoted")
-QUORUM_CLAIMS: Final = ("quorum.lost", "quorum.gained", "result.quorum")
-NODE_CLAIMS: Final = ("fenced", "fencing.failed", "result.unclean")
-OPTION_CLAIMS: Final = ("set", "unset", "resource.set", "resource.unset", "operation.set")
-JOIN_TRIGGERS: Final = (
+PLACEMENT_CLAIMS: Final[tuple[ClaimKey, ...]] = (*RUNNING_KEYS, "result.running", "promoted")
+QUORUM_CLAIMS: Final[tuple[ClaimKey, ...]] = ("quorum.lost", "quorum.gained", "result.quorum")
+NODE_CLAIMS: Final[tuple[ClaimKey, ...]] = ("fenced", "fencing.failed", "result.unclean")
+OPTION_CLAIMS: Final[tuple[ClaimKey, ...]] = ("set", "unset", "resource.set", "resource.unset", "operation.set")
+JOIN_TRIGGERS: Final[tuple[EffectKind, ...]] = (
     "command",
     "fault.heal",
     "fault.plug",
     "fault.power-on",
     "interface.up",
-    "software.",
+    "software.started",
+    "software.stopped",
+    "software.restarted",
     "machine.restarted",
 )
 

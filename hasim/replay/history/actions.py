@@ -11,6 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from hasim.core.settings import get_settings
 from hasim.replay.history.effects import KILL_COMMANDS, SIGNAL_COMMANDS, Effect, list_effects
+from hasim.replay.history.kinds import EffectCategory, EffectKind
 from hasim.replay.history.record_fields import is_requested_by_cluster, strip_instance_number
 from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import (
@@ -36,7 +37,15 @@ _CLUSTER_TOOLS: Final = frozenset({
 })  # fmt: skip
 """The programs whose effect is not limited to the node on which they run."""
 _SIGNAL_VERBS: Final = {"STOP": "freeze", "CONT": "resume"}
-_MACHINE_CATEGORIES: Final = ("interface", "killed", "machine", "packages", "quorum", "service", "software")
+_MACHINE_CATEGORIES: Final[tuple[EffectCategory, ...]] = (
+    "interface",
+    "killed",
+    "machine",
+    "packages",
+    "quorum",
+    "service",
+    "software",
+)
 """The categories of the effects that are not changes to the configuration."""
 _KILL_VERBS: Final = ("kill", "freeze")
 _MAX_VICTIMS: Final = 3
@@ -334,7 +343,7 @@ def _name_cluster_control(command: str, effects: Sequence[Effect]) -> Sequence[s
     For example, "pcs cluster stop" gives ``("stop", "cluster", "node1")``. The node is omitted if there are several.
     """
     verb = command.split()[-1]
-    kinds = ("software.started", "software.stopped", "software.restarted")
+    kinds: tuple[EffectKind, ...] = ("software.started", "software.stopped", "software.restarted")
     nodes = [effect.nodes[0] for effect in effects if effect.kind in kinds]
     if not nodes or verb not in ("start", "stop", "restart"):
         return ()

@@ -5,10 +5,10 @@ The worlds before and after the input are compared. Only a resumed process is re
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, Final, TypeAlias
+from typing import Any, Final, Protocol, cast
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.edits.nvpairs import find_pairs
@@ -16,6 +16,7 @@ from hasim.core.cib.secrets import mask_value
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.moves import BAN_PREFIX, is_clearable
 from hasim.data import load_table, split_toml
+from hasim.replay.history.kinds import EffectCategory, EffectKind
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.inputs import HOST_FAULTS, RESOURCE_FAULTS, FaultAction, RunAction
 from hasim.replay.log.partitions import Sides, find_partition_changes
@@ -45,12 +46,12 @@ AUTOMATIC_PROPERTIES: Final = frozenset(
 """Properties that the cluster sets itself."""
 SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
 """The units outside the cluster software that effects mention, with their display names."""
-FREEZES: Final = {
+FREEZES: Final[dict[str, tuple[EffectKind, EffectKind]]] = {
     "corosync": ("frozen.corosync", "resumed.corosync"),
     **dict.fromkeys(("httpd", "apache2"), ("frozen", "resumed")),
 }
 """The programs that effects mention when they hang, with the kinds of effect for SIGSTOP and SIGCONT."""
-SWITCHES: Final = {
+SWITCHES: Final[dict[tuple[changes.AttributeKind, str], tuple[bool, tuple[EffectKind, EffectKind]]]] = {
     (changes.AttributeKind.NODE_ATTRIBUTE, "standby"): (False, ("node.standby.off", "node.standby.on")),
     (changes.AttributeKind.NODE_ATTRIBUTE, "maintenance"): (False, ("node.maintenance.off", "node.maintenance.on")),
     (changes.AttributeKind.PROPERTY, "maintenance-mode"): (False, ("maintenance.off", "maintenance.on")),
@@ -64,7 +65,7 @@ SCOPES: Final = {
     changes.AttributeKind.OP_DEFAULT: SettingScope.OPERATION,
 }
 """The kinds of attribute whose names Pacemaker defines."""
-WATCHDOG_RESETS: Final = {
+WATCHDOG_RESETS: Final[dict[str, EffectKind]] = {
     **dict.fromkeys(("quorum", "alone"), "reset.quorum"),
     "disks": "reset.disks",
     **dict.fromkeys(("corosync", "pacemaker", "killed"), "reset.software"),
@@ -94,7 +95,7 @@ class Effect:
         Whether the same input also reverted it, as ``pcs resource move`` does with its constraint.
     """
 
-    kind: str
+    kind: EffectKind
     resources: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()
     values: Mapping[str, Any] = field(default_factory=dict)
@@ -104,14 +105,16 @@ class Effect:
     is_transient: bool = False
 
     @property
-    def category(self) -> str:
+    def category(self) -> EffectCategory:
         """The first part of `kind`, such as "fault" or "node"."""
         category, _, _ = self.kind.partition(".")
-        return category
+        return cast("EffectCategory", category)
 
 
-_EffectFactory: TypeAlias = Callable[..., Effect]
-"""The constructor of `Effect`, with defaults such as the time of the step filled in."""
+class _EffectFactory(Protocol):
+    """The constructor of `Effect`, with defaults such as the time of the step filled in."""
+
+    def __call__(self, kind: EffectKind, **fields: Any) -> Effect: ...
 
 
 def list_effects(before: World, steps: Sequence[Step]) -> list[Sequence[Effect]]:
@@ -127,7 +130,7 @@ def list_effects(before: World, steps: Sequence[Step]) -> list[Sequence[Effect]]
     return effects
 
 
-def classify_reset(record: records.PanicRecord | records.WatchdogRecord) -> str:
+def classify_reset(record: records.PanicRecord | records.WatchdogRecord) -> EffectKind:
     """Return the kind of effect for a node that has reset itself."""
     if isinstance(record, records.PanicRecord):
         return "reset" if record.message is None else "reset.message"
@@ -169,7 +172,7 @@ def _find_kills(before: World, step: Step, make_effect: _EffectFactory) -> Itera
             yield make_effect(kind, resources=(name,), nodes=(node,), values=values, time=time, event_count=count)
 
 
-def _classify_takedown(before: World, step: Step) -> tuple[str, dict[str, str]]:
+def _classify_takedown(before: World, step: Step) -> tuple[EffectKind, dict[str, str]]:
     """Return the kind and the values of the effect of a command that took a resource down. Not every one is a kill."""
     if step.input.call.get("verb") == "kill":
         return "killed.resource", {}
@@ -434,7 +437,7 @@ def _describe_crash_loop(
     node = fault.where["node"]
     has_changed = before.machines[node].crash_loops != step.world.machines[node].crash_loops
     if has_changed and not any(isinstance(record, records.CrashRecord) for record in step.records):
-        kind = "crash_loop" if fault.kind == "crash-loop" else "crash_loop.end"
+        kind: EffectKind = "crash_loop" if fault.kind == "crash-loop" else "crash_loop.end"
         yield make_effect(kind, resources=(fault.where["resource"],), nodes=(node,))
 
 
@@ -475,7 +478,7 @@ def _describe_fault(before: World, fault: FaultAction, after: World, make_effect
             return  # The host was already unreachable.
         if is_unchanged:
             kind = "fault.reachable.masked"
-    yield make_effect(kind, nodes=nodes, values=values)
+    yield make_effect(cast("EffectKind", kind), nodes=nodes, values=values)
 
 
 def _can_reach(world: World, node: str, host: str) -> bool:
@@ -553,7 +556,7 @@ def _find_restarts(before: World, step: Step, make_effect: _EffectFactory) -> It
         old = before.machines.get(name)  # A bundle adds a machine for each container.
         if name in crashed_or_fenced or old is None or not old.on or _is_same_boot(old, new):
             continue
-        kind = "machine.off" if new.power == "off" else "machine.restarted"
+        kind: EffectKind = "machine.off" if new.power == "off" else "machine.restarted"
         effect = make_effect(kind, nodes=(name,))
         for count, record in enumerate(step.records, 1):
             # Date it at the moment when the node left the cluster.
@@ -581,7 +584,7 @@ def _find_machine_changes(name: str, old: Machine, new: Machine, make_effect: _E
         was_up = {interface.name: interface.up for interface in old.interfaces}
         for interface in new.interfaces:
             if was_up.get(interface.name, interface.up) != interface.up:
-                kind = "interface.up" if interface.up else "interface.down"
+                kind: EffectKind = "interface.up" if interface.up else "interface.down"
                 yield make_effect(kind, nodes=(name,), values={"device": interface.name})
     if new.packages.keys() - old.packages.keys():
         yield make_effect("packages", nodes=(name,))
@@ -667,24 +670,25 @@ def _describe_option(change: changes.AttributeChange, after: Cib, make_effect: _
     owner = changes.find_value_owner(after, change.kind, change.owner) if change.owner else None
     resources: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()
-    prefix = ""
+    set_kind: EffectKind = "set"
+    unset_kind: EffectKind = "unset"
     if change.kind.section == "resources":
-        prefix = "resource."
+        set_kind, unset_kind = "resource.set", "resource.unset"
         resources = (change.owner,)
     elif change.kind.section == "nodes":
         node_name = owner.get("uname") if owner else None
-        prefix = "node."
+        set_kind, unset_kind = "node.set", "node.unset"
         nodes = (node_name or change.owner,)
     kind = _classify_role_change(change) or _classify_switch(change)
     if kind:
         return make_effect(kind, resources=resources, nodes=nodes)
     if change.new is None:
-        return make_effect(f"{prefix}unset", resources=resources, nodes=nodes, values={"name": name})
+        return make_effect(unset_kind, resources=resources, nodes=nodes, values={"name": name})
     if not _is_known_option(change, owner):
         kind = "set.unknown_parameter" if change.kind is changes.AttributeKind.PARAMETER else "set.unknown"
         return make_effect(kind, resources=resources, values={"name": name})
     values = {"name": name, "value": mask_value(name, change.new)}
-    return make_effect(f"{prefix}set", resources=resources, nodes=nodes, values=values)
+    return make_effect(set_kind, resources=resources, nodes=nodes, values=values)
 
 
 def _is_target_role(change: changes.AttributeChange) -> bool:
@@ -696,33 +700,33 @@ def _is_role_inherited(change: changes.AttributeChange) -> bool:
     return _is_target_role(change) and not change.new and (change.old or "").lower() != "stopped"
 
 
-def _classify_role_change(change: changes.AttributeChange) -> str:
-    """Return the kind of effect if a change of the target role stops or starts a resource, or else ""."""
+def _classify_role_change(change: changes.AttributeChange) -> EffectKind | None:
+    """Return the kind of effect if a change of the target role stops or starts a resource."""
     if not _is_target_role(change):
-        return ""
+        return None
     old = (change.old or "").lower()
     new = (change.new or "").lower()
     if new == "stopped":
         return "role.stopped"
     if old == "stopped" and new in ("", "started"):
         return "role.started"
-    return ""
+    return None
 
 
-def _classify_switch(change: changes.AttributeChange) -> str:
-    """Return the kind of effect if an option in `SWITCHES` was turned on or off, or else "".
+def _classify_switch(change: changes.AttributeChange) -> EffectKind | None:
+    """Return the kind of effect if an option in `SWITCHES` was turned on or off.
 
     For example, setting the node attribute ``standby=on`` gives "node.standby.on".
     """
     if (change.kind, change.name) not in SWITCHES:
-        return ""
+        return None
     default, (off_kind, on_kind) = SWITCHES[change.kind, change.name]
     was_on = default if change.old is None else parse_boolean(change.old)
     is_on = default if change.new is None else parse_boolean(change.new)
     if was_on is None:  # The old value was invalid.
         was_on = default
     if is_on is None or is_on == was_on:
-        return ""
+        return None
     return on_kind if is_on else off_kind
 
 

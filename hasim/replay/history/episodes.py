@@ -15,6 +15,7 @@ from hasim.core.cib import Cib
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.replay.history.effects import MAX_COMMAND_MS, Effect, classify_reset, list_effects
+from hasim.replay.history.kinds import EffectKind, OutcomeKind
 from hasim.replay.history.record_fields import is_requested_by_admin, is_requested_by_cluster, strip_instance_number
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.partitions import is_link_fault
@@ -31,9 +32,16 @@ RecordT = TypeVar("RecordT", bound=EventRecord)
 
 QUIET_MS: Final = 60_000
 """A transition that follows this much silence is the work of a timer, not a part of the earlier reaction."""
-KILLS: Final = ("killed", "killed.resource", "killed.indirectly", "crashed", "service.stopped", "frozen")
+KILLS: Final[tuple[EffectKind, ...]] = (
+    "killed",
+    "killed.resource",
+    "killed.indirectly",
+    "crashed",
+    "service.stopped",
+    "frozen",
+)
 """The triggers that a monitor operation detects."""
-NETWORK_FAULTS: Final = frozenset({
+NETWORK_FAULTS: Final[frozenset[EffectKind]] = frozenset({
     "fault.unplug", "fault.unplug.link", "fault.plug", "fault.plug.link",
     "fault.unreachable", "fault.unreachable.gateway",
     "fault.reachable", "fault.reachable.gateway", "fault.reachable.masked",
@@ -42,20 +50,26 @@ NETWORK_FAULTS: Final = frozenset({
     "interface.down", "interface.up",
 })  # fmt: skip
 """The triggers that a ping resource reports as a node attribute."""
-SHUTDOWNS: Final = ("shutdown", "software.stopped", "software.restarted", "machine.off", "machine.restarted")
-"""The triggers with which a node leaves the cluster cleanly."""
-NODE_LOSSES: Final = (
-    *("fault.power-off", "fault.broken", "fault.crash", "fault.unplug", "fault.cut", "fault.unreachable"),
-    *("interface.down", "killed.daemon", "died", "contact_lost", "frozen.corosync", *SHUTDOWNS),
+SHUTDOWNS: Final[tuple[EffectKind, ...]] = (
+    "shutdown",
+    "software.stopped",
+    "software.restarted",
+    "machine.off",
+    "machine.restarted",
 )
+"""The triggers with which a node leaves the cluster cleanly."""
+NODE_LOSSES: Final[tuple[EffectKind, ...]] = (
+    "fault.power-off", "fault.broken", "fault.crash", "fault.unplug", "fault.cut", "fault.unreachable",
+    "interface.down", "killed.daemon", "died", "contact_lost", "frozen.corosync", *SHUTDOWNS,
+)  # fmt: skip
 """The prefixes of the triggers that Corosync detects."""
 LIFETIME_END: Final = "constraint.ended"
 """The kind of the trigger for a location constraint whose time is over."""
-_LATE_TRIGGERS: Final = ("expired", "fenced.confirmed")
+_LATE_TRIGGERS: Final[tuple[EffectKind, ...]] = ("expired", "fenced.confirmed")
 """The triggers that are recorded after the transition that finds them or waits for them."""
 _ONE_COMMAND_MS: Final = 1000
 """The time within which the records of one command appear on all nodes."""
-_OUTCOME_KINDS: Final = {"stop": "stopped", "promote": "promoted", "demote": "demoted"}
+_OUTCOME_KINDS: Final[dict[str, OutcomeKind]] = {"stop": "stopped", "promote": "promoted", "demote": "demoted"}
 """The kind of outcome of each operation other than a start, whose kind depends on where the resource ran before."""
 
 
@@ -78,7 +92,7 @@ class Outcome:
     """
 
     resource: str
-    kind: str
+    kind: OutcomeKind
     node: str
     time: int
     decision: records.TransitionRecord
@@ -585,6 +599,7 @@ class _EpisodeBuilder:
 
     def _find_crash_or_fencing(self, record: EventRecord) -> Effect | None:
         """Return the trigger for a crash, a manual fencing, or a reset that no earlier loss of a node explains."""
+        kind: EffectKind
         match record:
             case records.CrashRecord():
                 return Effect("crashed", resources=(record.resource,), nodes=(record.node,), time=record.time)
@@ -601,13 +616,14 @@ class _EpisodeBuilder:
                 return None
         return Effect(kind, nodes=(node,), time=record.time)
 
-    def _add_cleared_failure(self, kind: str, record: records.CleanupRecord | records.FailCountRecord) -> None:
+    def _add_cleared_failure(self, kind: EffectKind, record: records.CleanupRecord | records.FailCountRecord) -> None:
         """Add a trigger for a failure that was cleaned up or has expired."""
         resource = strip_instance_number(record.resource)
         self._add_or_merge(Effect(kind, resources=(resource,), nodes=(record.node,), time=record.time))
 
     def _add_kill(self, record: records.KillRecord) -> None:
         """Add a trigger for a process that died by itself, or for a daemon or another process that was killed."""
+        kind: EffectKind
         if record.died:
             kind = "died"
         elif record.pid is None:  # The kill of a cluster daemon is recorded without a PID.
@@ -740,6 +756,7 @@ class _EpisodeBuilder:
             return False
         if current.select(records.FenceRequestRecord, records.PanicRecord, records.WatchdogRecord):
             return True
+        kinds: tuple[EffectKind, ...]
         kinds = (*NODE_LOSSES, "resumed.corosync")  # A resumed Corosync only now learns that it had been dropped.
         return any(trigger.kind.startswith(kinds) for trigger in current.triggers)
 

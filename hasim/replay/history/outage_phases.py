@@ -11,13 +11,14 @@ from typing import Final
 
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import KILLS, QUIET_MS, Episode
+from hasim.replay.history.kinds import EffectCategory
 from hasim.replay.history.record_fields import strip_instance_number
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status import records
 
 PHASES: Final = ("detection", "fencing", "recovery", "waiting")
 """The phases of an outage. Where they overlap, the time counts for the first."""
-_FAILURE_CATEGORIES: Final = ("fault", "killed", "frozen")
+_FAILURE_CATEGORIES: Final[tuple[EffectCategory, ...]] = ("fault", "killed", "frozen")
 _POWER_LOSSES: Final = ("power-off", "broken", "crash")
 _SCHEDULER_EVENTS: Final = (
     records.MonitorFailureRecord,

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from hasim.replay.history.actions import HistoryAction, name_from_words
 from hasim.replay.history.episodes import LIFETIME_END, Episode
+from hasim.replay.history.kinds import EffectKind
 from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import NEXT_EVENT_KEY, SKIPPED_KEY, WaitAction
 from hasim.replay.log.partitions import read_sides
@@ -20,7 +21,7 @@ from hasim.simulator.stack.status.records import FailCountRecord
 
 _PAUSE_SECONDS: Final = 2
 """A pause of this length makes a repeated command a new step."""
-_VERBS_BY_TRIGGER: Final = {
+_VERBS_BY_TRIGGER: Final[dict[EffectKind, str]] = {
     "expired": "expired",
     LIFETIME_END: "expired",
     "crashed": "crash",

@@ -6,12 +6,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import groupby
 from math import ceil
-from typing import Final
+from typing import Final, cast
 
 from hasim.i18n import translate
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.status.records import ClientRecord
 from hasim.views.captions.claims import HINT, START_KEYS, STEP, Claim
+from hasim.views.captions.keys import ClaimKey
 from hasim.views.captions.narrative import Narrative
 from hasim.views.cluster import ClusterView, InstanceView
 from hasim.views.diagram.data import EventData, MessageData, SceneEventData
@@ -118,7 +119,8 @@ def caption_client_records(narrative: Narrative) -> Iterator[Claim]:
         for count, record in enumerate(step.records, 1):
             if isinstance(record, ClientRecord) and record.seen != last_result:
                 last_result = record.seen
-                yield Claim(f"availability.{last_result}", HINT, time=record.time, step=step_index, event_count=count)
+                key = cast("ClaimKey", f"availability.{last_result}")
+                yield Claim(key, HINT, time=record.time, step=step_index, event_count=count)
 
 
 def merge_events(claims: Sequence[Claim]) -> Iterator[Claim]:

@@ -6,7 +6,7 @@ from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final
+from typing import Final, cast
 
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration, measure_width
@@ -30,6 +30,7 @@ from hasim.views.captions.claims import HINT, RESULT, START_KEYS, Claim
 from hasim.views.captions.context import CaptionContext
 from hasim.views.captions.event_captions import drop_outdated_count
 from hasim.views.captions.headline import compose_headline
+from hasim.views.captions.keys import ClaimKey
 from hasim.views.captions.narrative import Narrative, build_narrative, locate_resources
 from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, format_sentences, select_fitting
 from hasim.views.cluster import MEMBER_STATES, ClusterView, InstanceView
@@ -387,7 +388,7 @@ def _reword_ended_starts(claim: Claim, locations: Mapping[str, frozenset[str]]) 
     if claim.key not in START_KEYS or claim.is_spread:
         yield claim
         return
-    groups: dict[tuple[str, tuple[str, ...]], list[str]] = {}  # The resources, by message key and nodes.
+    groups: dict[tuple[ClaimKey, tuple[str, ...]], list[str]] = {}  # The resources, by message key and nodes.
     for name in claim.resources:
         shown_on = locations.get(name, frozenset())
         still_running = tuple(node for node in claim.nodes if node in shown_on)
@@ -434,7 +435,7 @@ def _caption_view_changes(
     if nodes:
         yield Claim("quorum.lost", RESULT, nodes=nodes)
     if new.client is not None and _is_served(old) != _is_served(new):
-        yield Claim(f"availability.{new.client.result}", HINT)
+        yield Claim(cast("ClaimKey", f"availability.{new.client.result}"), HINT)
 
 
 def _find_dead_instances(view: ClusterView) -> set[tuple[str, str]]:

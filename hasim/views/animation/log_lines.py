@@ -9,9 +9,10 @@ from typing import Final
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack import World
 from hasim.views.captions.claims import START_KEYS, Claim
+from hasim.views.captions.keys import ClaimFamily
 
 _RESULT: Final = r"Result of \w+ operation for {resource} on {node}: "
-_PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
+_PATTERNS: Final[Mapping[ClaimFamily, tuple[str, ...]]] = {
     **dict.fromkeys(START_KEYS, (r"Result of (start|migrate_from) operation for {resource} on {node}: ok",)),
     **dict.fromkeys(("detected", "failed"), (_RESULT + "(?!ok|Cancelled)",)),
     **dict.fromkeys(("split", "contact_lost", "node_left"), (r"Node \S+ state is now lost",)),

@@ -4,19 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
-from typing import Any, Final
+from typing import Any, Final, cast
 
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from hasim.replay.history.effects import Effect
 from hasim.views.captions.context import CaptionContext, abbreviate, format_nodes
+from hasim.views.captions.keys import ClaimFamily, ClaimKey
 
 CAUSE, RESULT, STEP, HINT, MINOR = 9, 7, 5, 3, 1
 """Claim priorities. STEP links a cause to its result, and MINOR repeats what the diagram already shows."""
-START_KEYS: Final = ("started", "restarted", "failed_over", "moved", "also_started", "migrated")
-SHUTDOWN_KEYS: Final = ("software.stopped", "software.restarted", "machine.off", "machine.restarted")
+START_KEYS: Final[tuple[ClaimKey, ...]] = ("started", "restarted", "failed_over", "moved", "also_started", "migrated")
+SHUTDOWN_KEYS: Final[tuple[ClaimKey, ...]] = (
+    "software.stopped",
+    "software.restarted",
+    "machine.off",
+    "machine.restarted",
+)
 """The caption keys for events that cause a node to leave the cluster cleanly."""
-STATE_KEYS: Final = (
+STATE_KEYS: Final[tuple[ClaimKey, ...]] = (
     "result.running",
     "result.running.spread",
     "result.inactive",
@@ -45,7 +51,7 @@ class Claim:
     change that other running nodes did not receive, and names a node that did.
     """
 
-    key: str
+    key: ClaimKey
     priority: int
     resources: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()
@@ -72,12 +78,12 @@ class Claim:
         )
 
     @property
-    def family(self) -> str:
+    def family(self) -> ClaimFamily:
         """The first part of the key, which related claims share. That of "fenced.confirmed" is "fenced"."""
         family, _, _ = self.key.partition(".")
-        return family
+        return cast("ClaimFamily", family)
 
-    def matches(self, keys: Collection[str]) -> bool:
+    def matches(self, keys: Collection[ClaimFamily]) -> bool:
         """Return whether the claim's key or its family is one of `keys`."""
         return self.key in keys or self.family in keys
 

@@ -16,6 +16,7 @@ from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.http_client import OK
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, STEP, Claim
 from hasim.views.captions.context import CaptionContext
+from hasim.views.captions.keys import ClaimKey
 from hasim.views.cluster import ClusterView
 
 Partitions = frozenset[frozenset[str]]
@@ -55,7 +56,7 @@ class MembershipTracker:
 
     def classify_change(
         self, events: Sequence[records.MembershipRecord], leaving: Collection[str]
-    ) -> tuple[str, tuple[str, ...], list[tuple[str, ...]]]:
+    ) -> tuple[ClaimKey, tuple[str, ...], list[tuple[str, ...]]]:
         """Apply the events of one change and return its message key, the affected nodes and the partitions.
 
         The key is "" if a node was only briefly absent. `leaving` are the nodes that announced a shutdown.
@@ -71,7 +72,7 @@ class MembershipTracker:
             self.remove(node)
         partitions = sorted(tuple(sorted(part)) for part in self.partitions)
         if lost:
-            key = "node_left" if lost.issubset(leaving) else "contact_lost"
+            key: ClaimKey = "node_left" if lost.issubset(leaving) else "contact_lost"
             return key, tuple(sorted(lost)), partitions
         if len(partitions) > 1 and departed:
             return "split", (), partitions
@@ -80,7 +81,7 @@ class MembershipTracker:
         return key, tuple(sorted(nodes)), partitions
 
 
-def _classify_join(before: Partitions, ring: frozenset[str]) -> tuple[str, frozenset[str]]:
+def _classify_join(before: Partitions, ring: frozenset[str]) -> tuple[ClaimKey, frozenset[str]]:
     """Return "joined" with the new nodes, "cluster_formed" with all nodes, or "" if no node is new.
 
     `ring` has the members of the new Corosync membership, and `before` has the partitions that preceded it.
@@ -188,6 +189,7 @@ class EventCaptioner:
         if kill == self.last_kill or (is_web_server and has_operation):
             return None
         self.last_kill = kill
+        key: ClaimKey
         if record.died:
             key = "died"
         elif is_web_server:
@@ -227,6 +229,7 @@ class EventCaptioner:
         if record.cause != "failure" or not 0 < count < INFINITY or count == old_count:
             return None
         limit = self.thresholds.get(name)
+        key: ClaimKey
         if not limit:
             key = "detected.no_threshold"
         elif count < limit:
@@ -306,11 +309,11 @@ class EventCaptioner:
         # migrate_from completes a live migration on the target node.
         if task not in ("start", "migrate_from"):
             return None
-        key = "migrated" if task == "migrate_from" else self._name_start(record)
+        key: ClaimKey = "migrated" if task == "migrate_from" else self._name_start(record)
         priority = HINT if self.context.is_background(name) else RESULT
         return Claim(key, priority, resources=(name,), nodes=(record.node,))
 
-    def _name_start(self, start: records.OperationRecord) -> str:
+    def _name_start(self, start: records.OperationRecord) -> ClaimKey:
         """Return the message key that says whether a start was a restart, a move, a failover, or a plain start."""
         # The history has already classified each start as an outcome, so look up the one for this operation.
         for episode in self.episodes:
@@ -347,7 +350,8 @@ def _caption_failed_operation(record: records.OperationRecord) -> Claim | None:
     name = record.resource
     task = record.operation
     if task in ("start", "stop"):
-        return Claim(f"failed.{task}", RESULT, resources=(name,), nodes=(record.node,))
+        key: ClaimKey = "failed.start" if task == "start" else "failed.stop"
+        return Claim(key, RESULT, resources=(name,), nodes=(record.node,))
     if task in REPORTED_OPERATIONS:
         return Claim("failed.other", RESULT, resources=(name,), nodes=(record.node,), values={"task": task})
     return None

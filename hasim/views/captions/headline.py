@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import product
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, cast
 
 from hasim.i18n import has_message, join_sentences
 from hasim.i18n.display import measure_width
@@ -21,6 +21,7 @@ from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.context import MAX_NAMES, CaptionContext
 from hasim.views.captions.event_captions import drop_outdated_count
+from hasim.views.captions.keys import ClaimFamily, ClaimKey
 from hasim.views.captions.narrative import Narrative, build_narrative, find_last_episode
 from hasim.views.captions.reasons import find_obstacle, find_reason
 from hasim.views.captions.results import (
@@ -34,7 +35,7 @@ from hasim.views.captions.results import (
 from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, select_fitting
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
-SETTING_KEYS: Final = (
+SETTING_KEYS: Final[tuple[ClaimFamily, ...]] = (
     "set",
     "unset",
     "resource",
@@ -46,12 +47,12 @@ SETTING_KEYS: Final = (
     "cleanup",
 )
 """The keys and families of the causes that are left out first."""
-REACTION_KEYS: Final = ("failed", "fencing.failed", "fenced", "reset", "fatal")
+REACTION_KEYS: Final[tuple[ClaimFamily, ...]] = ("failed", "fencing.failed", "fenced", "reset", "fatal")
 """The keys and families of the events that explain how a cause led to the result."""
 REACTION: Final = RESULT + 1
 ESSENTIAL: Final = CAUSE + 1
 """The priority of the causes that are kept even at the expense of an input."""
-MONITOR_KEYS: Final = {
+MONITOR_KEYS: Final[dict[ClaimKey, ClaimKey]] = {
     "detected": "failure",
     "detected.no_threshold": "failure.no_count",
     "detected.threshold": "failure.threshold",
@@ -240,7 +241,7 @@ def _fit_headline(full: Headline, starts: Sequence[Claim], context: CaptionConte
 
 def _shorten(cause: Claim) -> Claim:
     """Reword a cause to make room for the reason, leaving out what the diagram shows."""
-    key = f"{cause.key}.brief"
+    key = cast("ClaimKey", f"{cause.key}.brief")
     return replace(cause, key=key) if cause.priority > MINOR and has_message(f"caption.{key}") else cause
 
 
@@ -328,7 +329,7 @@ def _count_constraints(earlier: Claim, later: Claim) -> Claim | None:
     # Changes that were made in different partitions stay separate.
     if later.family != "constraint" or earlier.side != later.side:
         return None
-    several_key = f"{later.key}.several"
+    several_key = cast("ClaimKey", f"{later.key}.several")
     if earlier.key not in (later.key, several_key):
         return None
     earlier_count = earlier.values.get("number", 1)  # The earlier claim may already stand for several.
@@ -405,7 +406,7 @@ def _rank_consequence(claim: Claim, context: CaptionContext) -> int | None:
     return None
 
 
-def _find_combined_key(earlier: Claim, later: Claim) -> str:
+def _find_combined_key(earlier: Claim, later: Claim) -> ClaimKey:
     """Return the key of one message that can replace both claims, or "" if there is none.
 
     For example, stopping and then starting the cluster software on a node is "software.restarted".
@@ -421,7 +422,7 @@ def _find_combined_key(earlier: Claim, later: Claim) -> str:
         return "fenced.stop_failed"
     is_same_fault = earlier.key == later.key and set(earlier.nodes) == set(later.nodes)
     if is_same_fault and later.key.endswith(".link") and earlier.values != later.values:
-        return f"{later.key}s"  # The same fault on two links has a key that ends in ".links".
+        return cast("ClaimKey", f"{later.key}s")  # The same fault on two links has a key that ends in ".links".
     return later.key if _is_superseded(earlier, later) else ""
 
 

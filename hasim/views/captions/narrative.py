@@ -9,6 +9,7 @@ from typing import Final
 
 from hasim.replay.history.effects import Effect, list_effects
 from hasim.replay.history.episodes import LIFETIME_END, Episode, list_episodes
+from hasim.replay.history.kinds import EffectKind
 from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord, TransitionRecord
@@ -18,7 +19,7 @@ from hasim.views.captions.event_captions import EventCaptioner
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import build_cluster_view
 
-SYMPTOMS: Final = ("monitor_failed", "contact_lost", "reset", "command")
+SYMPTOMS: Final[tuple[EffectKind, ...]] = ("monitor_failed", "contact_lost", "reset", "command")
 """The kinds of triggers that may be a late consequence of an earlier input."""
 
 

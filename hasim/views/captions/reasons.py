@@ -15,12 +15,19 @@ from hasim.i18n import translate
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.world import World
 from hasim.views.captions.claims import RESULT, START_KEYS, Claim
+from hasim.views.captions.keys import ClaimKey
 from hasim.views.captions.narrative import Narrative
 
-REASON_KEYS: Final = ("move_requested", "ban", "constraint.added", "node.standby.on", "failure.threshold")
+REASON_KEYS: Final[tuple[ClaimKey, ...]] = (
+    "move_requested",
+    "ban",
+    "constraint.added",
+    "node.standby.on",
+    "failure.threshold",
+)
 """The claims that are themselves the reason for a placement, which spares running the scheduler again."""
-QUORUM_KEYS: Final = ("quorum.lost", "result.quorum")
-OUTAGE_KEYS: Final = (
+QUORUM_KEYS: Final[tuple[ClaimKey, ...]] = ("quorum.lost", "result.quorum")
+OUTAGE_KEYS: Final[tuple[ClaimKey, ...]] = (
     "result.inactive",
     "result.inactive.still",
     "result.blocked",
@@ -28,7 +35,7 @@ OUTAGE_KEYS: Final = (
     "result.unrecovered",
     "result.undetected",
 )
-_RETURN_KEYS: Final = (
+_RETURN_KEYS: Final[tuple[ClaimKey, ...]] = (
     "cleanup",
     "expired",
     "cleared",
@@ -38,8 +45,6 @@ _RETURN_KEYS: Final = (
     "software.started",
 )
 """The inputs after which a service might be expected to move back."""
-_EVIDENT_CAUSES: Final = {"unclean", "unfenced", "loss-undetected", "loss-undetected.booting", "monitor-interval"}
-"""The causes that pass by themselves, and that the result already implies."""
 
 
 def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> str:
@@ -59,7 +64,7 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
 
     clauses = []
     # Ignore the causes that pass by themselves, such as a failure that the next monitor will find.
-    notable_causes = present.cause_keys - _EVIDENT_CAUSES
+    notable_causes = present.cause_keys - categories.TRANSIENT
     if present.is_problem and notable_causes:
         triggers = [trigger for episode in narrative.episodes for trigger in episode.triggers]
         clauses = explainer.list_obstacles(present, triggers)
@@ -72,7 +77,7 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     return explainer.format_sentence(clauses[:1], brief=True)
 
 
-def _list_claims_to_explain(claims: Sequence[Claim], keys: set[str]) -> list[Claim]:
+def _list_claims_to_explain(claims: Sequence[Claim], keys: set[ClaimKey]) -> list[Claim]:
     """Return the moves that started nothing, followed by the outages. `keys` are those of all claims."""
     subjects = [claim for claim in claims if claim.key == "move_requested" and keys.isdisjoint(START_KEYS)]
     subjects += [claim for claim in claims if claim.key in OUTAGE_KEYS]

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import combinations, takewhile
-from typing import Final, NamedTuple
+from typing import Final, Literal, NamedTuple, cast
 
 from hasim.i18n.display import format_seconds
 from hasim.simulator.stack import Simulation, World
@@ -18,11 +18,12 @@ from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import read_statuses
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
 from hasim.views.captions.event_captions import caption_misplaced_server
+from hasim.views.captions.keys import ClaimFamily, ClaimKey
 from hasim.views.captions.narrative import Narrative
 from hasim.views.cluster import MEMBER_STATES, PROMOTED_ROLES, ROLE_OPERATIONS, ClusterView, ResourceView
 from hasim.views.service import is_website_down, measure_step_downtime
 
-PROBLEM_KEYS: Final = (
+PROBLEM_KEYS: Final[tuple[ClaimKey, ...]] = (
     "result.split_brain",
     "result.multiple_active",
     "result.blocked",
@@ -31,18 +32,18 @@ PROBLEM_KEYS: Final = (
     "result.undetected",
 )
 """The results that need attention, which take precedence over moves."""
-RUNNING_KEYS: Final = (*START_KEYS, "result.returned", "result.single")
-SPREAD_KEYS: Final = ("result.single", "result.running")
+RUNNING_KEYS: Final[tuple[ClaimKey, ...]] = (*START_KEYS, "result.returned", "result.single")
+SPREAD_KEYS: Final[tuple[ClaimKey, ...]] = ("result.single", "result.running")
 """The results with a separate message for resources that are on different nodes."""
-DOWN_KEYS: Final = ("fault.power-off", "fault.broken", "fault.crash", "fenced", "reset")
+DOWN_KEYS: Final[tuple[ClaimFamily, ...]] = ("fault.power-off", "fault.broken", "fault.crash", "fenced", "reset")
 """The keys and families of the events that stop a machine without warning."""
-LOSS_KEYS: Final = (*DOWN_KEYS, "killed", "crashed", "service.stopped")
+LOSS_KEYS: Final[tuple[ClaimFamily, ...]] = (*DOWN_KEYS, "killed", "crashed", "service.stopped")
 """The keys and families of the events that end an instance without a stop operation."""
-DAMAGE_KEYS: Final = ("double_mount", "data_diverged")
+DAMAGE_KEYS: Final[tuple[ClaimKey, ...]] = ("double_mount", "data_diverged")
 DAMAGE: Final = CAUSE + 1
 """The priority of data corruption, which is always the main result."""
-_DUPLICATE_KEYS: Final = ("result.split_brain", "result.multiple_active")
-_MAY_MOVE_KEYS: Final = (
+_DUPLICATE_KEYS: Final[tuple[ClaimKey, ...]] = ("result.split_brain", "result.multiple_active")
+_MAY_MOVE_KEYS: Final[tuple[ClaimFamily, ...]] = (
     "fault",
     "move_requested",
     "ban",
@@ -55,8 +56,8 @@ _MAY_MOVE_KEYS: Final = (
     "node.standby.off",
 )
 """The keys and families of the events after which a resource may move."""
-_JOIN_KEYS: Final = ("joined", "cluster_formed")
-_RECOVERY_KEYS: Final = (
+_JOIN_KEYS: Final[tuple[ClaimKey, ...]] = ("joined", "cluster_formed")
+_RECOVERY_KEYS: Final[tuple[ClaimKey, ...]] = (
     "cleanup",
     "expired",
     "move_requested",
@@ -65,13 +66,19 @@ _RECOVERY_KEYS: Final = (
     "node.standby.off",
     "joined",
 )
-_RESTART_KEYS: Final = ("rebooted", "fault.power-on", "machine.restarted", "software.started", "software.restarted")
+_RESTART_KEYS: Final[tuple[ClaimKey, ...]] = (
+    "rebooted",
+    "fault.power-on",
+    "machine.restarted",
+    "software.started",
+    "software.restarted",
+)
 
 
 class ResourceStatus(NamedTuple):
     """A resource's status: "running", "pending" or a message key, and the nodes to which it applies."""
 
-    key: str
+    key: ClaimKey | Literal["running", "pending"]
     nodes: tuple[str, ...] = ()
 
 
@@ -185,7 +192,7 @@ def _merge_group(group: Sequence[Claim]) -> Claim:
     # A spread claim does not name the nodes, because each resource is on only some of them.
     is_spread = any(result.nodes != group[0].nodes for result in group)
     if is_spread and key in SPREAD_KEYS:
-        key += ".spread"
+        key = cast("ClaimKey", f"{key}.spread")
     resources = dict.fromkeys(name for result in group for name in result.resources)
     nodes = dict.fromkeys(node for result in group for node in result.nodes)
     return replace(group[-1], key=key, resources=tuple(resources), nodes=tuple(nodes), is_spread=is_spread)
@@ -270,7 +277,7 @@ def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:
         if narrative.context.is_background(resource.id) or resource.cloned:
             change = _find_background_change(resource, old, new, starts, last)
             if change:
-                yield create_claim(change.key, priority=MINOR, nodes=change.nodes)
+                yield create_claim(cast("ClaimKey", change.key), priority=MINOR, nodes=change.nodes)
         elif new.key in PROBLEM_KEYS:
             yield create_claim(new.key, priority=CAUSE, nodes=new.nodes)
         elif key := _name_change(narrative, old, new, starts):
@@ -297,13 +304,13 @@ def _find_stops(old: ResourceStatus, new: ResourceStatus, view: ClusterView) -> 
     return ResourceStatus("result.stopped", stopped_on) if stopped_on else None
 
 
-def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus, starts: Sequence[Claim]) -> str:
+def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus, starts: Sequence[Claim]) -> ClaimKey:
     """Return the message key for a resource that went from `old` to `new`, or "" if there is nothing to say.
 
     "result.single" says that a duplicate has ended, and "result.returned" that the resource moved away and back.
     """
     if new.key != "running":  # Any other status is a message key already.
-        return new.key
+        return cast("ClaimKey", new.key)
     if old.key in _DUPLICATE_KEYS:
         # If the cluster stopped nothing, the stated causes may be unrelated to the end of the other instance.
         has_ended = any(claim.matches(("stops", *LOSS_KEYS)) for claim in narrative.claims)
@@ -370,12 +377,12 @@ def _list_node_results(narrative: Narrative) -> Iterator[Claim]:
         yield quorum_loss
 
 
-def _find_claimed_nodes(narrative: Narrative, *keys: str) -> set[str]:
+def _find_claimed_nodes(narrative: Narrative, *keys: ClaimKey) -> set[str]:
     """Return the nodes of all claims that have one of the keys."""
     return {node for claim in narrative.claims if claim.key in keys for node in claim.nodes}
 
 
-def _find_last_time(narrative: Narrative, *keys: str) -> int:
+def _find_last_time(narrative: Narrative, *keys: ClaimKey) -> int:
     """Return the time of the last claim that has one of the keys, or else the start of the narrative."""
     return max((claim.time for claim in narrative.claims if claim.key in keys), default=narrative.before.time)
 

@@ -1,7 +1,7 @@
 """The states and records that a reason can use, and the tests of whether the scheduler agrees with them."""
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any
+from typing import Any, Final
 
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import schedule
@@ -14,13 +14,21 @@ from hasim.explain.causes.resource import explain_resource
 from hasim.explain.causes.unnoticed_failure import find_unnoticed_failure
 from hasim.explain.explanation import Explanation, describe_links
 from hasim.explain.runtime_facts import collect_runtime_facts
+from hasim.explain.situations import Situation
 from hasim.i18n import format_list, translate
 from hasim.replay.history.episodes import Episode, Outcome
 from hasim.session import Session
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.records import TransitionRecord
 
-LASTING_PROBLEMS = ("stopped", "blocked", "waiting", "stop-blocked", "unmanaged", "unpromoted")
+LASTING_PROBLEMS: Final[tuple[Situation, ...]] = (
+    "stopped",
+    "blocked",
+    "waiting",
+    "stop-blocked",
+    "unmanaged",
+    "unpromoted",
+)
 """The situations that describe the present state of a resource, rather than a planned action."""
 
 
