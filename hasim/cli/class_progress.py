@@ -16,6 +16,7 @@ from hasim.cli.console import (
 )
 from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
+from hasim.course.grading.autosaves import SESSION_SUFFIX
 from hasim.course.grading.class_progress import (
     LearnerProgress,
     SavedSessionFile,
@@ -25,7 +26,7 @@ from hasim.course.grading.class_progress import (
 from hasim.course.grading.exercise_file import list_lessons_beside
 from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, SessionGrader
 from hasim.course.grading.submissions import find_submissions
-from hasim.course.grading.submitted_files import SESSION_SUFFIX, LearnerSubmission, SubmittedSession
+from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession
 from hasim.course.lessons.compiled import Lesson, load_builtin
 from hasim.course.lessons.progress import count_started
 from hasim.course.lessons.registry import PRACTICE_EXAM

@@ -1,7 +1,6 @@
 """The folder in which a notebook's work is saved, and the name under which it is saved."""
 
 import os
-import re
 import sys
 import zlib
 from collections.abc import Mapping
@@ -10,6 +9,7 @@ from typing import Any
 
 from IPython.core.getipython import get_ipython
 
+from hasim.course.learner.record import sanitize_name
 from hasim.host_files import HIDDEN_FOLDER
 
 ENV_VARIABLE = "HASIM_AUTOSAVE"
@@ -81,11 +81,6 @@ def is_notebook_missing(folder: Path, name: str) -> bool:
     if folder != get_notebook_folder() / HIDDEN_FOLDER:  # A shared folder also has the files of notebooks elsewhere.
         return False
     return all(sanitize_name(notebook.stem) != name for notebook in folder.parent.glob("*.ipynb"))
-
-
-def sanitize_name(name: str) -> str:
-    """Replace dots and other characters that cannot be part of an autosave file's name."""
-    return re.sub(r"[^\w-]", "_", name)
 
 
 def hash_text(text: str) -> str:

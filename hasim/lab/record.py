@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import os
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -18,7 +19,16 @@ from uuid import uuid4
 
 from IPython.core.getipython import get_ipython
 
-from hasim.course.learner.copies import RecordChoice, RecordCopy, choose_record, includes, parse_copy, parse_version
+from hasim.course.learner.copies import (
+    Age,
+    RecordChoice,
+    RecordCopy,
+    choose_record,
+    compare_age,
+    includes,
+    parse_copy,
+    parse_version,
+)
 from hasim.course.learner.record import (
     DONE_PREFIX,
     MAX_SESSION_CHARACTERS,
@@ -42,6 +52,8 @@ class BackupNotice(TypedDict):
     file: str
     can_switch: bool
     """False if the copy is damaged."""
+    age: Age
+    """The age of the copy, compared with the record."""
     error: str
     """The reason why no backup could be written, or ""."""
 
@@ -196,11 +208,12 @@ class RecordKeeper:
         folder = _open_backup_folder()
         self._notice = None
         for path in folder.list_unread_backups()[:1]:
-            copy = parse_copy(load_json(folder.read(path)))
-            self._notice = {"file": _format_path(path), "can_switch": not copy.record.is_empty, "error": ""}
+            backup = parse_copy(load_json(folder.read(path))).record
+            age = compare_age(backup, self._record)
+            self._notice = {"file": _format_path(path), "can_switch": not backup.is_empty, "age": age, "error": ""}
 
     def _announce_error(self, error: OSError) -> None:
-        self._notice = {"file": "", "can_switch": False, "error": str(error.strerror or error)}
+        self._notice = {"file": "", "can_switch": False, "age": "unknown", "error": str(error.strerror or error)}
 
     # -- the entries ------------------------------------------------------------------------------------------------
 
@@ -300,6 +313,7 @@ class RecordKeeper:
         self._has_changed = False
         changes = self._record.changes
         self._record.changes = changes | {self._writer: changes.get(self._writer, 0) + 1}
+        self._record.changed_at = int(time.time())
         if self.is_connected:
             with suppress(OSError):  # The Board reports an unwritable folder.
                 self._write_journal()

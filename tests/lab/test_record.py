@@ -135,7 +135,20 @@ def test_earlier_copy_of_the_notebook_does_not_get_later_work(tmp_path: Path) ->
     instructor.save()
     write_record(instructor.path, handout)
     page = RecordPage(instructor.path)
-    assert (page.record, "SOLUTION" in page.read_backup()) == (handout, True)
+    assert (page.record, "SOLUTION" in page.read_backup(), page.backup["age"]) == (handout, True, "newer")
+
+
+@pytest.mark.parametrize(("school_time", "age"), [(100, "newer"), (200, "unknown"), (300, "older")])
+def test_notice_says_which_diverged_copy_was_changed_last(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, school_time: int, age: str
+) -> None:
+    home, school = tmp_path / "home" / "a.ipynb", tmp_path / "school" / "a.ipynb"
+    write_record(school, work(home, "MONDAY").record)
+    monkeypatch.setattr(record, "time", SimpleNamespace(time=lambda: 200))
+    work(home, "HOME")
+    monkeypatch.setattr(record, "time", SimpleNamespace(time=lambda: school_time))
+    write_record(home, work(school, "SCHOOL").record)
+    assert RecordPage(home).backup["age"] == age
 
 
 def test_diverged_copy_is_announced_until_dismissed_and_can_be_switched_to_and_back(tmp_path: Path) -> None:

@@ -32,6 +32,7 @@ export interface Area {
 export interface BackupNotice {
   file: string;
   can_switch: boolean;
+  age: "newer" | "older" | "unknown";
   error: string;
 }
 
@@ -371,6 +372,7 @@ export interface RecordData {
   large_sessions?: Record<string, string>;
   changes?: Record<string, number>;
   checksum?: string;
+  changed_at?: number;
 }
 
 export interface RecordMessage {

@@ -63,7 +63,7 @@ class _ClassReader:
         counts = Counter(name for name, _ in self._readers)
         for (name, lms_id), reader in self._readers.items():
             reader.submission.learner = f"{name} ({lms_id})" if lms_id and counts[name] > 1 else name
-        return [reader.submission for reader in self._readers.values()]
+        return [reader.finish() for reader in self._readers.values()]
 
 
 def find_submissions(patterns: Sequence[str], lang: str = "en", *, exclude: str = "") -> list[LearnerSubmission]:
@@ -162,12 +162,12 @@ def _read_class_archive(path: Path, lang: str) -> list[LearnerSubmission]:
             is_escaping = escapes_archive(entry)
             # A path such as "../x" or "/x" names no learner, so the reader reports it under the archive's name.
             if is_escaping and not entry.filename[0].isalnum():
-                learners.get_reader(path.name).read_entries(archive, [entry])
+                learners.get_reader(path.name).read_entries(archive, [entry], path)
             elif len(parts) > depth:
                 name = parts[depth]
                 is_folder = len(parts) > depth + 1 or entry.is_dir()
                 if is_escaping or _is_learner_entry(name, is_folder):
-                    learners.get_reader(name).read_entries(archive, [entry])
+                    learners.get_reader(name).read_entries(archive, [entry], path)
     submissions = learners.list_submissions()
     for submission in submissions:
         submission.files.append(path)

@@ -15,19 +15,21 @@ from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from io import BytesIO
-from pathlib import Path, PureWindowsPath
+from pathlib import Path, PurePath, PureWindowsPath
 from typing import IO
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
 from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
-from hasim.course.learner.record import DONE_PREFIX, PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord
+from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX, SESSION_SUFFIX, SubmittedFile, select_work
+from hasim.course.learner.copies import parse_copy
+from hasim.course.learner.record import DONE_PREFIX, PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord, find_record_data
 from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons import checkpoints
 from hasim.host_files import read_bytes
 from hasim.i18n import translate
 from hasim.i18n.display import truncate
 
-SESSION_SUFFIX, NOTEBOOK_SUFFIX, ARCHIVE_SUFFIX = ".jsonl", ".ipynb", ".zip"
+ARCHIVE_SUFFIX = ".zip"
 SIZE_LIMITS_MB = {SESSION_SUFFIX: 8, RECORD_SUFFIX: 8, NOTEBOOK_SUFFIX: 16, ARCHIVE_SUFFIX: 64}
 """The size limit of each kind of file that is read."""
 MAX_LEARNER_MB = 128
@@ -144,12 +146,24 @@ def escapes_archive(entry: ZipInfo) -> bool:
 
 
 class SubmissionReader:
-    """A reader that collects one learner's sessions in `submission`, with a remark for each unusable file."""
+    """A reader that collects one learner's sessions, with a remark for each unusable file."""
 
     def __init__(self, submission: LearnerSubmission, lang: str) -> None:
         self.submission = submission
         self._lang = lang
         self._file_count = self._byte_count = 0
+        self._files: list[SubmittedFile] = []
+
+    def finish(self) -> LearnerSubmission:
+        """Add the work that counts to the submission, and return it. Call this once, after all files are read."""
+        for file in select_work(self._files):
+            work = file.work
+            self._add_sessions(file.path.name, [*work.attempts.values(), *work.sessions.values()], file.modified)
+            self._add_predictions(work)
+            # These keys mark the lesson cards that the learner has finished.
+            done_keys = list(work.select(DONE_PREFIX).answers)
+            self.submission.done_keys.update(done_keys[:MAX_FILES])
+        return self.submission
 
     def read_path(self, path: Path) -> None:
         """Read a file, or all files in a folder."""
@@ -171,8 +185,8 @@ class SubmissionReader:
                 subfolders.clear()
                 self._report("", "grade.too-many-folders")
 
-    def read_entries(self, archive: ZipFile, entries: Iterable[ZipInfo], depth: int = 0) -> None:
-        """Read entries of an archive. `depth` counts the archives that the learner has put around them."""
+    def read_entries(self, archive: ZipFile, entries: Iterable[ZipInfo], path: PurePath, depth: int = 0) -> None:
+        """Read entries of the archive at `path`. `depth` counts the archives that the learner has put around them."""
         for entry in entries:
             parts = split_entry_name(entry)
             if escapes_archive(entry):
@@ -182,7 +196,7 @@ class SubmissionReader:
             elif stat.S_ISLNK(entry.external_attr >> 16):  # The upper 16 bits are the Unix file mode.
                 self._report(parts[-1], "grade.link")
             elif not entry.is_dir():
-                self._read_entry(archive, entry, parts[-1], depth)
+                self._read_entry(archive, entry, path.joinpath(*parts), depth)
 
     def _read_file(self, path: Path) -> None:
         """Read a file within the size limits, or report why it cannot be read. A link is not followed."""
@@ -195,12 +209,13 @@ class SubmissionReader:
                 data = read_bytes(str(path), regular_only=True)
                 # Decompression can make the data larger than the file, and then the limits apply again.
                 if len(data) <= status.st_size or self._reserve_quota(path.name, len(data)):
-                    self._parse(path.name, data, status.st_mtime, depth=0)
+                    self._parse(path, data, status.st_mtime, depth=0)
         except OSError as error:
             self._report(path.name, "grade.unreadable", reason=error.strerror or error)
 
-    def _read_entry(self, archive: ZipFile, entry: ZipInfo, name: str, depth: int) -> None:
+    def _read_entry(self, archive: ZipFile, entry: ZipInfo, path: PurePath, depth: int) -> None:
         """Read a file in an archive within the size limits, or report why it cannot be read."""
+        name = path.name
         max_plausible_bytes = max(2**20, MAX_COMPRESSION_RATIO * entry.compress_size)
         if get_file_kind(name) and entry.file_size > max_plausible_bytes:
             self._report(name, "grade.bomb")
@@ -213,7 +228,7 @@ class SubmissionReader:
             except Exception as error:  # zipfile raises many types for damaged or encrypted data.
                 self._report(name, "grade.unreadable", reason=error)
             else:
-                self._parse(name, data, modified=0.0, depth=depth)
+                self._parse(path, data, modified=0.0, depth=depth)
 
     def _reserve_quota(self, name: str, size: int) -> bool:
         """Return whether to read a file of `size` bytes, and count it toward the learner's limits."""
@@ -232,22 +247,19 @@ class SubmissionReader:
             return True
         return False
 
-    def _parse(self, name: str, data: bytes, modified: float, depth: int) -> None:
-        """Add the work in a file to the submission. `depth` counts the archives around the file."""
+    def _parse(self, path: PurePath, data: bytes, modified: float, depth: int) -> None:
+        """Collect the work in a file. `depth` counts the archives around the file."""
+        name = path.name
         kind = get_file_kind(name)
         try:
             if kind != ARCHIVE_SUFFIX:
-                record = _extract_record(kind, data)
-                self._add_sessions(name, [*record.attempts.values(), *record.sessions.values()], modified)
-                self._add_predictions(record)
-                # These keys mark the lesson cards that the learner has finished.
-                done_keys = list(record.select(DONE_PREFIX).answers)
-                self.submission.done_keys.update(done_keys[:MAX_FILES])
+                work, record_data = _extract_work(kind, data)
+                self._files.append(SubmittedFile(path, kind, modified, work, parse_copy(record_data)))
             elif depth >= MAX_ARCHIVE_DEPTH:
                 self._report(name, "grade.bomb")
             else:
                 with open_archive(BytesIO(data), self._lang) as archive:
-                    self.read_entries(archive, archive.infolist(), depth + 1)
+                    self.read_entries(archive, archive.infolist(), path, depth + 1)
         except (json.JSONDecodeError, RecursionError):
             self._report(name, "grade.unreadable", reason=translate("grade.damaged-notebook", self._lang))
         except (OSError, ValueError) as error:
@@ -295,16 +307,15 @@ def _clean_text(value: object) -> str:
     return truncate(value, MAX_ANSWER_CHARACTERS).encode(errors="replace").decode() if isinstance(value, str) else ""
 
 
-def _extract_record(kind: str, data: bytes) -> NotebookRecord:
-    """Return the work in a session file, record or notebook."""
+def _extract_work(kind: str, data: bytes) -> tuple[NotebookRecord, object]:
+    """Return the work in a session file, journal or notebook, and the JSON data of its record if it has one."""
     text = decode_bytes(data, cut=True)
     if kind == SESSION_SUFFIX:
-        return NotebookRecord({"": text.replace("\r\n", "\n").replace("\r", "\n")})
+        return NotebookRecord({"": text.replace("\r\n", "\n").replace("\r", "\n")}), None
+    content = json.loads(text)
     if kind == NOTEBOOK_SUFFIX:
-        return NotebookRecord.from_notebook(json.loads(text))
-    record = NotebookRecord.from_json(json.loads(text))
-    record.sessions = {}  # The files beside a journal have the same sessions, each with its own modification time.
-    return record
+        return NotebookRecord.from_notebook(content), find_record_data(content)
+    return NotebookRecord.from_json(content), content
 
 
 def read_exercise_name(text: str) -> str | None:

@@ -16,6 +16,7 @@ from hasim.replay.files.autosave_journal import parse_journal
 
 Owner = Literal["this", "missing", "other"]
 """The notebook under whose name a copy was made: the one being opened, one that no longer exists, or another one."""
+Age = Literal["newer", "older", "unknown"]
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -109,6 +110,16 @@ def contains(record: NotebookRecord, other: NotebookRecord) -> bool:
     )
 
 
+def compare_age(record: NotebookRecord, other: NotebookRecord) -> Age:
+    """Return whether a record is newer or older than another one. The clocks matter only if the two have diverged."""
+    is_descendant, is_ancestor = contains(record, other), contains(other, record)
+    if is_descendant != is_ancestor:
+        return "newer" if is_descendant else "older"
+    if not record.changed_at or not other.changed_at or record.changed_at == other.changed_at:
+        return "unknown"
+    return "newer" if record.changed_at > other.changed_at else "older"
+
+
 def parse_copy(data: Any) -> RecordCopy:
     """Parse untrusted JSON data, in which None stands for a notebook without a record. Never raises."""
     if data is None:
@@ -127,7 +138,8 @@ def _parse_record(data: Any) -> RecordCopy:
     is_damaged = any(data.get(name, {}) != section for name, section in sections.items())
 
     claimed = parse_version(data.get("changes"))
-    record = replace(record, changes=claimed)
+    changed_at = data.get("changed_at")
+    record = replace(record, changes=claimed, changed_at=changed_at if type(changed_at) is int else 0)
     if not claimed or data.get("checksum") != record.compute_checksum():
         record = reset_history(record)  # It was written by an older hasim, edited, or damaged.
     return RecordCopy(record, is_damaged=is_damaged, claimed=claimed, saved=parse_version(data.get("saved")))

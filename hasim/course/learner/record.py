@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import dataclass, field
 from hashlib import sha256
 from typing import Any, Final, NotRequired, TypedDict
@@ -32,6 +33,7 @@ class RecordData(TypedDict):
     large_sessions: NotRequired[dict[str, str]]
     changes: NotRequired[dict[str, int]]
     checksum: NotRequired[str]
+    changed_at: NotRequired[int]
 
 
 @dataclass(slots=True)
@@ -50,6 +52,8 @@ class NotebookRecord:
         The digest of each session file that is too large for `sessions`.
     changes : dict of str to int
         The version vector: the number of changes that each kernel has made. See `hasim.course.learner.copies`.
+    changed_at : int
+        The time of the last change in Unix seconds, or 0 if it is unknown. A file's time changes when it is copied.
     """
 
     sessions: dict[str, str] = field(default_factory=dict)
@@ -57,6 +61,7 @@ class NotebookRecord:
     answers: dict[str, Any] = field(default_factory=dict)
     large_sessions: dict[str, str] = field(default_factory=dict)
     changes: dict[str, int] = field(default_factory=dict, compare=False)
+    changed_at: int = field(default=0, compare=False)
 
     @property
     def is_empty(self) -> bool:
@@ -114,6 +119,8 @@ class NotebookRecord:
         if self.changes:
             data["changes"] = dict(self.changes)
             data["checksum"] = self.compute_checksum()
+        if self.changed_at:
+            data["changed_at"] = self.changed_at
         return data
 
     def compute_checksum(self) -> str:
@@ -138,6 +145,17 @@ class NotebookRecord:
             return {key: value for key, value in section.items() if key.startswith(prefixes)}
 
         return NotebookRecord(keep(self.sessions), keep(self.attempts), keep(self.answers))
+
+
+def find_record_data(notebook: object) -> object:
+    """Return the JSON data of the record in a notebook's metadata, or None. The notebook may be any JSON data."""
+    metadata = notebook.get("metadata") if isinstance(notebook, dict) else None
+    return metadata.get(METADATA_KEY) if isinstance(metadata, dict) else None
+
+
+def sanitize_name(name: str) -> str:
+    """Replace the dots and other characters in a notebook's name that cannot be part of an autosave file's name."""
+    return re.sub(r"[^\w-]", "_", name)
 
 
 def compute_digest(text: str) -> str:
