@@ -7,7 +7,8 @@ import os
 import re
 import stat
 from collections.abc import Iterable
-from contextlib import suppress
+from contextlib import chdir, suppress
+from importlib import import_module
 from io import BufferedReader
 from pathlib import Path
 from typing import IO
@@ -283,6 +284,20 @@ def refuse_links(path: str) -> None:
     for part in (file, *file.parents):
         if (part == file or HIDDEN_FOLDER in part.parts) and part.is_symlink():
             raise OSError(errno.ELOOP, f"{part.name} is a symbolic link", path)
+
+
+def check_in_folder(path: Path, folder: Path) -> None:
+    """Raise OSError unless a path is a regular file directly in a folder, even after following links."""
+    real_path = Path(os.path.realpath(path))
+    if real_path.parent != Path(os.path.realpath(folder)) or not real_path.is_file():
+        raise FileNotFoundError(errno.ENOENT, "not a file in the lesson's folder", str(path))
+
+
+def ignore_local_matplotlibrc() -> None:
+    """Import matplotlib elsewhere if the current folder has settings for it. They can run LaTeX and even Python."""
+    if os.path.lexists("matplotlibrc"):
+        with chdir(Path(__file__).parent), suppress(ImportError):  # JupyterLite downloads matplotlib later.
+            import_module("matplotlib")
 
 
 class HostFiles:

@@ -19,6 +19,7 @@ import hasim
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import CommandError, ExitStatus, configure_output, print_error, report_write_errors
 from hasim.core.cib import CibError, Unsupported
+from hasim.host_files import ignore_local_matplotlibrc
 
 logger = logging.getLogger(__name__)
 
@@ -123,6 +124,7 @@ def _describe_error(error: Exception, command: str) -> tuple[str, ExitStatus]:
 def _dispatch(arguments: list[str]) -> int:
     name, *rest = arguments
     if name in COMMANDS:
+        ignore_local_matplotlibrc()  # The current folder may be a learner's submission.
         module_name, summary = COMMANDS[name]
         command = import_module(f"{__name__}.{module_name}")
         examples = "".join(f"\n  {line}" for line in command.EXAMPLES)

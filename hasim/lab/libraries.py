@@ -14,6 +14,7 @@ from typing import Any, Final
 from IPython.core.getipython import get_ipython
 
 from hasim.course.lessons.notebooks import language
+from hasim.host_files import ignore_local_matplotlibrc
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
 from hasim.lab import import_path
@@ -157,5 +158,5 @@ async def _load_packages(names: list[str]) -> None:
     # Pyodide reports a failed download to errorCallback and does not raise.
     await pyodide.loadPackage(ffi.to_js(names), messageCallback=console.debug, errorCallback=console.warn)
     if set(PLOT_LIBRARIES) & set(names):
-        import_path.ignore_local_matplotlibrc()
+        ignore_local_matplotlibrc()
         await preload_modules(PLOT_MODULES)

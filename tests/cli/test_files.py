@@ -8,6 +8,7 @@ import io
 import os
 import pickle
 import stat
+import subprocess
 import sys
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -256,6 +257,14 @@ def test_saved_session_is_as_private_as_its_source(derive: Callable[[Session], S
     Session.from_config(Path("cib.xml")).save("first")
     derive(Session.load("first")).save("second")
     assert stat.S_IMODE(Path("second").stat().st_mode) == 0o600
+
+
+@pytest.mark.slow
+def test_subcommand_ignores_the_matplotlibrc_of_the_current_folder() -> None:
+    Session("tutorial").save("work.jsonl")
+    Path("matplotlibrc").write_text("axes.prop_cycle: planted_text\n", encoding="utf-8")
+    command = [sys.executable, "-P", "-m", "hasim.cli", "report", "work.jsonl"]
+    assert "planted_text" not in subprocess.run(command, capture_output=True, text=True, check=True).stderr
 
 
 def test_backup_is_as_private_as_the_notebook() -> None:

@@ -13,6 +13,8 @@ from itertools import groupby
 from pathlib import Path
 from typing import Final
 
+from hasim.host_files import HostStorage
+
 INTERVAL_DAYS: Final = (1, 3, 7, 14, 30, 60)
 """The review intervals in days, for streaks of 1, 2, 3 and more successes."""
 LOG_FILE: Final = "practice.jsonl"
@@ -99,8 +101,8 @@ def _find_latest_statuses(attempts: Iterable[PracticeAttempt], exercises: Contai
 def read_attempts(folder: Path | None) -> list[PracticeAttempt]:
     """Read the attempt log, oldest first, skipping invalid lines."""
     try:
-        lines = (folder / LOG_FILE).read_text(encoding="utf-8").splitlines() if folder else []
-    except (OSError, UnicodeDecodeError):
+        lines = HostStorage().read(str(folder / LOG_FILE)).splitlines() if folder else []
+    except OSError:
         return []
     attempts = []
     for line in lines:
@@ -117,5 +119,4 @@ def record_attempt(folder: Path, attempt: PracticeAttempt) -> None:
     """Append to the attempt log. Raises OSError on failure."""
     folder.mkdir(exist_ok=True)
     row = {"exercise": attempt.exercise, "day": attempt.day.isoformat(), "good": attempt.solved}
-    with (folder / LOG_FILE).open("a", encoding="utf-8") as file:
-        file.write(json.dumps(row | {"helped": attempt.was_helped}) + "\n")
+    HostStorage().append(str(folder / LOG_FILE), json.dumps(row | {"helped": attempt.was_helped}) + "\n")

@@ -15,7 +15,7 @@ from hasim.course.exercise import ExerciseSetup
 from hasim.course.lessons.checkpoints import SUFFIX as CHECKPOINTS_SUFFIX
 from hasim.course.lessons.checkpoints import get_builtin_path
 from hasim.course.variants import Text
-from hasim.host_files import read_text
+from hasim.host_files import check_in_folder, read_text
 from hasim.session import Session
 from hasim.simulator.tools.equivalents.verbs import CRM
 
@@ -141,9 +141,12 @@ class Lesson:
             return get_builtin_path(self.name, tools)
         return self.folder / f"{self.name}.{tools}{CHECKPOINTS_SUFFIX}"
 
-    def read_checkpoints(self) -> str:
-        """Return the text of the original edition's checkpoint file, or raise OSError."""
-        return read_text(str(self.get_checkpoints_path(self.tools[0])))
+    def read_checkpoints(self, tools: str = "") -> str:
+        """Return the text of a tool's checkpoint file, by default the original edition's. Raise OSError."""
+        path = self.get_checkpoints_path(tools or self.tools[0])
+        if self.folder:
+            check_in_folder(path, self.folder)
+        return read_text(str(path))
 
     def format_setup_cell(self, edition: Edition, functions: Iterable[str]) -> str:
         """Return the cell that imports `functions` and starts the lesson."""
@@ -181,6 +184,7 @@ def load_builtin() -> dict[str, dict[str, Any]]:
 def read_lesson(folder: Path, name: str) -> Lesson:
     """Return an instructor's lesson. Raise OSError or ExerciseError."""
     path = folder / f"{name}{COMPILED_SUFFIX}"
+    check_in_folder(path, folder)  # A link could lead to the instructor's copy, which has the solutions.
     try:
         return Lesson.from_compiled(name, read_compiled(path), folder)
     except (AttributeError, KeyError, TypeError) as error:

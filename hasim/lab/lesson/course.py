@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from contextlib import suppress
-from pathlib import Path
 
 from IPython.core.error import UsageError
 
@@ -14,7 +13,6 @@ from hasim.course.lessons.compiled import COMPILED_SUFFIX, LESSONS, Edition, Les
 from hasim.course.lessons.navigation import format_index
 from hasim.course.lessons.notebooks import OPEN_NOTEBOOK, detect_command_language, language
 from hasim.course.lessons.registry import register_activities
-from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder
@@ -73,16 +71,16 @@ def start_lesson(lesson: int | str, *, lang: str | None = None, tools: str | Non
         raise ValueError(f"Lesson {lesson} has no initial cluster. Add `setup` to its lesson block.")
     if entry.folder:
         register_activities(entry.activities, entry.revisions)
-    return _display(open_lesson(entry, edition, entry.get_checkpoints_path(edition.tools)))
+    return _display(open_lesson(entry, edition))
 
 
-def open_lesson(lesson: Lesson, edition: Edition, checkpoints: Path | None = None) -> Board:
+def open_lesson(lesson: Lesson, edition: Edition, *, has_checkpoints: bool = True) -> Board:
     """Make a lesson the kernel's current one, and return the Board of its initial cluster."""
     # Only an instructor's own lesson has a folder.
     OPEN_NOTEBOOK.edition = edition if lesson.folder else None
     session = lesson.setups[edition.tools].create_session(edition.lang)
     session.replay.tools = edition.tools
-    cells = _read_checkpoints(checkpoints, session) if checkpoints else []
+    cells = _read_checkpoints(lesson, edition.tools, session) if has_checkpoints else []
     kernel.CURRENT.lesson = follower = LessonFollower(lesson, cells, session.lang, edition.tools)
     register_cell_hook()
     board = follower.open_board(session, title="session")
@@ -151,13 +149,14 @@ def _display(board: Board) -> tuple[Session, Board]:
     return board.session, board
 
 
-def _read_checkpoints(path: Path, session: Session) -> list[RecordedCell]:
+def _read_checkpoints(lesson: Lesson, tools: str, session: Session) -> list[RecordedCell]:
     """Read a checkpoint file, or print a warning if it does not belong to a lesson that starts with this session."""
     with suppress(OSError, SessionError):
-        cells = parse_cells(read_text(str(path)))
+        cells = parse_cells(lesson.read_checkpoints(tools))
         if has_same_start(cells[0].header, session.replay.header):
             return cells
-    print(translate("lesson.no_checkpoints", session.lang, file=path.name), file=sys.stderr)
+    file_name = lesson.get_checkpoints_path(tools).name
+    print(translate("lesson.no_checkpoints", session.lang, file=file_name), file=sys.stderr)
     return []
 
 

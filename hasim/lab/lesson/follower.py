@@ -601,7 +601,7 @@ def _find_own_setup_cells(key: tuple[str, str]) -> Iterator[tuple[str, RecordedC
     for lesson in list_own_lessons(get_notebook_folder()):
         with suppress(OSError, SessionError):
             for edition in lesson.editions:
-                setup, *cells = parse_cells(read_text(str(lesson.get_checkpoints_path(edition.tools))))
+                setup, *cells = parse_cells(lesson.read_checkpoints(edition.tools))
                 if any((cell.id, cell.source.strip()) == key for cell in cells):
                     source = lesson.format_setup_cell(edition, CELL_FUNCTIONS)  # The recording lacks the edition.
                     yield lesson.get_notebook_name(edition), RecordedCell(setup.id, source)

@@ -70,7 +70,7 @@ def record_cells(
         register_activities(lesson.activities)
         # `start_lesson` would read the files that are being built, so run only the imports of the set-up cell.
         with capture_output():
-            board = open_lesson(lesson, edition)
+            board = open_lesson(lesson, edition, has_checkpoints=False)
         session, view = board.session, board.view
         shell.push({"session": session, "board": board})
         setup_id, setup_source = cells[0]
