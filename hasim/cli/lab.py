@@ -13,7 +13,7 @@ from contextlib import contextmanager, nullcontext, suppress
 from itertools import count, product
 from pathlib import Path
 from tempfile import TemporaryFile
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 from urllib.parse import quote
 
 from hasim.cli.arguments import CommandParser
@@ -24,13 +24,16 @@ from hasim.cli.console import (
     report_read_errors,
     report_write_errors,
 )
+from hasim.course.learner.copies import parse_copy
+from hasim.course.learner.record import DONE_PREFIX, find_record_data
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
 from hasim.course.lessons.compiled import LESSONS, Edition
 from hasim.course.lessons.navigation import INDEX_NOTEBOOK, recommend_lesson
 from hasim.course.lessons.notebooks import detect_system_language, get_learner_folder
+from hasim.course.lessons.progress import count_progress
 from hasim.course.lessons.shared_session import SHARED_FOLDER, format_session_cell
-from hasim.host_files import HIDDEN_FOLDER, read_allowed_mode, read_bytes, restrict_mode, write_bytes, write_text
+from hasim.host_files import read_allowed_mode, read_bytes, restrict_mode, write_bytes, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.importers import ConfigImportError, parse_config
 from hasim.replay.files.share_link import is_link
@@ -114,27 +117,46 @@ def run(args: Namespace) -> ExitStatus:
     return ExitStatus.OK
 
 
+class StartedNotebook(NamedTuple):
+    """A notebook with finished cards. `changed_at` is the time of its last work in Unix seconds."""
+
+    changed_at: float
+    edition: Edition
+    name: str
+    done_keys: list[str]
+
+
 def _find_lesson_in_progress(folder: Path, lang: str | None, tools: str | None) -> tuple[Edition, str] | None:
-    """Return the edition that was used last and the lesson behind its Continue button, or None if no card is done.
+    """Return the edition that was used last and the name of its notebook to continue, or None if no card is done.
 
     `lang` and `tools` restrict the editions. After the last lesson, the course index takes its place.
     """
-    from hasim.lab.record import read_done_keys  # It imports IPython, which ``hasim link`` does not need.
-
     started = []
     for edition in map(Edition._make, product(LANGUAGES, (CRM, PCS))):
-        if lang not in (None, edition.lang) or tools not in (None, edition.tools):
-            continue
-        autosave_folder = folder / str(edition) / HIDDEN_FOLDER
-        with suppress(OSError, RecursionError):  # Damaged files must not keep the learner from the lessons.
-            if done_keys := read_done_keys(autosave_folder):
-                saved_at = max(path.lstat().st_mtime for path in autosave_folder.iterdir())
-                started.append((saved_at, edition, done_keys))
+        if lang in (None, edition.lang) and tools in (None, edition.tools):
+            started += _list_started_notebooks(folder, edition)
     if not started:
         return None
-    _, edition, done_keys = max(started)
-    lesson = recommend_lesson(LESSONS, done_keys)
-    return edition, lesson.name if lesson else Path(INDEX_NOTEBOOK).stem
+    edition = max(started).edition
+    oldest_first = sorted(notebook for notebook in started if notebook.edition == edition)
+    lesson = recommend_lesson(LESSONS, [key for notebook in oldest_first for key in notebook.done_keys])
+    if lesson is None:
+        return edition, Path(INDEX_NOTEBOOK).stem
+    # The learner may have renamed the notebook, in which case a blank one has the lesson's name.
+    names = [notebook.name for notebook in oldest_first if count_progress(lesson, notebook.done_keys).done]
+    return edition, names[-1] if names else lesson.name
+
+
+def _list_started_notebooks(folder: Path, edition: Edition) -> list[StartedNotebook]:
+    started = []
+    for path in (folder / str(edition)).glob("[!.]*.ipynb"):
+        with suppress(OSError, ValueError, RecursionError):  # Damaged files must not keep the learner from the lessons.
+            notebook = json.loads(read_bytes(str(path), regular_only=True))
+            record = parse_copy(find_record_data(notebook)).record
+            if done_keys := list(record.select(DONE_PREFIX).answers):
+                changed_at = record.changed_at or path.stat().st_mtime
+                started.append(StartedNotebook(changed_at, edition, path.stem, done_keys))
+    return started
 
 
 def _report_copy_failure(report: notebooks.LessonCopyReport, folder: Path, notebook: Path, lang: str) -> None:

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import time
 import urllib.request
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +17,7 @@ import pytest
 from jupyter_client.manager import start_new_kernel
 
 from hasim.cli import lab, main
+from hasim.course.learner.record import NotebookRecord
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.cell_kinds import classify_data_cell
 from hasim.course.lessons.compiled import LESSONS, get_lesson
@@ -55,21 +57,18 @@ def test_lesson_is_selected_by_number_or_name(opened: list[tuple[Path, str]], na
     assert opened[0][1] == "ja/01-failover.ipynb"
 
 
-def finish_cards(folder: Path, number: int, cards: slice = slice(None)) -> None:
-    """Finish cards of a lesson as its kernel would, a day after all the work that the learner has saved so far."""
-    for path in folder.parent.glob("*/.hasim/**/*"):
-        earlier = path.stat().st_mtime - 86_400
-        os.utime(path, (earlier, earlier))
+def finish_cards(folder: Path, number: int, cards: slice = slice(None)) -> Path:
+    """Finish cards of a lesson after all earlier work, and leave only the notebook, as on a second computer."""
     lesson = get_lesson(number)
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("hasim.lab.autosave_folder.get_notebook_folder", lambda: folder)
-        patch.setenv("JPY_SESSION_NAME", f"{lesson.name}.ipynb")
-        patch.setenv("HASIM_AUTOSAVE", "on")
-        keeper = RecordKeeper()
-        for key in list(list_cards(lesson).values())[cards]:
-            keeper.keep_answer(key, True)
+    path = folder / f"{lesson.name}.ipynb"
+    answers = dict.fromkeys(list(list_cards(lesson).values())[cards], True)
+    notebook = json.loads(path.read_bytes())
+    notebook["metadata"]["hasim_record"] = NotebookRecord(answers=answers, changed_at=next(_days) * 86_400).to_json()
+    path.write_text(json.dumps(notebook), encoding="utf-8")
+    return path
 
 
+_days = count(1)
 ALL_CARDS, FIRST_CARD, LAST_CARD = slice(None), slice(1), slice(-1, None)
 
 
@@ -106,12 +105,21 @@ def test_damaged_progress_is_passed_over(opened: list[tuple[Path, str]], tmp_pat
     folder = tmp_path / "mine"
     notebooks.copy_lessons(folder)
     finish_cards(folder / "en", 7, FIRST_CARD)
-    finish_cards(folder / "ja", 8, FIRST_CARD)
-    for path in filter(Path.is_file, folder.glob("ja/.hasim/**/*")):
-        path.write_bytes(content)
-    (folder / "ja-pcs" / ".hasim").touch()
+    finish_cards(folder / "ja", 8, FIRST_CARD).write_bytes(content)
+    (folder / "ja-pcs" / "folder.ipynb").mkdir()
     assert main(["lab"]) == 0
     assert opened == [(folder, "en/07-quorum.ipynb")]
+
+
+@pytest.mark.slow
+def test_renamed_lesson_is_continued_whatever_was_saved_since(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
+    folder = tmp_path / "mine"
+    notebooks.copy_lessons(folder)
+    earlier = finish_cards(folder / "en", 2, FIRST_CARD)
+    finish_cards(folder / "en", 7, FIRST_CARD).rename(folder / "en" / "my work v1.2.ipynb")
+    os.utime(earlier, (2**31, 2**31))
+    assert main(["lab"]) == 0
+    assert opened == [(folder, "en/my work v1.2.ipynb")]
 
 
 def test_own_notebook_is_opened_in_its_folder(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
