@@ -105,16 +105,25 @@ export function findXterm(terminal: Widget): Xterm | null {
   return term ?? null;
 }
 
-/** Queue all saves, including manual ones. Jupyter reports overlapping saves as a conflict with another program. */
-export function queueSaves(context: { save(): Promise<void> }, onRequest: () => void): void {
-  const save = context.save.bind(context);
-  let queue = Promise.resolve();
-  const enqueue = () => {
-    onRequest();
-    queue = queue.then(save, save);
-    return queue;
-  };
-  if (!Reflect.set(context, "save", enqueue)) reportMissing("Context.save");
+/** Let a function perform all saves of a notebook, including manual ones. Jupyter has no hook that can delay one. */
+export function wrapSaves(context: NotebookPanel["context"], perform: (save: () => Promise<unknown>) => unknown): void {
+  for (const name of ["save", "saveAs"] as const) {
+    const save = context[name].bind(context);
+    if (!Reflect.set(context, name, () => perform(save))) reportMissing(`Context.${name}`);
+  }
+}
+
+/** Reject a save with the error that Jupyter does not report, because it stands for a click on Cancel. */
+export const cancelSave = (): Promise<never> =>
+  Promise.reject(Object.assign(new Error("Cancel"), { name: "ModalCancelError" }));
+
+/** Start or restart a notebook's kernel only if `canStart` agrees. Jupyter signals a new kernel only afterward. */
+export function guardKernelStarts(session: NotebookPanel["sessionContext"], canStart: () => Promise<boolean>): void {
+  for (const name of ["changeKernel", "restartKernel", "startKernel"] as const) {
+    const start = session[name].bind(session);
+    const guarded = async (options?: object) => ((await canStart()) ? start(options) : null);
+    if (!Reflect.set(session, name, guarded)) reportMissing(`SessionContext.${name}`);
+  }
 }
 
 /** Change a notebook's content whenever it is loaded. Its outputs are rendered before any signal reports them. */

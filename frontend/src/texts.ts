@@ -43,7 +43,11 @@ const en = {
       `A notebook for the cluster could not be created. Check that you can save files here, and open the link again. (${error})`,
   },
   record: {
-    differs: (file: string) => `You see this notebook's own work. A different copy is kept in ${file}.`,
+    differs: {
+      newer: (file: string) => `You see the work in this notebook. A newer copy is kept in ${file}.`,
+      older: (file: string) => `You see the work in this notebook. An older copy is kept in ${file}.`,
+      unknown: (file: string) => `You see the work in this notebook. A copy of unknown age is kept in ${file}.`,
+    },
     switched: (file: string) => `The Board now shows the other copy. The previous one is kept in ${file}.`,
     damaged: (file: string) => `A copy of this work could not be read. It is backed up in ${file}.`,
     failed: (reason: string) => `A different copy of this work was found, but no backup could be made (${reason}).`,
@@ -113,7 +117,11 @@ const ja: typeof en = {
       `クラスタ用のノートブックを作成できませんでした。ファイルを保存できることを確認して、リンクを開き直してください（${error}）。`,
   },
   record: {
-    differs: (file) => `このノートブックの作業を表示しています。内容の異なるコピーの保存先: ${file}`,
+    differs: {
+      newer: (file) => `このノートブックの作業を表示しています。これより新しいコピーの保存先: ${file}`,
+      older: (file) => `このノートブックの作業を表示しています。これより古いコピーの保存先: ${file}`,
+      unknown: (file) => `このノートブックの作業を表示しています。日時が不明な別のコピーの保存先: ${file}`,
+    },
     switched: (file) => `ボードを別のコピーに切り替えました。切り替え前の作業の保存先: ${file}`,
     damaged: (file) => `読み込めない作業のコピーが見つかりました。保存先: ${file}`,
     failed: (reason) => `内容の異なる作業のコピーが見つかりましたが、バックアップできませんでした（${reason}）。`,

@@ -28,6 +28,13 @@ test("outputs are untrusted, and their lines are joined", () => {
   ]);
 });
 
+test("an output that Jupyter would sign without a look is rejected, and saved widgets are removed", () => {
+  const outputs = [{ output_type: "update_display_data", data: { "application/javascript": "alert(1)" } }];
+  assert.equal(parseNotebook(formatNotebook({ ...CELL, outputs })), null);
+  const notebook = { nbformat: 4, nbformat_minor: 5, cells: [], metadata: { widgets: {}, hasim: {} } };
+  assert.deepEqual(parseNotebook(JSON.stringify(notebook))?.metadata, { hasim: {} });
+});
+
 test("an edited lesson is a copy, but another lesson or language is not", () => {
   const lesson = readLesson("en/01-failover");
   assert.ok(isCopyOf({ ...lesson, cells: lesson.cells.slice(0, -3) }, lesson));

@@ -31,10 +31,14 @@ test("nothing is reported while the APIs exist", () => {
     assert.deepEqual([countDelivered({ _view: {} }), countDelivered({ _view: null })], [1, 0]);
     assert.equal(api.readRenderStatus({ widgets: [], node: { textContent: "Loading widget..." } } as never), "loading");
     assert.ok(api.findContentLayout({ content: 1, layout: { widgets: [1], insertWidget() {} } } as never));
-    api.queueSaves({ async save() {} }, () => {});
+    api.wrapSaves({ save() {}, saveAs() {} } as never, () => {});
+    api.guardKernelStarts({ changeKernel() {}, restartKernel() {}, startKernel() {} } as never, async () => true);
   });
   assert.deepEqual(missing, []);
 });
+
+const makeReadOnly = (object: object, name: string) =>
+  Object.defineProperty(object, name, { writable: false }) as never;
 
 const USES: Record<string, () => void> = {
   "WidgetManager.disconnect": () => disconnect((context) => ({ context })),
@@ -44,7 +48,11 @@ const USES: Record<string, () => void> = {
   "WidgetRenderer.widgets": () => assert.equal(api.readRenderStatus({} as never), "rendered"),
   "NotebookPanel.layout": () => assert.equal(api.findContentLayout({ layout: {} } as never), null),
   "Terminal._term": () => assert.equal(api.findXterm({} as never), null),
-  "Context.save": () => api.queueSaves(Object.freeze({ async save() {} }), () => {}),
+  "Context.save": () => api.wrapSaves(makeReadOnly({ save() {}, saveAs() {} }, "save"), () => {}),
+  "SessionContext.startKernel": () => {
+    const session = makeReadOnly({ changeKernel() {}, restartKernel() {}, startKernel() {} }, "startKernel");
+    api.guardKernelStarts(session, async () => true);
+  },
 };
 
 for (const [name, use] of Object.entries(USES))

@@ -10,7 +10,9 @@ import pytest
 
 from hasim import Session
 from scripts import browser
+from tests.lab import untrusted
 from tests.lab.board_plots import check_first_failover_is_plotted
+from tests.lab.e2e.test_untrusted import write_folder
 from tests.lab.lab_page import LAPTOP, RESTART, LabPage
 from tests.lab.terminal_pane import PaneDriver
 from tests.support import ROOT
@@ -174,6 +176,30 @@ def test_lesson_1_works_in_oldest_declared_jupyter(page: Any, tmp_path: Path) ->
         check_first_failover_is_plotted(page)
         assert page.locator(NOTICE).count() == 0
         page.close()
+
+
+@pytest.mark.browser
+@pytest.mark.exhaustive
+def test_nothing_from_a_stranger_runs_in_the_oldest_declared_versions(page: Any, tmp_path: Path) -> None:
+    oldest = ("matplotlib==3.9.0", "jupyter-server==2.14.0", "nbformat==5.10.2")
+    python = create_environment(tmp_path / "venv", ROOT, *OLD_KERNEL, *OLD_JUPYTERLAB, *oldest)
+    work = tmp_path / "work"
+    for name in untrusted.FOLDERS:
+        write_folder(work / name, name)
+    with browser.serve_lab(work, tmp_path / "settings", python=python) as server:
+        for name in untrusted.FOLDERS:
+            browser.open_notebook(page, server, f"{name}/x.ipynb")
+            untrusted.check_nothing_runs(page, name)
+        LabPage(page, lambda _: server, "oldest").open_lesson("01-failover.ipynb", "en")
+        untrusted.check_file_is_refused(page, tmp_path / "friend.ipynb")
+        page.close()
+
+    Session("tutorial").save(work / "course" / "work.jsonl")
+    (work / "course" / "matplotlibrc").write_text("axes.prop_cycle: planted_text\n", encoding="utf-8")
+    command = [python.with_name("hasim"), "report", "work.jsonl"]
+    report = subprocess.run(command, cwd=work / "course", capture_output=True, text=True, check=True)
+    assert "planted_text" not in report.stderr
+    assert list(work.rglob(f"{untrusted.MARKER}*")) == []
 
 
 @pytest.mark.browser

@@ -24,6 +24,7 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
+from hasim.course.grading.submissions import find_submissions
 from hasim.course.learner.record import NotebookRecord
 from hasim.lab.record import RecordKeeper
 from tests import support
@@ -55,7 +56,10 @@ def remove_version(data: object) -> object:
 
 
 class Classroom(RuleBasedStateMachine):
-    """One notebook is open at a time, but the kernels of closed ones may still be running."""
+    """One notebook is in use at a time, but the kernels of closed ones may still be running.
+
+    Both computers' folders have notebooks of the same names, and the tabs of earlier notebooks stay open.
+    """
 
     def __init__(self) -> None:
         super().__init__()
@@ -66,6 +70,7 @@ class Classroom(RuleBasedStateMachine):
         self.autosaved: dict[Path, set[str]] = defaultdict(set)
         """The words that have been autosaved for each path, and not yet announced or destroyed by the test."""
         self.old_autosaves: list[tuple[Path, bytes]] = []
+        self.old_tabs: list[RecordPage] = []
 
     def teardown(self) -> None:
         shutil.rmtree(self.root)
@@ -121,6 +126,15 @@ class Classroom(RuleBasedStateMachine):
         assert not self.select_foreign(find_words([self.page.record, self.page.keeper._record]))
         for path in self.learners:
             assert not self.select_foreign(find_words(read_record(path)), path)
+
+    @invariant()
+    def check_that_nobody_is_graded_for_the_work_of_another(self) -> None:
+        folder = self.page.path.parent
+        (submission,) = (each for each in find_submissions([str(self.root)]) if each.learner == folder.name)
+        graded = find_words(submission.sessions)
+        owners = [learner for path, learner in self.learners.items() if path.parent == folder]
+        is_readable = not any(".ipynb" in remark for remark in submission.remarks)
+        assert not is_readable or all(word.startswith(("handout", *owners)) for word in graded)
 
     # -- work -------------------------------------------------------------------------------------------------------
 
@@ -188,6 +202,33 @@ class Classroom(RuleBasedStateMachine):
             self.kernels.pop(path, None)
         self.page = RecordPage(path, self.kernels.get(path))
         self.check_resumed(find_words(read_record(path)), switches=switches)
+
+    # -- stale tabs -------------------------------------------------------------------------------------------------
+
+    @rule(computer=COMPUTERS, learner=LEARNERS, is_blank=st.booleans(), changes=CHANGES)
+    def leave_tab_for_next_submission(self, computer: str, learner: str, is_blank: bool, changes: Changes) -> None:
+        """Stop the server, and open a notebook of the same name, either in another folder or in place of this one."""
+        self.work(changes)
+        self.old_tabs.append(self.page)
+        self.kernels.clear()
+        path = self.root / computer / self.page.path.name
+        write_record(path, None if is_blank else self.handout)
+        path.write_text(path.read_text("utf-8") + " " * next(self.numbers) + "\n", "utf-8")  # No two files are equal.
+        self.learners[path] = learner
+        self.open(path)
+
+    @precondition(lambda self: self.old_tabs)
+    @rule(index=INDEXES, changes=CHANGES)
+    def reload_old_tab(self, index: int, changes: Changes) -> None:
+        """Reload a tab, which gets the notebook of its name in the folder that is being served."""
+        self.work(changes)
+        tab = self.old_tabs.pop(index % len(self.old_tabs))
+        path = self.page.path.with_name(tab.path.name)
+        if not path.exists():
+            return
+        unsaved = find_words(tab._format_unsaved()) if path == tab.path else set()
+        self.page = RecordPage(path, self.kernels.get(path), tab)
+        self.check_resumed(find_words(read_record(path)) | unsaved)
 
     # -- notebook files ---------------------------------------------------------------------------------------------
 

@@ -2,6 +2,7 @@
 
 import json
 from copy import deepcopy
+from pathlib import Path
 from typing import Any
 
 from hasim.course.lessons.checkpoints import get_builtin_path
@@ -112,6 +113,22 @@ def build_single_notebook() -> dict[str, str]:
 
 
 FOLDERS = {"course": build_course_folder, "single": build_single_notebook}
+
+
+def build_signable_notebook() -> dict[str, Any]:
+    """Return a notebook that Jupyter signs when it is saved, because it overlooks an output of this type."""
+    output = {"output_type": "update_display_data", "metadata": {}, "data": {"application/javascript": SCRIPT}}
+    return build_notebook([build_cell("a", "1", "python") | {"outputs": [output], "execution_count": 1}])
+
+
+def check_file_is_refused(page: Any, file: Path) -> None:
+    """Choose a notebook with a script for "Continue from file" in a lesson that has no work yet."""
+    file.write_text(json.dumps(build_signable_notebook()), encoding="utf-8")
+    with page.expect_file_chooser() as chooser:
+        page.click(".hasim-backup-open")
+    chooser.value.set_files(file)
+    page.locator(".jp-Dialog", has_text="is damaged").locator(".jp-mod-accept").click()
+    assert not page.evaluate(f"sessionStorage.{MARKER}")
 
 
 def wait_for_rest(page: Any) -> None:

@@ -1,4 +1,4 @@
-"""A stand-in for the page's side of the record, ``record_state.ts``, which talks to a real `RecordKeeper`."""
+"""A stand-in for the page, ``record_state.ts`` and ``file_guard.ts``, with a real `RecordKeeper`."""
 
 from __future__ import annotations
 
@@ -42,8 +42,9 @@ class RecordPage:
         self.messages: list[RecordMessage] = []
         self._id = uuid4().hex
         pages, unsaved_json = [self._id], ""
-        if previous:
-            pages.append(previous._id)
+        self._written = self._read_file()
+        if previous and previous.path == path:  # A page leaves its work under the real path.
+            pages += [] if previous.is_stale else [previous._id]
             unsaved_json = previous._format_unsaved()
         with self.use_kernel() as kernel:
             kernel.connect(json.dumps(self.record), pages, unsaved_json)
@@ -52,6 +53,14 @@ class RecordPage:
     def backup(self) -> Any:
         """The notice that the page shows, or None."""
         return self.messages[-1]["backup"]
+
+    @property
+    def is_stale(self) -> bool:
+        """Whether the file has changed since the page read or wrote it."""
+        return self._read_file() != self._written
+
+    def _read_file(self) -> bytes:
+        return self.path.read_bytes() if self.path.exists() else b""
 
     @contextmanager
     def use_kernel(self, *, is_delivered: bool = True) -> Iterator[RecordKeeper]:
@@ -81,6 +90,7 @@ class RecordPage:
         """Save the notebook."""
         write_record(self.path, self.record)
         self._in_file = self.record
+        self._written = self._read_file()
         if tells_kernel:
             with self.use_kernel() as kernel:
                 kernel.mark_saved(_get_version(self.record))

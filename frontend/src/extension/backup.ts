@@ -2,17 +2,19 @@
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import { Dialog, showDialog, ToolbarButton } from "@jupyterlab/apputils";
-import { PageConfig, PathExt } from "@jupyterlab/coreutils";
+import { PathExt } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createBox, createElement } from "../dom";
 import { hasWork, isCopyOf, listExtraCells, parseNotebook } from "./backup_content";
 import { MESSAGES } from "./backup_messages";
-import { attachOfflineNotice } from "./backup_offline";
+import { attachOfflineNotice, attachStaleNotice } from "./backup_offline";
 import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
 import type { Connection } from "./connection";
+import type { FileGuard } from "./file_guard";
 import { getLanguage, saveNewNotebook } from "./notebooks";
+import { getRealPath, getUser, isFolderTemporary } from "./real_file";
 import { getRecordState } from "./record_state";
 import type { LessonUpdater } from "./updates";
 
@@ -23,9 +25,6 @@ const DELETE_COMMAND = "hasim:delete-browser-copies";
 const backups = new WeakMap<Widget, Backup>();
 let isCopyingEnabled = true;
 
-/** Return the JupyterHub account. It is empty on a server without a login, such as Binder's. */
-const getUser = () => PageConfig.getOption("hubUser");
-
 class Backup {
   private timer: number | undefined;
   private kernelId = "";
@@ -33,6 +32,7 @@ class Backup {
   constructor(
     private readonly app: JupyterFrontEnd,
     private readonly panel: NotebookPanel,
+    private readonly guard: FileGuard,
     private readonly updater: LessonUpdater,
     private readonly restore: () => Promise<void>,
   ) {}
@@ -51,8 +51,9 @@ class Backup {
     window.clearTimeout(this.timer);
     this.timer = undefined;
     if (!isCopyingEnabled || this.panel.isDisposed || !hasWork(this.model)) return;
-    // Without storage, the download still works.
-    await writeCopy(getUser(), this.panel.context.path, this.kernelId, this.model.toString()).catch(console.warn);
+    const { path, contentsModel } = this.panel.context;
+    const key: CopyKey = [getUser(), getRealPath(path), this.kernelId, Date.now(), contentsModel?.last_modified ?? ""];
+    await writeCopy(key, this.model.toString()).catch(console.warn); // without storage, the download still works
   }
 
   /** Copy the notebook soon after each change, and at once when the page is hidden. */
@@ -83,9 +84,13 @@ class Backup {
   async offerCopies(): Promise<void> {
     const { panel, messages } = this;
     if (getRecordState(panel.context).unsavedJson) return; // the kernel is about to restore it
-    const copies = await listCopies(getUser(), panel.context.path).catch((): CopyKey[] => []);
+    const { path, contentsModel } = panel.context;
+    const stored = await listCopies(getUser(), getRealPath(path)).catch((): CopyKey[] => []);
+    // A folder that lasts keeps the learner's file. If another file has taken its place, the copy is not for that one.
+    const copies = stored.filter(([, , , , time]) => isFolderTemporary() || time === contentsModel?.last_modified);
     if (!copies.length || panel.isDisposed || hasWork(this.model)) return;
     await panel.sessionContext.ready;
+    if (!(await this.guard.verify())) return;
     // After a reload, the kernel still has the work, even if the notebook was not saved.
     if (panel.isDisposed || copies.some(([, , id]) => id === panel.sessionContext.session?.kernel?.id)) return;
 
@@ -132,6 +137,7 @@ class Backup {
   private async continueFrom(saved: INotebookContent, name: string): Promise<void> {
     const { content, context, sessionContext } = this.panel;
     await sessionContext.ready;
+    if (!(await this.guard.verify())) return;
     const notebook = await this.updater.updateContent(saved, name);
     const current = this.model.sharedModel.toJSON();
     if (hasWork(current) || !hasWork(notebook) || !isCopyOf(notebook, current)) {
@@ -199,10 +205,11 @@ export async function attachBackup(
   updater: LessonUpdater,
   restore: () => Promise<void>,
 ): Promise<void> {
-  const backup = new Backup(app, panel, updater, restore);
+  const backup = new Backup(app, panel, connection.guard, updater, restore);
   backups.set(panel, backup);
   if (!app.commands.hasCommand(OPEN_COMMAND)) addCommands(app);
   attachOfflineNotice(app, panel, connection);
+  attachStaleNotice(panel, connection.guard);
   backup.copyOnChange();
   backup.addToolbarButton();
   await backup.offerCopies().catch(backup.reportFailure);

@@ -2,12 +2,16 @@
 
 import type { ICell, INotebookContent } from "@jupyterlab/nbformat";
 
+/** Jupyter takes an output of any other type for harmless and signs its notebook, but some versions render it. */
+export const OUTPUT_TYPES: unknown[] = ["display_data", "execute_result", "stream", "error"];
+export const WIDGET_STATE_KEY = "widgets";
+
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 const isText = (value: unknown) => [value].flat().every((line) => typeof line === "string");
 
 function isOutput(output: unknown): boolean {
-  if (!isObject(output)) return false;
+  if (!isObject(output) || !OUTPUT_TYPES.includes(output.output_type)) return false;
   if (output.output_type === "stream") return isText(output.text);
   return output.output_type === "error" ? Array.isArray(output.traceback) : isObject(output.data);
 }
@@ -29,12 +33,13 @@ function joinLines(key: string, value: unknown): unknown {
   return isMultiline && Array.isArray(value) && isText(value) ? value.join("") : value;
 }
 
-/** Parse a notebook and mark its outputs as untrusted. Return null if the text is not a notebook. */
+/** Parse a notebook and disarm its outputs and widgets. Return null if the text is not a notebook. */
 export function parseNotebook(text: string): INotebookContent | null {
   try {
     const data: unknown = JSON.parse(text, joinLines);
     if (!isNotebook(data)) return null;
     for (const cell of data.cells) cell.metadata.trusted = false; // a copy could inherit it from a key "__proto__"
+    delete data.metadata[WIDGET_STATE_KEY];
     return data;
   } catch {
     return null;

@@ -5,6 +5,10 @@ const en = {
   advice:
     "Download your work before you close this page. If the connection does not return, open the lesson again as you did at first, and click “Continue from file”.",
   download: "Download my work",
+  stale: "This page is out of date.",
+  staleAdvice:
+    "The server was restarted, or the notebook was changed elsewhere, so this page no longer saves anything. Reload it, or close it.",
+  staleEdits: "Reloading discards your unsaved edits to cells.",
   openFile: "Continue from file",
   openFileMenu: "Continue from File…",
   openFileTip: "Continue from a notebook that you downloaded earlier",
@@ -33,6 +37,10 @@ const ja: typeof en = {
   advice:
     "このページを閉じる前に、作業内容をダウンロードしてください。接続が戻らない場合は、最初と同じ方法でレッスンを開き直し、「ファイルから再開」をクリックします。",
   download: "作業内容をダウンロード",
+  stale: "このページは古くなっています。",
+  staleAdvice:
+    "サーバが再起動されたか、ノートブックがほかの場所で変更されたため、このページでは何も保存しません。再読み込みするか、閉じてください。",
+  staleEdits: "再読み込みすると、セルの未保存の編集は失われます。",
   openFile: "ファイルから再開",
   openFileMenu: "ファイルから再開…",
   openFileTip: "以前にダウンロードしたノートブックから再開します",

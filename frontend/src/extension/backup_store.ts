@@ -4,8 +4,11 @@ import { createStore, delMany, get, keys, set } from "idb-keyval";
 
 const MAX_AGE_MS = 30 * 24 * 60 * 60 * 1000;
 
-/** Each kernel has its own copy, so a fresh lesson or a forgotten tab cannot overwrite other work. */
-export type CopyKey = [user: string, path: string, kernelId: string, savedAt: number];
+/**
+ * Each kernel has its own copy, so a fresh lesson or a forgotten tab cannot overwrite other work.
+ * `fileTime` is the modification time of the file that the copy continues. Older copies lack it.
+ */
+export type CopyKey = [user: string, path: string, kernelId: string, savedAt: number, fileTime: string];
 
 const store = createStore("hasim", "notebooks");
 
@@ -28,9 +31,9 @@ export async function readCopy(key: CopyKey): Promise<string> {
   return (await get<string>(key, store)) ?? "";
 }
 
-export async function writeCopy(user: string, path: string, kernelId: string, text: string): Promise<void> {
-  await set([user, path, kernelId, Date.now()] satisfies CopyKey, text, store);
-  await listCopies(user, path); // deletes the previous copy
+export async function writeCopy(key: CopyKey, text: string): Promise<void> {
+  await set(key, text, store);
+  await listCopies(key[0]); // deletes the previous copy
 }
 
 export async function deleteCopies(copies: CopyKey[]): Promise<void> {

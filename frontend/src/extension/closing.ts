@@ -107,7 +107,8 @@ export function attachClosing(app: JupyterFrontEnd, panel: NotebookPanel, connec
     if (panel.isDisposed) return;
     const wasEditing = isEditingFile(panel);
     const hadWork = hasWork(context.model);
-    canRelease = () => !hasVariables && !wasEditing && !(hadWork && context.model.dirty);
+    const isNeeded = hasVariables || wasEditing || connection.guard.isStale; // a stale page has no kernel of its own
+    canRelease = () => !isNeeded && !(hadWork && context.model.dirty);
     phase = "closing";
     panel.close(); // Jupyter asks about any unsaved changes, and the learner may cancel
     phase = "open";

@@ -7,12 +7,16 @@ import type { Contents, Kernel, KernelMessage } from "@jupyterlab/services";
 import { Signal } from "@lumino/signaling";
 import type { KernelReport } from "../generated/messages";
 import { RECONNECTED_EVENT } from "../widgets/host";
+import type { FileGuard } from "./file_guard";
 import { getRecordState } from "./record_state";
 import { locateServer } from "./share_link";
 import type { LessonUpdate } from "./updates";
 
-/** `offline` means that the server or the kernel cannot be reached, and `stopped` that the notebook has no kernel. */
-export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped";
+/**
+ * `offline` means that the server or the kernel cannot be reached, and `stopped` that the notebook has no kernel.
+ * `stale` lasts until the page is reloaded; see `file_guard.ts`.
+ */
+export type ConnectionStatus = "connecting" | "connected" | "offline" | "stopped" | "stale";
 
 /** The functions of `hasim.lab.page` that do not reply. */
 type Command =
@@ -71,7 +75,13 @@ export class Connection {
   constructor(
     private readonly panel: NotebookPanel,
     private readonly contents: Contents.IManager,
+    readonly guard: FileGuard,
   ) {}
+
+  /** Whether nothing that the learner does can reach a kernel. */
+  get isCutOff(): boolean {
+    return this.status === "offline" || this.status === "stale";
+  }
 
   get kernel(): Kernel.IKernelConnection | null {
     const kernel = this.panel.isDisposed ? null : this.panel.sessionContext.session?.kernel;
@@ -86,6 +96,8 @@ export class Connection {
   /** Connect to the notebook's current and future kernels. */
   open(): void {
     const { sessionContext } = this.panel;
+    if (this.guard.isStale) this.setStatus("stale");
+    this.guard.becameStale.connect(() => this.setStatus("stale"), this);
     sessionContext.kernelChanged.connect((_, { oldValue }) => {
       if (oldValue) this.endKernel();
       this.attachKernel();
@@ -95,14 +107,15 @@ export class Connection {
       this.endKernel();
       this.updateStatus();
       // Jupyter is about to clear its queue. The handshake must still precede the learner's next cell.
-      if (status.endsWith("restarting")) setTimeout(() => this.sendHandshake());
+      if (status === "restarting") setTimeout(() => this.sendHandshake());
+      if (status === "autorestarting") void this.repeatHandshake();
     }, this);
     sessionContext.connectionStatusChanged.connect(this.updateStatus, this);
     sessionContext.iopubMessage.connect((_, { header, content }) => {
       if (header.msg_type === "status") return; // the server sends some of these itself
       if (this.processId && this.processId !== header.session) {
         this.endKernel(); // another page has restarted the kernel
-        this.sendHandshake();
+        void this.repeatHandshake();
       }
       if (header.msg_type !== "comm_open") return;
       this.processId = header.session;
@@ -155,6 +168,11 @@ export class Connection {
     this.call("connect", json, context.path, ...locateServer(), pages, unsavedJson);
   }
 
+  /** Send the handshake after an event that the page has not caused, unless its record is no longer the file's. */
+  private async repeatHandshake(): Promise<void> {
+    if (await this.guard.verify()) this.sendHandshake();
+  }
+
   private attachKernel(): void {
     const { kernel } = this;
     // In a subshell, a click would change the session in another thread while a cell is using it.
@@ -172,6 +190,7 @@ export class Connection {
   }
 
   private updateStatus(): void {
+    if (this.guard.isStale) return;
     if (this.kernel?.connectionStatus !== "connected") {
       this.isInterrupted = this.processId !== "";
       if (this.status === "connected") this.setStatus("connecting");
@@ -181,7 +200,7 @@ export class Connection {
     this.setStatus("connected");
     if (!this.isInterrupted) return;
     this.isInterrupted = false;
-    this.sendHandshake();
+    void this.repeatHandshake();
     this.call("resend_widgets");
     document.dispatchEvent(new Event(RECONNECTED_EVENT));
   }
@@ -196,8 +215,9 @@ export class Connection {
         () => true,
         () => false,
       ));
+    if (isReachable && !isConnected()) await this.guard.verify();
     this.timer = undefined;
-    if (this.panel.isDisposed || isConnected()) return;
+    if (this.panel.isDisposed || this.guard.isStale || isConnected()) return;
     if (!isReachable) this.setStatus("offline");
     else if (!this.kernel)
       return this.setStatus("stopped"); // further requests would keep an idle server from being culled
@@ -206,7 +226,7 @@ export class Connection {
   }
 
   private setStatus(status: ConnectionStatus): void {
-    if (status === this.status) return;
+    if (status === this.status || this.status === "stale") return;
     this.status = status;
     this.statusChanged.emit(status);
   }

@@ -123,7 +123,7 @@ export class Dock {
   private render(): void {
     const { state, area, panel } = this;
     if (panel.isDisposed) return;
-    const isOffline = this.connection.status === "offline";
+    const isOffline = this.connection.isCutOff;
     panel.toggleClass("hasim-offline", isOffline);
     const front = state.boards.find(({ key }) => key === state.front);
     const origin = front ?? (this.hasEnded ? listPlaceholders(panel.context.model)[0] : undefined);
@@ -136,7 +136,7 @@ export class Dock {
       widget.setHidden(key !== state.front);
       widget.node.inert = !isLive;
     }
-    const items = isOffline ? [] : this.createBarItems(); // backup.ts reports a lost server
+    const items = isOffline ? [] : this.createBarItems(); // backup_offline.ts reports why
     // Replacing a button while it is pressed would lose the click.
     if (items.map((item) => item.outerHTML).join("") !== this.bar.innerHTML) this.bar.replaceChildren(...items);
     area.reveal(state.wide);

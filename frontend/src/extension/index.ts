@@ -1,7 +1,7 @@
 // The entry point of the JupyterLab extension.
 
 import type { JupyterFrontEnd, JupyterFrontEndPlugin } from "@jupyterlab/application";
-import { PageConfig, PathExt } from "@jupyterlab/coreutils";
+import { PathExt } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createNotice } from "../dom";
@@ -14,6 +14,7 @@ import { Connection } from "./connection";
 import { linkCourse } from "./course_link";
 import { Dock } from "./dock";
 import { DockPanel } from "./dock_panel";
+import { guardFile, rememberServer } from "./file_guard";
 import { attachInlineCode } from "./inline_code";
 import { LessonFlow } from "./lesson_flow";
 import { attachLessonKeys } from "./lesson_keys";
@@ -21,6 +22,7 @@ import { attachNotebookState } from "./notebook_state";
 import { createCloseSignal, getLanguage, isBuiltLesson, isCodeCell } from "./notebooks";
 import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { removePreviews } from "./previews";
+import { isLite } from "./real_file";
 import { attachRecord } from "./record";
 import { Resumer } from "./resume";
 import { distrustSavedOutputs, removeInvalidOutputs, removeScriptedWidgets } from "./saved_scripts";
@@ -61,7 +63,7 @@ function attachCompatibilityNotice(panel: NotebookPanel): void {
 }
 
 async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promise<void> {
-  if (PageConfig.getOption("hasimLite") === "true") distrustSavedOutputs(panel.context.model);
+  if (isLite()) distrustSavedOutputs(panel.context.model);
   const layout = findContentLayout(panel);
   if (layout) registerPlaceholder(panel.content.rendermime); // before the first rendering of the cells
   void attachTextPage(app, panel);
@@ -71,13 +73,14 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   if (panel.isDisposed) return;
   removeScriptedWidgets(panel.context.model);
   removeInvalidOutputs(panel.context.model);
+  panel.context.saveState.connect(({ model }, state) => state === "started" && removeInvalidOutputs(model), panel);
   removePreviews(panel.context.model);
   attachCompatibilityNotice(panel);
   if (!layout) return; // the kernel then shows the Board below a cell, as in a page without the extension
   panel.addClass("hasim-notebook");
   panel.node.lang = getLanguage(panel);
   attachUnsavedWork(panel);
-  const connection = new Connection(panel, app.serviceManager.contents);
+  const connection = new Connection(panel, app.serviceManager.contents, guardFile(panel.context, app.serviceManager));
   connection.kernelEnded.connect(() => disconnectWidgets(panel.context));
   const flow = new LessonFlow(panel, connection);
   const resumer = new Resumer(app, panel, connection, flow);
@@ -101,6 +104,7 @@ const notebookPlugin: JupyterFrontEndPlugin<void> = {
   autoStart: true,
   activate(app) {
     // Voila loads extensions too, but opens no documents. There, a Board stays in the output of its cell.
+    if (app.docRegistry) rememberServer(app.serviceManager.serverSettings);
     app.docRegistry?.addWidgetExtension("Notebook", {
       createNew: (panel) => void attachNotebook(app, panel as NotebookPanel),
     });

@@ -7,7 +7,15 @@ import type { OutputArea } from "@jupyterlab/outputarea";
 import { createBox, createButton, createText } from "../dom";
 import { isRunning, setRunning } from "../private_api";
 import { TEXTS } from "../texts";
-import { type CellKind, type CellProgress, classifyCode, findStop, isCardKind, isPlainCode } from "./cell_kinds";
+import {
+  type CellKind,
+  type CellProgress,
+  classifyCode,
+  findStop,
+  isCardKind,
+  isHiddenKind,
+  isPlainCode,
+} from "./cell_kinds";
 import { type Connection, OPEN_CELL_CODE } from "./connection";
 import { getLanguage, getSource, isCodeCell } from "./notebooks";
 
@@ -58,7 +66,9 @@ export function readProgress(cell: Cell): CellProgress {
   if (!isCodeCell(model) || model.isDisposed) return { kind: "text", state: "new" }; // disposed while a backup is opened
   const kind = classifyCode(getSource(cell), model.getMetadata("hasim"));
   if (isRunning(cell)) return { kind, state: "open" };
-  if (!model.outputs.length && !model.executionCount) return { kind, state: "new" };
+  // The page may have been left before the output arrived. A cell that hides its code then needs its button again.
+  const needsOutput = isHiddenKind(kind) && !IMPORTS_ONLY.test(getSource(cell));
+  if (!model.outputs.length && (needsOutput || !model.executionCount)) return { kind, state: "new" };
   if (listOutputs(model).some(({ type }) => type === "error")) return { kind: "python", state: "finished" }; // show the code that failed
   return { kind, state: hasCard(cell, "open") || hasCard(cell, "deferred") ? "open" : "finished" };
 }
@@ -102,11 +112,18 @@ export class LessonFlow {
     return this.findCurrent()?.model.id;
   }
 
-  /** Return the cell at which a lesson that has begun waits, or else its last open exercise. */
+  /** Return the cell at which a lesson that has begun waits, or else the exercise to continue with. */
   findCurrent(): Cell | undefined {
     const hasBegun = this.cells.map(readProgress).some(({ kind, state }) => kind !== "setup" && state !== "new");
-    const current = this.stop ?? this.cells.findLast((cell) => readProgress(cell).state === "open"); // an exercise
-    return this.isLesson && hasBegun ? current : undefined;
+    return this.isLesson && hasBegun ? (this.stop ?? this.findExercise()) : undefined;
+  }
+
+  /** Return the selected exercise if it is open, or else the first open one, or else the first that has not begun. */
+  private findExercise(): Cell | undefined {
+    const open = this.cells.filter((cell) => readProgress(cell).state === "open");
+    const isNew = ({ kind, state }: CellProgress) => kind === "exercise" && state === "new";
+    const selected = open.find((cell) => cell === this.panel.content.activeCell);
+    return selected ?? open[0] ?? this.cells.find((cell) => isNew(readProgress(cell)));
   }
 
   private get cells(): readonly Cell[] {
@@ -220,7 +237,7 @@ export class LessonFlow {
     try {
       if (this.connection.status === "connecting") await this.panel.sessionContext.ready;
       await this.connection.ensureKernel();
-      if (isRunning(cell)) return;
+      if (isRunning(cell) || this.connection.guard.isStale) return;
       cell.model.deleteMetadata(SKIPPED_KEY);
       await send(cell as CodeCell);
     } catch (error) {

@@ -5,10 +5,10 @@ import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
 import type { Notebook, NotebookPanel } from "@jupyterlab/notebook";
 import type { KernelMessage } from "@jupyterlab/services";
-import { queueSaves } from "../private_api";
 import type { Connection } from "./connection";
 import { type LessonFlow, readProgress } from "./lesson_flow";
 import { createCloseSignal, listOutputs } from "./notebooks";
+import { getStorageKey } from "./real_file";
 import { RECORD_KEY } from "./record";
 
 interface ScrollPosition {
@@ -18,6 +18,7 @@ interface ScrollPosition {
 }
 
 const SAVE_DELAY_MS = 500; // after the last change to a cell
+const UNFOCUSED_SAVE_DELAY_MS = 1500; // of two pages that share a kernel, the one that saves second becomes stale
 const MARGIN_PX = 4;
 const USER_EVENTS = ["wheel", "touchstart", "pointerdown", "keydown"];
 
@@ -34,7 +35,7 @@ export function canAutosave(
   connection: Connection,
 ): boolean {
   if (context.isDisposed || !context.contentsModel?.writable) return false;
-  if (["connecting", "offline"].includes(connection.status)) return false;
+  if (connection.status === "connecting" || connection.isCutOff) return false;
   const toggle = "docmanager:toggle-autosave";
   return !commands.hasCommand(toggle) || commands.isToggled(toggle);
 }
@@ -43,7 +44,7 @@ export function canAutosave(
 function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
   const { context } = panel;
   let timer: ReturnType<typeof setTimeout> | undefined;
-  queueSaves(context, () => clearTimeout(timer));
+  connection.guard.saveRequested.connect(() => clearTimeout(timer), panel);
   // Jupyter considers a notebook saved even if it has changed during the save.
   let hasNewChanges = false;
   context.saveState.connect((_, state) => {
@@ -58,7 +59,7 @@ function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Co
     if (panel.isDisposed) return; // another view of the notebook may remain
     hasNewChanges = true;
     clearTimeout(timer);
-    timer = setTimeout(saveIfEnabled, SAVE_DELAY_MS);
+    timer = setTimeout(saveIfEnabled, document.hasFocus() ? SAVE_DELAY_MS : UNFOCUSED_SAVE_DELAY_MS);
   };
   const watchCells = () => {
     for (const cell of context.model.cells) cell.contentChanged.connect(schedule);
@@ -145,13 +146,13 @@ async function keepPosition(panel: NotebookPanel, flow: LessonFlow): Promise<voi
   await panel.revealed;
   const notebook = panel.content;
   const stop = findById(notebook, flow.findSavedStop());
-  const getKey = () => `hasim:position:${panel.context.path}`;
+  const getKey = () => getStorageKey("position", panel.context.path);
   const saved: ScrollPosition | null = JSON.parse(sessionStorage.getItem(getKey()) ?? "null");
   sessionStorage.removeItem(getKey());
   const store = () => sessionStorage.setItem(getKey(), JSON.stringify(getPosition(notebook)));
   window.addEventListener("pagehide", store, { signal: createCloseSignal(panel) });
   // A card that was opening during the reload looks finished until it resumes. Selecting a later cell would pass it.
-  const canSelectStop = stop && (!saved || readProgress(stop).state === "open");
+  const canSelectStop = stop && (!saved || (stop === flow.stop && readProgress(stop).state === "open"));
   activate(notebook, canSelectStop ? stop : findById(notebook, saved?.active));
   const findFirst = () => findById(notebook, saved?.first);
   if (stop) holdInView(panel, () => flow.findCurrent());

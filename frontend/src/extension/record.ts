@@ -29,8 +29,8 @@ class BackupLine {
     this.widget?.dispose();
     if (!backup) return;
     const { record: texts, update } = TEXTS[getLanguage(this.panel)];
-    const { file, can_switch: canSwitch, error } = backup;
-    let text = hasSwitched ? texts.switched(file) : texts.differs(file);
+    const { file, can_switch: canSwitch, age, error } = backup;
+    let text = hasSwitched ? texts.switched(file) : texts.differs[age](file);
     if (!canSwitch) text = error ? texts.failed(error) : texts.damaged(file);
     const node = createNotice(text);
     const label = hasSwitched ? texts.switchBack : texts.switch;
@@ -68,7 +68,7 @@ export function attachRecord(panel: NotebookPanel, connection: Connection, resto
   }
 
   connection.subscribe("hasim.record", ({ pages, record, is_replaced: isReplaced, backup }: RecordMessage) => {
-    if (!pages.includes(state.pages[0])) return;
+    if (!pages.includes(state.pages[0])) return void connection.guard.verify(); // another page may have another file
     const needsRebuild = isReplaced && !state.isLoading;
     const hasSwitched = line.isSwitching && isReplaced;
     if (isReplaced || backup?.error) line.isSwitching = false;

@@ -1,11 +1,12 @@
 // What the page knows about a notebook's record. The kernel decides between copies; see `hasim.lab.record`.
 
-import { PageConfig } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { JSONExt, type PartialJSONValue, UUID } from "@lumino/coreutils";
 import { Signal } from "@lumino/signaling";
 import type { RecordData } from "../generated/messages";
+import { isStale } from "./file_guard";
+import { getStorageKey } from "./real_file";
 
 export const RECORD_KEY = "hasim_record";
 
@@ -63,7 +64,7 @@ class RecordState {
   }
 
   private get storageKey(): string {
-    return `hasim:record:${PageConfig.getBaseUrl()}:${this.context.path}`;
+    return getStorageKey("record", this.context.path);
   }
 
   /** Store the kernel's answer, which accounts for everything that was handed over. */
@@ -93,7 +94,8 @@ class RecordState {
   private handOver(): void {
     const isSaved = !this.current || this.current === this.inFile;
     const unsavedJson = isSaved ? this.unsavedJson : JSON.stringify({ ...this.current, saved: this.inFile?.changes });
-    const handover: Handover = { leftAt: Date.now(), pages: this.pages, unsavedJson };
+    const pages = isStale(this.context) ? [] : this.pages; // a stale page cannot vouch for what the file has now
+    const handover: Handover = { leftAt: Date.now(), pages, unsavedJson };
     try {
       sessionStorage.setItem(this.storageKey, JSON.stringify(handover));
     } catch {

@@ -86,7 +86,7 @@ export class Resumer {
 
   /** Resume if the kernel has ended. Resolves when the notebook is ready to run a cell. */
   private wake(): Promise<void> {
-    const canResume = this.isDue && this.status === "paused" && this.connection.status !== "offline";
+    const canResume = this.isDue && this.status === "paused" && !this.connection.isCutOff;
     return canResume ? this.enqueue(() => this.resume()) : this.pending;
   }
 

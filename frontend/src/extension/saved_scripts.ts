@@ -2,10 +2,9 @@
 
 import type { INotebookModel } from "@jupyterlab/notebook";
 import { filterLoadedContent } from "../private_api";
+import { OUTPUT_TYPES, WIDGET_STATE_KEY } from "./backup_content";
 import { listOutputs } from "./notebooks";
 
-const OUTPUT_TYPES = ["display_data", "execute_result", "stream", "error"];
-const STATE_KEY = "widgets";
 const STATE_MIME_TYPE = "application/vnd.jupyter.widget-state+json";
 
 /** JupyterLite has no signatures, and believes a file that calls its own outputs trusted. Call this before it loads. */
@@ -22,10 +21,10 @@ export function distrustSavedOutputs(model: INotebookModel): void {
  */
 export function removeScriptedWidgets(model: INotebookModel): void {
   const states: Record<string, { model_module?: unknown } | null> =
-    model.getMetadata(STATE_KEY)?.[STATE_MIME_TYPE]?.state ?? {};
+    model.getMetadata(WIDGET_STATE_KEY)?.[STATE_MIME_TYPE]?.state ?? {};
   if (Object.values(states).every((state) => String(state?.model_module).startsWith("@jupyter-widgets/"))) return;
   const wasDirty = model.dirty;
-  model.deleteMetadata(STATE_KEY);
+  model.deleteMetadata(WIDGET_STATE_KEY);
   model.dirty = wasDirty;
 }
 

@@ -1,12 +1,13 @@
 // Carries the last moments of a lesson across a reload. A page that is unloading has no time to save the notebook.
 
 import type { ICellModel } from "@jupyterlab/cells";
-import { PageConfig } from "@jupyterlab/coreutils";
 import type { ICodeCell } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { isRunning } from "../private_api";
+import { isStale } from "./file_guard";
 import { isOriginal, readProgress } from "./lesson_flow";
 import { createCloseSignal, isCodeCell } from "./notebooks";
+import { getStorageKey } from "./real_file";
 
 /** The metadata of a cell that was running, or whose question had just been answered, when the learner left. */
 export const INTERRUPTED_KEY = "hasim_interrupted";
@@ -24,7 +25,7 @@ const MAX_AGE_MS = 120_000; // after that, the learner may have continued in ano
 /** The choice that was clicked in each question, and the run of its cell that asked. */
 const answers = new WeakMap<ICellModel, { answer: string; executionCount: number | null }>();
 
-const getKey = ({ context }: NotebookPanel) => `hasim:unsaved:${PageConfig.getBaseUrl()}:${context.path}`;
+const getKey = ({ context }: NotebookPanel) => getStorageKey("unsaved", context.path);
 
 /** Mark the cell of a lesson whose result is still on its way from the kernel. */
 export function markInterrupted({ content: notebook }: NotebookPanel): void {
@@ -74,7 +75,7 @@ export function attachUnsavedWork(panel: NotebookPanel): void {
   }, panel);
 
   function store(): void {
-    if (!panel.hasClass("hasim-lesson")) return;
+    if (!panel.hasClass("hasim-lesson") || isStale(context)) return;
     markInterrupted(panel);
     const cells = listCells().filter((cell) => !saved.has(JSON.stringify(cell)));
     sessionStorage.setItem(getKey(panel), JSON.stringify({ leftAt: Date.now(), cells } satisfies UnsavedWork));

@@ -1,5 +1,6 @@
 """Browser tests of how a lesson comes back after a reload, a close, or the end of its kernel."""
 
+import json
 import shutil
 from typing import Any
 
@@ -124,6 +125,44 @@ def test_open_card_is_in_view_after_a_reload(lab_page: LabPage, name: str, count
         wait_for_rest(page)
         lab_page.save_screenshot(f"in-view-{name}-{number}")
         assert page.evaluate(IS_STOP_IN_VIEW), number
+
+
+@pytest.mark.exhaustive
+def test_lesson_with_only_exercises_left_opens_at_the_first_one(lab_page: LabPage) -> None:
+    page = lab_page.page
+    start(lab_page)
+    for position, (_, button) in enumerate(interruptions.CLICKS):
+        wait_for_stop(page, position)
+        page.locator(button).first.click()
+    page.wait_for_selector(".hasim-stop", state="detached")
+    wait_for_rest(page)
+    interruptions.close_and_reopen(page)
+    page.wait_for_selector(LIVE_BOARD)
+    wait_for_rest(page)
+    lab_page.save_screenshot("only-exercises-left")
+    box = page.locator("[data-hasim-cell=exercise] .hasim-run").first.bounding_box()
+    assert 0 < box["y"] < LAPTOP["height"] - box["height"]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("execution_count", [None, 1])
+def test_hidden_cell_whose_output_was_lost_has_a_start_button(lab_page: LabPage, execution_count: int | None) -> None:
+    """The page was left while the cell was running, and the kernel still has the Board."""
+    page = lab_page.page
+    lab_page.open_lesson("24-practice.ipynb", "en")
+    page.click("[data-hasim-cell=setup] .hasim-run")
+    page.wait_for_selector(".hasim-live .hasim-card")
+    wait_for_rest(page)
+    notebook, url = json.loads(lab_page.save()), page.url
+    page.goto("about:blank")
+    notebook["cells"][1] |= {"outputs": [], "execution_count": execution_count}
+    lab_page.path.write_text(json.dumps(notebook), encoding="utf-8")
+    page.goto(url)
+    page.wait_for_selector(".hasim-docked")
+    wait_for_rest(page)
+    if not page.is_visible(".hasim-live .hasim-card"):  # `hasim lab` would have started it.
+        page.get_by_role("button", name="Start", exact=True).click()
+    page.wait_for_selector(".hasim-live .hasim-card")
 
 
 @pytest.mark.exhaustive

@@ -71,6 +71,7 @@ def test_continue_from_file_executes_nothing(lab_page: LabPage, tmp_path: Path) 
     page = lab_page.page
     executed = record_executed_code(page)
     lab_page.open_lesson("01-failover.ipynb", "en")
+    untrusted.check_file_is_refused(page, tmp_path / "friend.ipynb")
     notebook = json.loads(lab_page.path.read_bytes())
     notebook["metadata"]["hasim_record"] = untrusted.RECORD
     cells = {cell["id"]: cell for cell in notebook["cells"]}
