@@ -209,11 +209,11 @@ class Classroom(RuleBasedStateMachine):
     def leave_tab_for_next_submission(self, computer: str, learner: str, is_blank: bool, changes: Changes) -> None:
         """Stop the server, and open a notebook of the same name, either in another folder or in place of this one."""
         self.work(changes)
+        self.page.is_stale = True
         self.old_tabs.append(self.page)
         self.kernels.clear()
         path = self.root / computer / self.page.path.name
         write_record(path, None if is_blank else self.handout)
-        path.write_text(path.read_text("utf-8") + " " * next(self.numbers) + "\n", "utf-8")  # No two files are equal.
         self.learners[path] = learner
         self.open(path)
 

@@ -42,7 +42,8 @@ class RecordPage:
         self.messages: list[RecordMessage] = []
         self._id = uuid4().hex
         pages, unsaved_json = [self._id], ""
-        self._written = self._read_file()
+        self.is_stale = False
+        """Whether the page has found that its server or its file has changed."""
         if previous and previous.path == path:  # A page leaves its work under the real path.
             pages += [] if previous.is_stale else [previous._id]
             unsaved_json = previous._format_unsaved()
@@ -53,14 +54,6 @@ class RecordPage:
     def backup(self) -> Any:
         """The notice that the page shows, or None."""
         return self.messages[-1]["backup"]
-
-    @property
-    def is_stale(self) -> bool:
-        """Whether the file has changed since the page read or wrote it."""
-        return self._read_file() != self._written
-
-    def _read_file(self) -> bytes:
-        return self.path.read_bytes() if self.path.exists() else b""
 
     @contextmanager
     def use_kernel(self, *, is_delivered: bool = True) -> Iterator[RecordKeeper]:
@@ -90,7 +83,6 @@ class RecordPage:
         """Save the notebook."""
         write_record(self.path, self.record)
         self._in_file = self.record
-        self._written = self._read_file()
         if tells_kernel:
             with self.use_kernel() as kernel:
                 kernel.mark_saved(_get_version(self.record))
