@@ -117,9 +117,9 @@ export function wrapSaves(context: NotebookPanel["context"], perform: (save: () 
 export const cancelSave = (): Promise<never> =>
   Promise.reject(Object.assign(new Error("Cancel"), { name: "ModalCancelError" }));
 
-/** Start or restart a notebook's kernel only if `canStart` agrees. Jupyter signals a new kernel only afterward. */
+/** Start a notebook's kernel only if `canStart` agrees. Jupyter signals a new kernel only afterward. */
 export function guardKernelStarts(session: NotebookPanel["sessionContext"], canStart: () => Promise<boolean>): void {
-  for (const name of ["changeKernel", "restartKernel", "startKernel"] as const) {
+  for (const name of ["changeKernel", "startKernel"] as const) {
     const start = session[name].bind(session);
     const guarded = async (options?: object) => ((await canStart()) ? start(options) : null);
     if (!Reflect.set(session, name, guarded)) reportMissing(`SessionContext.${name}`);

@@ -32,7 +32,7 @@ test("nothing is reported while the APIs exist", () => {
     assert.equal(api.readRenderStatus({ widgets: [], node: { textContent: "Loading widget..." } } as never), "loading");
     assert.ok(api.findContentLayout({ content: 1, layout: { widgets: [1], insertWidget() {} } } as never));
     api.wrapSaves({ save() {}, saveAs() {} } as never, () => {});
-    api.guardKernelStarts({ changeKernel() {}, restartKernel() {}, startKernel() {} } as never, async () => true);
+    api.guardKernelStarts({ changeKernel() {}, startKernel() {} } as never, async () => true);
   });
   assert.deepEqual(missing, []);
 });
@@ -50,7 +50,7 @@ const USES: Record<string, () => void> = {
   "Terminal._term": () => assert.equal(api.findXterm({} as never), null),
   "Context.save": () => api.wrapSaves(makeReadOnly({ save() {}, saveAs() {} }, "save"), () => {}),
   "SessionContext.startKernel": () => {
-    const session = makeReadOnly({ changeKernel() {}, restartKernel() {}, startKernel() {} }, "startKernel");
+    const session = makeReadOnly({ changeKernel() {}, startKernel() {} }, "startKernel");
     api.guardKernelStarts(session, async () => true);
   },
 };
