@@ -1,4 +1,4 @@
-"""A stand-in for the page's side of the record, ``record_state.ts``, which talks to a real `RecordKeeper`."""
+"""A stand-in for the page, ``record_state.ts`` and ``file_guard.ts``, with a real `RecordKeeper`."""
 
 from __future__ import annotations
 
@@ -42,8 +42,10 @@ class RecordPage:
         self.messages: list[RecordMessage] = []
         self._id = uuid4().hex
         pages, unsaved_json = [self._id], ""
-        if previous:
-            pages.append(previous._id)
+        self.is_stale = False
+        """Whether the page has found that its server or its file has changed."""
+        if previous and previous.path == path:  # A page leaves its work under the real path.
+            pages += [] if previous.is_stale else [previous._id]
             unsaved_json = previous._format_unsaved()
         with self.use_kernel() as kernel:
             kernel.connect(json.dumps(self.record), pages, unsaved_json)
