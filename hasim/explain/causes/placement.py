@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.cib.status import HistoryEntry
 from hasim.core.node import Node
-from hasim.core.resource import Clone, Primitive, Resource
+from hasim.core.resource import Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.actions.config_changes import DEFINITION_CHANGE, DigestComparison, compare_digests
 from hasim.core.scheduler.history.mark_active import is_multiply_active
@@ -81,12 +81,18 @@ def _trace_restart(
         is_on_other_node = cause_row.origin != row.origin
         if is_on_other_node and _waits_for_all_instances(cluster.resource(row.resource), other):
             key = "after-all"
+        elif _is_same_group(cluster.resource(row.resource), other):
+            key = "after-member"
         else:
             key = "after"
         links.append(ResourceDependency(key, row.resource, cause_row.resource))
         seen.add(cause_row.resource)
         row = cause_row
     return row, links
+
+
+def _is_same_group(dependent: Resource | None, other: Resource) -> bool:
+    return dependent is not None and isinstance(other.parent, Group) and dependent.parent is other.parent
 
 
 def _waits_for_all_instances(dependent: Resource | None, other: Resource) -> bool:
@@ -273,6 +279,9 @@ def _explain_other_nodes(
             names = format_list([node.name for node in promoted], lang)
             clauses.append(translate("placement_reason.promoted", lang, nodes=names))
     main = select_deciding(causes)
+    if main and main[0].key in categories.UNAVAILABLE_NODE and not state.old_nodes:
+        # A node that is unavailable does not explain why the resource is not on one that is available.
+        main = [*main, *select_deciding([cause for cause in causes if cause.key not in categories.UNAVAILABLE_NODE])]
     dependencies = [cause.dependency.describe(lang) for cause in main if cause.dependency]
     return causes, [*clauses, *main, *dependencies[:1]]
 

@@ -6,10 +6,11 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import takewhile
 from typing import Final
 
 from hasim.core.cib.score import INFINITY
-from hasim.core.resource import Primitive
+from hasim.core.resource import Group, Primitive
 from hasim.core.roles import OnFail
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
@@ -193,6 +194,9 @@ class DeciderFinder(ReactionWriter):
 
         An event is preferred to scores: a recovery in place, new quorum, a removed obstacle, or a fencing.
         """
+        joint_restart = self._describe_joint_restart(episode, outcome)
+        if joint_restart:
+            return [joint_restart]
         if outcome.kind == "restarted":
             recovery = self._describe_recovery(episode, outcome)
             if recovery:
@@ -313,6 +317,21 @@ class DeciderFinder(ReactionWriter):
             if cause.key == "target-role" and cause.links:  # A resource that it depends on was disabled.
                 dependency = cause.links[0]
                 return Clause(dependency.describe(self.lang), elements=(dependency.id,))
+        return None
+
+    def _describe_joint_restart(self, episode: Episode, outcome: Outcome) -> Clause | None:
+        """Name the group that made a resource stop and start with a member whose restart was requested."""
+        if outcome.kind not in ("started", "restarted"):
+            return None
+        requested = [each.resources[0] for each in episode.find_triggers(outcome) if each.kind == "restart_requested"]
+        leaves = self._list_leaves(outcome) if requested else []
+        group = leaves[0].parent if leaves else None
+        if not isinstance(group, Group):
+            return None
+        members = (member.configured_id for member in group.leaves())
+        for other in takewhile(lambda name: name != outcome.resource, members):
+            if other in requested:
+                return Clause(ResourceDependency("after-member", outcome.resource, other).describe(self.lang))
         return None
 
     def _lacked_stickiness(self, outcome: Outcome) -> bool:

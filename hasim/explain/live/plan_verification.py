@@ -12,8 +12,8 @@ from hasim.explain.cause import ResourceDependency, join_clauses
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
-from hasim.explain.live.trial import Trial, run_trial
-from hasim.explain.scheduling.transition_prediction import select_instances
+from hasim.explain.live.trial import Trial, list_leaves, run_trial
+from hasim.explain.scheduling.transition_prediction import is_active_on, select_instances
 from hasim.explain.situations import Situation
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n import translate
@@ -76,7 +76,10 @@ def _has_happened(plan: str, name: str, node: str, trial: Trial) -> bool:
     if viewpoint is None:  # No node runs the cluster any longer.
         return True
     status = read_cib_status(viewpoint.cib, int(world.now), world.timezone)
-    return node not in status.resources.get(name, ())
+    # The status also omits a resource that has failed, although its stop is still due.
+    is_node_active = status.nodes.get(node) in ("online", "standby", "maintenance")
+    has_failed_there = any(leaf.failed and is_active_on([leaf], node) for leaf in list_leaves(world, name))
+    return node not in status.resources.get(name, ()) and not (is_node_active and has_failed_there)
 
 
 def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[str]:

@@ -32,7 +32,7 @@ FAILED = build_history("d", ("monitor", 7))
             ("e", "restarts", ("n1",)),
             [
                 translate("explain.failed", "en", operation="monitor", resource="d", nodes="n1", result="not running"),
-                translate("dependency.after", "en", resource="e", other="d"),
+                translate("dependency.after-member", "en", resource="e", other="d"),
             ],
             id="the failure is that of another resource",
         ),
@@ -43,7 +43,7 @@ FAILED = build_history("d", ("monitor", 7))
             ("e", "restarts", ("n1",)),
             [
                 translate("restart.start", "en", resource="d", node="n1"),
-                translate("dependency.after", "en", resource="e", other="d"),
+                translate("dependency.after-member", "en", resource="e", other="d"),
             ],
             id="another resource starts first",
         ),
