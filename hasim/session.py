@@ -1849,7 +1849,9 @@ class Session(Replay):
         >>> Session("tutorial").why("httpd").nodes
         ('node1',)
         """
+        from hasim.explain.causes.machine_facts import add_boot_facts
         from hasim.explain.live.reactions import add_reaction
+        from hasim.explain.live.recurrence import add_prevention
         from hasim.explain.live.remedy_trials import Verifier
         from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 
@@ -1871,7 +1873,9 @@ class Session(Replay):
                 self.replay.tools
             )
         explanation = verifier.verify(explain_subject(world, records, resource, lang, seen_from))
-        explanation = add_reaction(explanation, self._list_episodes(moment), world)
+        episodes = self._list_episodes(moment)
+        explanation = add_boot_facts(add_reaction(explanation, episodes, world), world, records)
+        explanation = add_prevention(explanation, world, episodes, steps)
         return verifier.add_move_remedies(explanation).with_tools(self.replay.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
@@ -1922,10 +1926,11 @@ class Session(Replay):
     def remedies(
         self, resource: str, node: str | None = None, *, seen_from: str | None = None, lang: str = ""
     ) -> list[Remedy]:
-        """Suggest changes that would let a resource run, or that would prevent the fencing behind its failover.
+        """Suggest changes that would let a resource run, and one that would keep its problem from recurring.
 
         Each remedy has been run on a copy of the cluster, where it worked and stopped nothing else. A manual repair
-        cannot be tried, so only the steps before it have commands.
+        cannot be tried, so only the steps before it have commands. A change with ``is_prevention`` comes last. With
+        it, the same fault did less harm on a copy.
 
         Parameters
         ----------

@@ -6,7 +6,8 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from itertools import pairwise
+from itertools import groupby, pairwise
+from operator import attrgetter
 from typing import Final
 
 from hasim.explain import categories
@@ -166,16 +167,8 @@ class Explanation:
 
     @cached_property
     def remedies(self) -> tuple[Remedy, ...]:
-        """The remedies, most advisable first, computed on first use. The first removes what the text names first."""
-        remedies = list(dict.fromkeys(self.find_remedies()))
-        starts_with_causes = self.is_problem and not (self.mistake or self.hidden_cause or self.agent_error)
-        if starts_with_causes:
-            remedies.sort(key=self._rank_remedy)
-        return tuple(remedies)
-
-    def _rank_remedy(self, remedy: Remedy) -> tuple[bool, int]:
-        positions = (index for index, cause in enumerate(self.causes) if cause.is_addressed_by(remedy.changes))
-        return remedy.is_destructive, next(positions, len(self.causes))
+        """The remedies, most advisable first, and then the changes that prevent a repeat, computed on first use."""
+        return tuple(dict.fromkeys(self.find_remedies()))
 
     @property
     def symptom(self) -> str:
@@ -375,9 +368,9 @@ class Explanation:
         if self.evidence:
             lines += ["", translate("explanation.evidence", lang)]
             lines += [f"  {_abbreviate(line)}" for line in self.evidence]
-        if self.remedies:
-            lines += ["", translate("explanation.remedies", lang)]
-            for remedy in self.remedies:
+        for is_prevention, remedies in groupby(self.remedies, key=attrgetter("is_prevention")):
+            lines += ["", translate("explanation.preventions" if is_prevention else "explanation.remedies", lang)]
+            for remedy in remedies:
                 lines += [f"  {line}" for line in remedy.format_lines(lang)]
         return lines
 

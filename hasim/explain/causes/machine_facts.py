@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from hasim.explain.cause import format_names, list_cause_nodes, select_causes
-from hasim.explain.causes.membership import has_idle_sbd
+from hasim.explain.causes.membership import has_idle_sbd, read_enablement
 from hasim.explain.explanation import Explanation, add_statements
-from hasim.explain.statement import HIDDEN_CAUSE, Statement
+from hasim.explain.statement import ACTUAL_STATE, HIDDEN_CAUSE, Statement, StatementRole
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.records import FatalErrorRecord, OperationRecord, WatchdogRecord
 from hasim.simulator.stack.world import World
@@ -35,6 +35,31 @@ def add_machine_facts(explanation: Explanation, world: World, records: Sequence[
             fields = {"nodes": format_names(idle, explanation.lang)}
             facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.sbd-idle", fields))
     return add_statements(explanation, *facts, first=True)
+
+
+def add_boot_facts(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Explanation:
+    """Add to the explanation of a problem that a missing node does not start Pacemaker at boot."""
+    if not explanation.is_problem:
+        return explanation
+    return add_statements(explanation, *state_boot_settings(explanation, world, records, ACTUAL_STATE))
+
+
+def state_boot_settings(
+    explanation: Explanation, world: World, records: Sequence[EventRecord], role: StatementRole
+) -> Iterator[Statement]:
+    """Yield a statement for each node that an explanation finds offline because Pacemaker is not enabled on it."""
+    for node in list_cause_nodes(select_causes(explanation.causes, "offline-software")):
+        if _has_booted_without_pacemaker(world, records, node):
+            yield Statement(role, "hidden_cause.not-enabled", {"node": node})
+
+
+def _has_booted_without_pacemaker(world: World, records: Sequence[EventRecord], node: str) -> bool:
+    """Return whether a node on which Pacemaker is disabled has not been a member since it was restarted."""
+    machine = world.machines[node]
+    has_run = any(item.node == node and item.kind == "membership" and item.time > machine.booted for item in records)
+    if machine.booted <= 0 or has_run:
+        return False
+    return read_enablement(world, node, "pacemaker.service") == "disabled"
 
 
 def _state_fatal_errors(explanation: Explanation, world: World, records: Sequence[EventRecord]) -> Iterator[Statement]:

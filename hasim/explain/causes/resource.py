@@ -478,7 +478,7 @@ class ResourceExplainer:
             remedies = self._verify_combinations(_combine_first_changes(causes))
         if not remedies:  # Try all changes at once.
             remedies = self._verify_combinations([changes])
-        return prefer_safe_remedies(remedies)
+        return sorted(prefer_safe_remedies(remedies), key=lambda remedy: remedy.is_destructive)
 
     def _enable_first(self, remedies: list[Remedy]) -> list[Remedy]:
         """Return remedies that first enable a disabled resource, which would stop as soon as it is managed again."""

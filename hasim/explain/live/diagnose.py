@@ -12,9 +12,10 @@ from hasim.core.cib.score import parse_score
 from hasim.core.moves import PREFERENCE_PREFIX, is_from_move
 from hasim.core.resource import Primitive
 from hasim.explain import categories
-from hasim.explain.cause import list_cause_nodes, select_causes
+from hasim.explain.cause import select_causes
 from hasim.explain.causes.fencing_loop import find_fencing_loop
-from hasim.explain.causes.membership import is_starting, read_enablement
+from hasim.explain.causes.machine_facts import state_boot_settings
+from hasim.explain.causes.membership import is_starting
 from hasim.explain.causes.protection import find_missing_protection
 from hasim.explain.causes.resource import find_unsettled_resources
 from hasim.explain.causes.storage import find_storage_faults
@@ -129,19 +130,8 @@ def _mention_machines(finding: Explanation, world: World, records: Sequence[Even
         for node in sorted(world.network.unplugged):
             if world.machines[node].on:
                 facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.unplugged", {"node": node}))
-    for node in list_cause_nodes(select_causes(finding.causes, "offline-software")):
-        if _has_booted_without_pacemaker(world, records, node):
-            facts.append(Statement(HIDDEN_CAUSE, "hidden_cause.not-enabled", {"node": node}))
+    facts += state_boot_settings(finding, world, records, HIDDEN_CAUSE)
     return add_statements(finding, *facts, first=True)
-
-
-def _has_booted_without_pacemaker(world: World, records: Sequence[EventRecord], node: str) -> bool:
-    """Return whether a node on which Pacemaker is disabled has not been a member since it was restarted."""
-    machine = world.machines[node]
-    has_run = any(item.node == node and item.kind == "membership" and item.time > machine.booted for item in records)
-    if machine.booted <= 0 or has_run:
-        return False
-    return read_enablement(world, node, "pacemaker.service") == "disabled"
 
 
 def _detect_findings(context: Context, commands: Sequence[PastCommand], *, has_refusals: bool) -> list[Finding]:

@@ -16,7 +16,7 @@ from hasim.explain import categories
 from hasim.explain.cause import format_names, list_cause_nodes, select_causes
 from hasim.explain.causes.membership import diagnose_link
 from hasim.explain.explanation import NODE_SITUATIONS, Explanation, Reaction, add_statements
-from hasim.explain.live.deciders import DeciderFinder, find_previous_hosts, rank_obstacles
+from hasim.explain.live.deciders import DeciderFinder, find_previous_hosts
 from hasim.explain.live.history import describe_fencing_reason, find_last_placement, format_time
 from hasim.explain.live.triggers import describe_trigger
 from hasim.explain.live.wording import Clause
@@ -61,10 +61,6 @@ def add_reaction(explanation: Explanation, episodes: Sequence[Episode], world: W
         reaction = explainer.explain_placement(explanation)
     elif explanation.situation in DOWN_SITUATIONS:
         reaction = explainer.explain_loss(explanation)
-        if reaction:  # Put the causes in the order in which the reaction names them, which the remedies follow.
-            named = rank_obstacles(explanation, reaction.triggers)
-            others = [cause for cause in explanation.causes if cause not in named]
-            explanation = replace(explanation, causes=(*named, *others))
     else:
         reaction = None
     if reaction and reaction.decider:  # A failure that is not among the causes decides nothing, but reads like one.

@@ -1,26 +1,128 @@
-"""The changes that keep a fencing or a split brain from happening again.
+"""The changes that keep a fault from doing the same harm again.
 
-The cluster is made whole on a copy of the world, and the fault is repeated there with the change in place.
+Each is offered only after the fault has been repeated on a copy of the world, with the change in place. For a fencing
+or a split brain, the copy is the present cluster, made whole. Otherwise, it is the cluster before the user's fault.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from dataclasses import replace
+from functools import partial
 
+from hasim.core.cib import Cib
+from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.fence_race import find_fence_race
+from hasim.explain.live.prevention_table import EDITS, Edit, Evidence
 from hasim.explain.live.preventions import prevent_fence_race, prevent_split_brain
+from hasim.explain.live.repetition import Incident, find_incident
 from hasim.explain.live.retest import retest_failure
-from hasim.explain.live.trial import list_start_steps, run_trial
-from hasim.explain.remedies import RemedyChange
+from hasim.explain.live.trial import TrialStep, list_start_steps, run_scheduler, run_trial
+from hasim.explain.mistakes.checks import find_config_errors
+from hasim.explain.remedies import Remedy, RemedyChange
+from hasim.explain.remedies.changes import adapt_changes
+from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.reason_text import TIMED_OUT
-from hasim.explain.scheduling.transition_prediction import strip_instance
-from hasim.replay.history.episodes import list_fencings
+from hasim.explain.scheduling.transition_prediction import TransitionPrediction, strip_instance
+from hasim.explain.scheduling.what_if import WhatIfScheduler
+from hasim.explain.statement import MISTAKE
+from hasim.replay.history.episodes import Episode, list_fencings
+from hasim.replay.log.board_actions import choose_installed_tools
+from hasim.replay.log.steps import Step
 from hasim.simulator.engine import EventRecord
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World, apply_fault
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import OperationRecord
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.tools.equivalents.verbs import CRM, PCS
+
+
+def add_prevention(
+    explanation: Explanation, world: World, episodes: Sequence[Episode], steps: Sequence[Step]
+) -> Explanation:
+    """Append to the remedies a change with which the fault behind the explained state does less harm, if there is one.
+
+    `episodes` and `steps` are the history that has led to `world`.
+    """
+    episode = _find_cause_episode(explanation, episodes)
+    if episode is None:
+        return explanation
+    incident = find_incident(episode, episodes, steps, is_lasting=explanation.is_problem)
+    return replace(explanation, find_remedies=partial(_list_with_prevention, explanation, world, incident))
+
+
+def _find_cause_episode(explanation: Explanation, episodes: Sequence[Episode]) -> Episode | None:
+    """Return the episode that an explanation tells or, for a node that is missing, the last one that it began in."""
+    triggers = explanation.reaction.triggers if explanation.reaction else ()
+    for episode in reversed(episodes):
+        if triggers:
+            if triggers[0] in episode.triggers:
+                return episode
+        elif explanation.is_problem and explanation.subject in episode.before.nodes:
+            if episode.before.stacks[explanation.subject].launcher:
+                return episode
+    return None
+
+
+def _list_with_prevention(explanation: Explanation, world: World, incident: Incident | None) -> list[Remedy]:
+    """Return the remedies and the first prevention that passes its trial. The fix of a mere warning is a candidate."""
+    warning_fixes = _select_warning_fixes(explanation, world)
+    remedies = [remedy for remedy in explanation.remedies if remedy not in warning_fixes]
+    viewpoint = find_viewpoint(world)
+    if incident is None or viewpoint is None:
+        return remedies
+    evidence = Evidence(explanation, unpack_now(viewpoint.cib, world), incident.episode)
+    for suggest in EDITS:
+        for edit in suggest(evidence):
+            if _does_less_harm(incident, edit) and not _stops_anything(world, viewpoint.cib, edit.change):
+                change = _adapt_to_tools(edit.change, world, viewpoint.cib, viewpoint.node)
+                return [*remedies, Remedy((change,), lang=explanation.lang, is_prevention=True)]
+    for fix in warning_fixes:
+        if not fix.risk and not fix.is_manual and _does_less_harm(incident, Edit(fix.changes[0])):
+            return [*remedies, replace(fix, is_prevention=True)]
+    return remedies
+
+
+def _select_warning_fixes(explanation: Explanation, world: World) -> list[Remedy]:
+    """Return the remedies for a healthy resource that only correct a mistake which has not decided its state."""
+    if explanation.is_problem or not explanation.remedies or not explanation.warnings:
+        return []
+    decision = run_scheduler(world)
+    errors = find_config_errors(decision) if decision else ()
+    deciding = select_statements(explanation, MISTAKE)
+    targets = {error.fix.target for error in errors if error.fix and error.to_statement() not in deciding}
+    fixes = [remedy for remedy in explanation.remedies if {change.target for change in remedy.changes} <= targets]
+    return [fix for fix in fixes if not any(cause.is_addressed_by(fix.changes) for cause in explanation.causes)]
+
+
+def _does_less_harm(incident: Incident, edit: Edit) -> bool:
+    """Return whether an edit avoids some of the harm of a fault, and adds none except to what it sacrifices."""
+    harm = incident.repeat(TrialStep(edit.change.node, edit.change.low), edit.delay_seconds)
+    if harm is None:
+        return False
+    accepted = {damage for damage in harm | incident.harm if edit.sacrifice and damage.resource == edit.sacrifice}
+    return harm - accepted < incident.harm - accepted
+
+
+def _stops_anything(world: World, cib: Cib, change: RemedyChange) -> bool:
+    """Return whether making a change now would have the cluster stop or move a resource that it leaves alone."""
+    scheduler = WhatIfScheduler(cib, int(world.now), get_timezone(world.timezone))
+    decision = scheduler.try_schedule(change.edit)
+    if decision is None:
+        return True
+    prediction = TransitionPrediction(decision)
+    return any("stop" in prediction.get_state(leaf.configured_id).tasks for leaf in decision.cluster.leaves())
+
+
+def _adapt_to_tools(change: RemedyChange, world: World, cib: Cib, admin_node: str) -> RemedyChange:
+    """Replace the command of a shell that is not installed with that of the other shell, or the low-level one."""
+    (change,) = adapt_changes([change], cib)
+    node = change.node or admin_node
+    crm = change.crm if choose_installed_tools(world, node, CRM) == CRM else ""
+    pcs = change.pcs if choose_installed_tools(world, node, PCS) == PCS else ""
+    return replace(change, crm=crm or pcs or change.low, pcs=pcs or crm or change.low)
 
 
 def find_fencing_prevention(

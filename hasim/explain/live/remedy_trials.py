@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
-from itertools import chain, takewhile
+from itertools import chain, product, takewhile
 from typing import Final
 
 from hasim.core.cib import Cib
@@ -26,6 +26,7 @@ from hasim.explain.explanation import NODE_SITUATIONS, Explanation, add_statemen
 from hasim.explain.live.installation import suggest_power_switch
 from hasim.explain.live.outage import explain_outage, is_website_up
 from hasim.explain.live.plan_verification import PLANS, verify_plan
+from hasim.explain.live.ranking import assess_trial, sort_remedies
 from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention, repair_network
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
@@ -47,11 +48,11 @@ from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.explain.scheduling.transition_prediction import is_active_on, strip_instance
 from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.situations import Situation
-from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, Statement
+from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, MISTAKE, Statement
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.network.reachability import can_ping, resolve
 from hasim.simulator.linux.time_formats import get_timezone
-from hasim.simulator.stack.status.cluster_status import find_running
+from hasim.simulator.stack.status.cluster_status import find_running, read_fail_counts
 from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import Simulation, World
@@ -105,11 +106,20 @@ class Verifier:
         updated = self._add_masked_fault(self._update_faults(explanation))
         if self._viewpoint is not None and updated.situation in PLANS:
             updated = verify_plan(updated, Context(self._world, self._records, self._viewpoint, self._lang))
+        cleanups = self._suggest_early_expiry() if updated.situation == "stalled.unknown" else []
+        if cleanups:
+            explanation = replace(explanation, situation=updated.situation, find_remedies=lambda: cleanups)
         return replace(
             updated,
             find_forecast=partial(forecast_resource, updated, self._world),
             find_remedies=partial(self._select_remedies, explanation, others),
         )
+
+    def _suggest_early_expiry(self) -> list[Remedy]:
+        """Return the cleanups of the failures that may have expired, which Pacemaker 1.1 notices only at a recheck."""
+        failed = dict.fromkeys(name for name, _ in read_fail_counts(self._world))
+        expiring = [name for name in failed if any(leaf.failure_timeout for leaf in list_leaves(self._world, name))]
+        return [Remedy((changes.clean_up_everywhere(name),), lang=self._lang) for name in expiring]
 
     def add_move_remedies(self, explanation: Explanation) -> Explanation:
         """If a move has had no effect, start the remedies with the most advisable one that completes it."""
@@ -151,7 +161,7 @@ class Verifier:
         for remedy in self._select_working(self._prepare_candidates(remedies), is_placed, resource):
             shortened = self._shorten(remedy, is_placed, resource)
             shortest.setdefault(frozenset(shortened.changes), shortened)
-        return sorted(shortest.values(), key=lambda remedy: remedy.is_destructive)
+        return sort_remedies(shortest.values())
 
     def _shorten(self, remedy: Remedy, goal: Goal, resource: str) -> Remedy:
         """Drop each change without which a verified remedy still reaches its goal.
@@ -323,6 +333,8 @@ class Verifier:
                 return (replace(change, key="reconnect.unknown", fields={"hosts": " ".join(unknown)}),)
             if self._is_firewalled(change.fields["node"], change.fields["hosts"]):
                 return (replace(change, key="reconnect.firewall"),)
+            repair = _name_network_repair(self._world, [change.fields["node"]], change.fields["hosts"].split())
+            return (replace(change, fields={**change.fields, **repair}),)
         if change.key == "fence-device" and self._viewpoint:
             return suggest_power_switch(self._world, self._viewpoint.cib, self._viewpoint.node)
         if _PLACEHOLDER.search(change.crm):  # The user has to fill in a value.
@@ -345,8 +357,8 @@ class Verifier:
         return any(can_ping(opened, node, address) and not can_ping(sim, node, address) for address in addresses)
 
     def _select_remedies(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> list[Remedy]:
-        """Return the remedies that work, with the destructive ones last, and with what prevents a recurrence."""
-        remedies = sorted(self._select_repairs(explanation, others), key=lambda remedy: remedy.is_destructive)
+        """Return the remedies that work, most advisable first, after what ends a split brain or repeated fencing."""
+        remedies = sort_remedies(self._select_repairs(explanation, others), self._list_corrections(explanation))
         view = self._viewpoint
         if view is None:  # No node runs the cluster.
             return remedies
@@ -365,6 +377,13 @@ class Verifier:
             steps = tuple(dict.fromkeys(steps + remedies[0].changes))
         preventive = self._select_working([Remedy(steps, lang=self._lang)], goal=_accept_any, resource=name)
         return preventive + remedies
+
+    def _list_corrections(self, explanation: Explanation) -> list[RemedyChange]:
+        """Return the fix of the mistake with which an explanation starts, if it has one."""
+        mistakes = select_statements(explanation, MISTAKE)
+        decision = run_scheduler(self._world) if mistakes else None
+        errors = find_config_errors(decision) if decision else ()
+        return [error.fix for error in errors if error.fix and error.to_statement() in mistakes]
 
     def _find_second_copy(self, name: str, view: Viewpoint) -> str:
         """Return a node outside the cluster on which a primitive runs in addition, or ""."""
@@ -389,7 +408,7 @@ class Verifier:
 
     def _advise_reconnecting(self, nodes: Sequence[str], view: Viewpoint) -> RemedyChange:
         fields = {"node": format_names(nodes, self._lang), "hosts": format_names(view.members, self._lang)}
-        return changes.advise("reconnect", fields, keep_cib)
+        return changes.advise("reconnect", fields | _name_network_repair(self._world, nodes, view.members), keep_cib)
 
     def _suggest_reconnecting(self, explanation: Explanation) -> list[Remedy]:
         """Return the repair of the network if nodes are missing because of it, and that solves the problem."""
@@ -403,7 +422,9 @@ class Verifier:
             return []
         remedy = Remedy((self._advise_reconnecting(cut_off, view),), lang=self._lang)
         trial = run_trial(repair_network(world), steps=[])
-        return [remedy] if self._is_solved(explanation, remedy, trial) else []
+        if not self._is_solved(explanation, remedy, trial):
+            return []
+        return [replace(remedy, assessment=assess_trial(self._run(()), trial, explanation.primitive, self._lang))]
 
     def _suggest_monitoring(self, explanation: Explanation) -> list[Remedy]:
         """Return the changes that let the cluster detect a fault that it has missed, and therefore recover from it."""
@@ -425,8 +446,6 @@ class Verifier:
     def _select_repairs(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
         candidates = self._prepare_candidates([*self._suggest_monitoring(explanation), *explanation.remedies])
-        if explanation.mistake:  # The text starts with it, and a cleanup would leave it in place.
-            candidates.sort(key=lambda remedy: remedy.changes[0].category != "option")
         if "no-fence-device" in explanation.cause_keys:
             candidates += self._suggest_disabling_fencing()
         name = explanation.primitive
@@ -471,6 +490,12 @@ class Verifier:
         if not candidates and self._viewpoint and explanation.is_problem:  # No change is enough for the scheduler.
             singles = list_single_remedies(explanation.causes[:1], self._viewpoint.cib, self._lang)
             candidates = self._prepare_candidates(remedy for remedy in singles if not remedy.risk)
+            # The scheduler cannot foresee what agents do once they run, such as setting a promotion score.
+            found = self._select_working(
+                [each for each in candidates if not each.is_manual], goal, explanation.primitive
+            )
+            if found:
+                return found
         first_steps = []
         for remedy in candidates[:2]:
             # The first part must remove at least one cause without doing harm.
@@ -524,7 +549,8 @@ class Verifier:
             attempt = self._try_tools(remedy, is_safe_success)
             if attempt:
                 tried, trial = attempt
-                kept.append(replace(tried, effects=self._list_side_effects(trial, resource)))
+                assessment = assess_trial(self._run(()), trial, resource, self._lang)
+                kept.append(replace(tried, effects=self._list_side_effects(trial, resource), assessment=assessment))
         return kept
 
     def _list_side_effects(self, trial: Trial, resource: str) -> tuple[SideEffect, ...]:
@@ -687,6 +713,22 @@ class Verifier:
             return False
         has_new_problem = after is not None and explanation.primitive and after.is_problem
         return remaining.isdisjoint(addressed) and not has_new_problem
+
+
+def _name_network_repair(world: World, nodes: Sequence[str], peers: Sequence[str]) -> dict[str, str]:
+    """Return the fields that name the method, and any menu item, that reconnects nodes to other nodes or hosts."""
+    network = world.network
+    for node in (*nodes, *peers):
+        if node in network.unplugged:
+            return {"call": f'fault("plug", node="{node}")'}
+    for node, host in product(nodes, peers):
+        if frozenset((node, host)) in network.cuts:
+            return {"call": "heal()", "label": "menu.heal_all"}
+        if host in network.down:
+            return {"call": f'fault("host-up", host="{host}")'}
+        if (node, host) in network.unreachable:
+            return {"call": f'fault("reachable", node="{node}", host="{host}")'}
+    return {}
 
 
 def _is_last_resort(remedy: Remedy) -> bool:

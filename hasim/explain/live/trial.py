@@ -95,8 +95,11 @@ class _LimitedSimulation(Simulation):
         return super().step()
 
 
-def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
-    """Run steps on a copy of the world until one fails. The cluster settles after each, and once if there are none."""
+def run_trial(world: World, steps: Iterable[TrialStep], *, quick: bool = False) -> Trial:
+    """Run steps on a copy of the world until one fails. The cluster settles after each, and once if there are none.
+
+    With `quick`, it does not wait for the monitors that will find nothing new.
+    """
     sim = _LimitedSimulation(world)
     steps = list(steps)
     for node, line in steps:
@@ -108,9 +111,9 @@ def run_trial(world: World, steps: Iterable[TrialStep]) -> Trial:
             result = run_line(sim, node or _choose_node(sim), line)
             if result.exit:
                 return Trial(sim.freeze(), has_succeeded=False)
-        _settle(sim)
+        _settle(sim, quick=quick)
     if not steps:
-        _settle(sim)
+        _settle(sim, quick=quick)
     return Trial(sim.freeze(), has_succeeded=True)
 
 
@@ -136,9 +139,9 @@ def _choose_node(sim: Simulation) -> str:
     return viewpoint.node if viewpoint else sim.nodes[0]
 
 
-def _settle(sim: Simulation) -> None:
+def _settle(sim: Simulation, *, quick: bool) -> None:
     try:
         with limit_execution():
-            settle(sim)
+            settle(sim, quick=quick)
     except BudgetExceeded:
         return  # The state that was reached is judged like any other.

@@ -69,10 +69,12 @@ PREFERENCES = frozenset({"ban", "move", "prefer", "allow", "move-force"})
 CLEANUPS = ("cleanup", "repair", "install")
 """The categories of the changes that deal with a recorded failure."""
 _REMOVALS = frozenset({"remove-constraint", "remove-cli-constraint"})
+OVERRIDES = frozenset({"threshold", "remove-constraint", "stickiness", "health", "capacity", "clone-max", "property"})
+"""The categories of the changes that give up something that an administrator has configured."""
 DESTRUCTIVE = frozenset({"confirm-off", "power-off", "join.packaged", "join.sbd-header", "ticket"})
 """The changes that cut the power, erase something, or can corrupt data."""
 PHYSICAL = frozenset({"power-on", "power-off", "reconnect"})
-"""The changes to hardware, for which there is no command."""
+"""The changes to hardware, which have no command. Their fields may name a session's "call" and a menu's "label"."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,6 +256,9 @@ _META_KEYS = {
     "promoted-max": "promoted-max",
     "promoted-node-max": "promoted-max",
     "clone-node-max": "clone-node-max",
+    "failure-timeout": "prevent.failure-timeout",
+    "critical": "prevent.critical",
+    "interleave": "prevent.interleave",
 }
 
 
@@ -304,9 +309,15 @@ def disable_at_boot(node: str) -> RemedyChange:
     return replace(_build("disable-at-boot", "remedy.disable-at-boot", keep_cib, {"node": node}), node=node)
 
 
+def enable_at_boot(node: str) -> RemedyChange:
+    """Start the cluster software on a node at boot."""
+    return replace(_build("prevent.boot", "remedy.enable-at-boot", keep_cib, {"node": node}), node=node)
+
+
 def power_on(node: str) -> RemedyChange:
     """Power on a node. This change has no command line."""
-    return advise("power-on", {"node": node}, partial(cib_edits.mark_online, node=node))
+    fields = {"node": node, "label": "board.power_on", "call": f'power("{node}", on=True)'}
+    return advise("power-on", fields, partial(cib_edits.mark_online, node=node))
 
 
 def advise(key: str, fields: Mapping[str, str], edit: CibEdit, command: str = "") -> RemedyChange:
@@ -384,7 +395,8 @@ def fence_again(node: str) -> RemedyChange:
 
 def power_off(node: str) -> RemedyChange:
     """Power off a node that cannot be fenced. There is no command, so that nobody confirms the fencing too early."""
-    return advise("power-off", {"node": node}, partial(cib_edits.mark_fenced, node=node))
+    fields = {"node": node, "label": "board.power_off", "call": f'power("{node}", on=False)'}
+    return advise("power-off", fields, partial(cib_edits.mark_fenced, node=node))
 
 
 def add_fence_target(cib: Cib, device: str, node: str) -> RemedyChange | None:
@@ -573,6 +585,28 @@ def delay_fencing(device: str, name: str, value: str) -> RemedyChange:
     """Set a parameter that delays a fence device."""
     fields = {"resource": device, "name": name, "value": value}
     return _build("prevent.race", "remedy.device-parameter", keep_cib, fields, target=device, pair=f"{name}={value}")
+
+
+def make_optional(ordering: Element) -> RemedyChange:
+    """Replace a mandatory ordering of two starts with an optional one."""
+    first = ordering.get("first") or ""
+    then = ordering.get("then") or ""
+    element = Element("rsc_order", {"id": ordering.id, "first": first, "then": then, "kind": "Optional"})
+    edit = partial(cib_edits.put_constraint, constraint=element)
+    fields = {"id": ordering.id, "resource": then, "other": first}
+    return _build("prevent.optional", "remedy.optional-order", edit, fields, target=then, xml=write_xml_line(element))
+
+
+def restart_on_failure(resource: str, monitor: Element) -> RemedyChange:
+    """Set ``on-fail`` of a monitor operation to its default."""
+
+    def edit(cib: Cib) -> Cib:
+        element = cib.by_id(monitor.id)
+        return cib if element is None else cib.edit(element, element.with_attributes({"on-fail": "restart"}))
+
+    fields = {"resource": resource, "value": monitor.get("on-fail") or ""}
+    xml = write_xml_line(Element("op", {"id": monitor.id, "on-fail": "restart"}))
+    return _build("prevent.on-fail", "remedy.modify", edit, fields, xml=xml)
 
 
 UNSAFE_PROPERTIES = {

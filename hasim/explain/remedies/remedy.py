@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import groupby
 
 from hasim.explain.remedies.changes import DESTRUCTIVE, PHYSICAL, RemedyChange
-from hasim.i18n import format_list, translate
+from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import display_text
 from hasim.simulator.stack.status.viewpoint import append_viewpoint
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
@@ -41,6 +41,25 @@ class SideEffect:
 
 
 @dataclass(frozen=True, slots=True)
+class Assessment:
+    """What a remedy has done on a copy of the cluster, besides solving the problem.
+
+    Attributes
+    ----------
+    interrupted : tuple of str
+        The running services that it stopped, if only to move them.
+    leftovers : tuple of str
+        The constraints from move and ban commands that remained.
+    failover_obstacle : str
+        A clause that says why the resource could not fail over afterward, or "".
+    """
+
+    interrupted: tuple[str, ...] = ()
+    leftovers: tuple[str, ...] = ()
+    failover_obstacle: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Remedy:
     """Changes that together solve a problem. ``str()`` says what to change.
 
@@ -63,6 +82,10 @@ class Remedy:
         The steps whose commands follow a manual repair. They cannot be tried, so `commands` leaves them out.
     is_partial : bool
         Whether the changes remove only the first of several obstacles.
+    is_prevention : bool
+        Whether the changes keep the same fault from doing the same harm again, as opposed to repairing anything.
+    assessment : Assessment or None
+        The result of its trial, which decides its rank. None if it could not be tried.
 
     Examples
     --------
@@ -80,6 +103,8 @@ class Remedy:
     tools: str = ""
     afterward: tuple[RemedyChange, ...] = ()
     is_partial: bool = False
+    is_prevention: bool = False
+    assessment: Assessment | None = field(default=None, compare=False)
 
     @property
     def commands(self) -> tuple[str, ...]:
@@ -135,12 +160,17 @@ class Remedy:
 
     def list_remarks(self, lang: str) -> list[str]:
         """Return the sentences that follow the commands, in the language `lang`, such as the side effects."""
-        remarks = []
-        if self.changes[0].key in PHYSICAL:
-            remarks.append(translate("remedy.physical", lang))
+        remarks = [_describe_action(change, lang) for change in self.changes if change.key in PHYSICAL]
+        remarks = list(dict.fromkeys(remarks))
         if self.effects:
             effects = format_list([effect.describe(lang) for effect in self.effects], lang)
             remarks.append(translate("remedy.side_effects", lang, effects=effects))
+        if self.assessment and self.assessment.failover_obstacle:
+            remarks.append(translate("remedy.no_failover", lang, obstacle=self.assessment.failover_obstacle))
+        for change in self.changes:
+            if has_message(f"drawback.{change.key}"):
+                drawback = translate(f"drawback.{change.key}", lang, **change.fields)
+                remarks.append(translate("remedy.drawback", lang, drawback=drawback))
         return remarks
 
     def __str__(self) -> str:
@@ -150,6 +180,16 @@ class Remedy:
 
     def __repr__(self) -> str:
         return f"<Remedy: {self}>"
+
+
+def _describe_action(change: RemedyChange, lang: str) -> str:
+    """Say how to make a physical change: with which method and, if the Board has one, with which menu item."""
+    if "call" not in change.fields:
+        return translate("remedy.physical", lang)
+    if "label" not in change.fields:
+        return translate("remedy.physical.call", lang, call=change.fields["call"])
+    label = translate(change.fields["label"], lang)
+    return translate("remedy.physical.click", lang, label=label, call=change.fields["call"])
 
 
 def prefer_safe_remedies(remedies: Iterable[Remedy]) -> list[Remedy]:

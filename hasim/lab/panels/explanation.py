@@ -121,7 +121,8 @@ def render_answer(
     link = _render_what_if_link(settings, lang) if may_reveal else ""
     paragraphs = [text for text in (explanation.summary, *explanation.details) if text != summary]
     evidence = [_render_evidence(line, origins, lang) for line in explanation.evidence]
-    remedies = [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies]
+    remedies = [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies if not remedy.is_prevention]
+    preventions = [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies if remedy.is_prevention]
     urgent = [finding for finding in session.diagnose(lang=lang) if finding.symptom or finding.situation == "refused"]
     # Also mention the urgent problems that this explanation does not already cover.
     others = [escape(finding.cause) for finding in urgent if not set(explanation.headline).issubset(finding.headline)]
@@ -129,6 +130,7 @@ def render_answer(
     details = "".join(f"<p>{escape(text)}</p>" for text in paragraphs)
     details += _render_list("explanation.evidence", evidence, lang)
     details += _render_list("explanation.remedies", remedies, lang)
+    details += _render_list("explanation.preventions", preventions, lang)
     details += _render_list("panel.why.other_problems", others, lang)
     if primitive := _find_primitive(session, name):
         scores = compare_scores(cib, int(session.world.now), primitive, zone=get_timezone(session.world.timezone))
@@ -142,7 +144,7 @@ def render_answer(
 
 def _render_first_remedy(explanation: Explanation, lang: str, tools: str) -> str:
     """Render what to try first, if the explanation is about a problem and has a remedy."""
-    if not explanation.is_problem or not explanation.remedies:
+    if not explanation.is_problem or not explanation.remedies or explanation.remedies[0].is_prevention:
         return ""
     title = escape(translate("panel.why.first_remedy", lang))
     remedy = _render_remedy(explanation.remedies[0], lang, tools)

@@ -108,7 +108,7 @@ def test_disabling_a_safeguard_comes_with_a_warning() -> None:
     session = play("crm configure property no-quorum-policy=stop", "pcs proprety set no-quorum-policy=ignore")
     assert session.diagnose()[0].remedies[0].risk == "data"
     (option,) = (item for item in play("crm_attribute -n stonith-enabled -v flase").diagnose() if item.subject == "vip")
-    assert option.remedies[0].risk == "data"
+    assert [remedy.risk for remedy in option.remedies] == ["", "data", "data"]
 
 
 @pytest.mark.slow

@@ -120,7 +120,8 @@ def test_stopped_quorum_device_is_reported_before_and_after_quorum_is_lost() -> 
     assert "corosync-qdevice is not running on node1" in list_causes(session)[0]
     first = run(session, "node2", RESTART[0]).diagnose()[0]
     assert first.cause.startswith("app is not running: corosync-qdevice is not running on node1")
-    assert run(session, "node1", *first.remedies[0].commands).running()["app"] == ["node1"]
+    (repair,) = (remedy for remedy in first.remedies if "qdevice" in str(remedy))
+    assert run(session, "node1", *repair.commands).running()["app"] == ["node1"]
 
 
 @pytest.mark.parametrize(

@@ -213,8 +213,11 @@ def test_remedies_use_configured_tool(start: Session, tools: str, line: str, mon
         for each in strip_tags(board.view.panels.open("why")._answer.value).splitlines()
         if each.startswith(("crm ", "pcs "))
     ]
-    assert typed
-    assert all(each.startswith(line) for each in typed)
+    *fixes, prevention = typed
+    assert fixes
+    assert all(each.startswith(line) for each in fixes)
+    assert prevention.startswith(f"{tools} resource meta httpd")
+    assert "To prevent a repeat:" in board.view.panels.open("why")._answer.value
 
 
 def test_panel_keeps_subject_until_selection_changes(failed_over: Session) -> None:

@@ -1,0 +1,116 @@
+"""The order of remedies, which follows from what each has done in its trial."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from functools import partial
+from typing import NamedTuple
+
+from hasim.core.moves import is_from_move
+from hasim.explain.cause import join_clauses, merge_by_kind
+from hasim.explain.causes.resource import ResourceExplainer
+from hasim.explain.live.trial import Trial, list_leaves
+from hasim.explain.mistakes.dependencies import LOCAL_STORAGE_AGENTS
+from hasim.explain.remedies import Assessment, Remedy, RemedyChange
+from hasim.explain.remedies.changes import OVERRIDES
+from hasim.explain.remedies.cib_edits import override_node_attribute
+from hasim.explain.runtime_facts import NO_FACTS
+from hasim.explain.scheduling.what_if import WhatIfScheduler
+from hasim.simulator.linux.time_formats import get_timezone
+from hasim.simulator.stack.status.cluster_status import find_running
+from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, MONITORING_AGENTS
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.world import World
+
+
+class RemedyRank(NamedTuple):
+    """What speaks against a remedy, starting with the worst. The smallest value comes first."""
+
+    risks_data: bool
+    disables_safeguard: bool
+    leaves_mistake: bool
+    is_untried: bool
+    interrupts_service: bool
+    leftover_count: int
+    prevents_failover: bool
+    override_count: int
+
+
+def sort_remedies(remedies: Iterable[Remedy], corrections: Collection[RemedyChange] = ()) -> list[Remedy]:
+    """Return the remedies, most advisable first. Those of equal rank keep their order.
+
+    `corrections` are the fixes of the mistake that decides the problem. A remedy without one only works around it.
+    """
+    return sorted(remedies, key=partial(_rank_remedy, corrections=corrections))
+
+
+def _rank_remedy(remedy: Remedy, corrections: Collection[RemedyChange]) -> RemedyRank:
+    result = remedy.assessment or Assessment()
+    targets = {change.target for change in remedy.changes}
+    return RemedyRank(
+        risks_data=remedy.is_destructive or remedy.risk == "data",
+        disables_safeguard=bool(remedy.risk),
+        leaves_mistake=bool(corrections) and all(fix.target not in targets for fix in corrections),
+        is_untried=remedy.assessment is None,
+        interrupts_service=bool(result.interrupted),
+        leftover_count=len(result.leftovers),
+        prevents_failover=bool(result.failover_obstacle),
+        override_count=sum(change.category in OVERRIDES for change in remedy.changes),
+    )
+
+
+def assess_trial(baseline: Trial, trial: Trial, resource: str, lang: str) -> Assessment:
+    """Compare the trial of a remedy for a resource with `baseline`, the trial in which nothing is changed."""
+    viewpoint = find_viewpoint(trial.world)
+    constraints = viewpoint.cib.constraints.children if viewpoint else ()
+    return Assessment(
+        interrupted=tuple(_list_interrupted(baseline, trial, resource)),
+        leftovers=tuple(constraint.id for constraint in constraints if is_from_move(constraint.id)),
+        failover_obstacle=_describe_failover_obstacle(trial.world, resource, lang),
+    )
+
+
+def _list_interrupted(baseline: Trial, trial: Trial, resource: str) -> list[str]:
+    """Return the running services that only the trial stops, if only for a moment."""
+    before = find_running(baseline.world)
+    after = find_running(trial.world)
+    interrupted = []
+    for name, nodes in before.items():
+        # Another instance, or a duplicate copy, keeps serving while one stops.
+        if len(nodes) != 1 or _count_stops(trial, name, nodes[0]) <= _count_stops(baseline, name, nodes[0]):
+            continue
+        leaves = list_leaves(baseline.world, name)
+        if not leaves or leaves[0].is_fence_device or leaves[0].type in MONITORING_AGENTS:
+            continue
+        # An address or a file system serves nobody while the resource that it moves with is down.
+        is_auxiliary = leaves[0].type in ADDRESS_AGENTS | LOCAL_STORAGE_AGENTS
+        awaits_resource = not before.get(resource) and after.get(name) == after.get(resource)
+        if not (is_auxiliary and awaits_resource):
+            interrupted.append(name)
+    return interrupted
+
+
+def _count_stops(trial: Trial, name: str, node: str) -> int:
+    return sum(result.operation == "stop" for result in trial.list_results(name, node))
+
+
+def _describe_failover_obstacle(world: World, resource: str, lang: str) -> str:
+    """Say what would keep a resource down if its node could no longer run it, or return "" if nothing would."""
+    viewpoint = find_viewpoint(world)
+    leaves = list_leaves(world, resource)
+    if viewpoint is None or not leaves or any(leaf.in_clone or leaf.bundle or leaf.is_fence_device for leaf in leaves):
+        return ""
+    if len(leaves[0].active_on) != 1:
+        return ""
+    host = leaves[0].active_on[0].name
+    without_host = override_node_attribute(viewpoint.cib, host, "standby", "on")
+    scheduler = WhatIfScheduler(without_host, int(world.now), get_timezone(world.timezone))
+    explainer = ResourceExplainer(scheduler, resource, lang, NO_FACTS)
+    if not explainer.has_problem:
+        return ""
+    causes, is_proven = explainer.find_causes()
+    # The standby is only the assumption of this test.
+    obstacles = [cause for cause in causes if cause.nodes and host not in cause.nodes]
+    if not is_proven:
+        return ""
+    return join_clauses((cause.describe(lang, brief=True) for cause in merge_by_kind(obstacles)), lang)
