@@ -26,27 +26,23 @@ class SubmittedFile:
     """The record by which a notebook or a journal is compared with other copies."""
 
 
-def select_work(files: Sequence[SubmittedFile]) -> list[SubmittedFile]:
+def select_work(files: Sequence[SubmittedFile], notebooks: Sequence[PurePath]) -> list[SubmittedFile]:
     """Return the files that count, each with the work that it contributes.
 
-    An autosave folder beside a notebook counts only where it continues a notebook's record, because another
-    learner's kernel may have written to it. Any other file was submitted by itself, and counts as it is.
+    An autosave folder beside one of the `notebooks` counts only where it continues a notebook's record, because
+    another learner's kernel may have written to it. Any other file was submitted by itself, and counts.
     """
-    autosave_folders = {_get_autosave_folder(file) for file in files if file.kind == NOTEBOOK_SUFFIX}
+    autosave_folders = {notebook.parent / HIDDEN_FOLDER for notebook in notebooks}
     selected = []
     for file in files:
         if file.kind == NOTEBOOK_SUFFIX:
-            autosaves = [other for other in files if other.path.parent == _get_autosave_folder(file)]
+            autosaves = [other for other in files if other.path.parent == file.path.parent / HIDDEN_FOLDER]
             selected += _resume_notebook(file, autosaves)
         elif autosave_folders.isdisjoint(file.path.parents):
             # The files beside a journal have the same sessions, each with its own modification time.
             is_journal = file.kind == RECORD_SUFFIX
             selected.append(replace(file, work=replace(file.work, sessions={})) if is_journal else file)
     return selected
-
-
-def _get_autosave_folder(notebook: SubmittedFile) -> PurePath:
-    return notebook.path.parent / HIDDEN_FOLDER
 
 
 def _resume_notebook(notebook: SubmittedFile, autosaves: Sequence[SubmittedFile]) -> list[SubmittedFile]:

@@ -101,9 +101,10 @@ def _read_paths(paths: Sequence[Path], lang: str, exclude: str) -> list[LearnerS
 def _read_class_folder(folder: Path, lang: str, exclude: str) -> list[LearnerSubmission]:
     """Return one submission for each learner who has a file or a subfolder in a folder."""
     learners = _ClassReader(lang)
+    excluded_path = os.path.abspath(exclude) if exclude else ""
     for path in sorted(folder.iterdir()):
         is_folder = os.path.isdir(path) or os.path.islink(path)
-        if _is_learner_entry(path.name, is_folder) and str(path) != os.path.abspath(exclude):
+        if _is_learner_entry(path.name, is_folder) and str(path) != excluded_path:
             learners.get_reader(path.name).read_path(path)
     return learners.list_submissions()
 

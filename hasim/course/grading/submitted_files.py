@@ -25,7 +25,7 @@ from hasim.course.learner.copies import parse_copy
 from hasim.course.learner.record import DONE_PREFIX, PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord, find_record_data
 from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons import checkpoints
-from hasim.host_files import read_bytes
+from hasim.host_files import HIDDEN_FOLDER, read_bytes
 from hasim.i18n import translate
 from hasim.i18n.display import truncate
 
@@ -153,10 +153,12 @@ class SubmissionReader:
         self._lang = lang
         self._file_count = self._byte_count = 0
         self._files: list[SubmittedFile] = []
+        self._notebooks: list[PurePath] = []
+        """The paths of the notebooks, including the damaged ones."""
 
     def finish(self) -> LearnerSubmission:
         """Add the work that counts to the submission, and return it. Call this once, after all files are read."""
-        for file in select_work(self._files):
+        for file in select_work(self._files, self._notebooks):
             work = file.work
             self._add_sessions(file.path.name, [*work.attempts.values(), *work.sessions.values()], file.modified)
             self._add_predictions(work)
@@ -178,7 +180,7 @@ class SubmissionReader:
                 # `_read_file` reports a link instead of following it.
                 if name in links or get_file_kind(name):
                     self._read_file(Path(folder, name))
-                elif not name.startswith("."):
+                elif not name.startswith(".") and HIDDEN_FOLDER not in Path(folder).parts:
                     self.submission.unused.append(name)
             depth = len(Path(folder).parts) - len(path.parts)
             if subfolders and (count >= MAX_FOLDERS or depth >= MAX_DEPTH):
@@ -195,6 +197,8 @@ class SubmissionReader:
                 continue
             elif stat.S_ISLNK(entry.external_attr >> 16):  # The upper 16 bits are the Unix file mode.
                 self._report(parts[-1], "grade.link")
+            elif HIDDEN_FOLDER in parts and not get_file_kind(parts[-1]):  # The learner did not mean to submit it.
+                continue
             elif not entry.is_dir():
                 self._read_entry(archive, entry, path.joinpath(*parts), depth)
 
@@ -251,6 +255,8 @@ class SubmissionReader:
         """Collect the work in a file. `depth` counts the archives around the file."""
         name = path.name
         kind = get_file_kind(name)
+        if kind == NOTEBOOK_SUFFIX:
+            self._notebooks.append(path)
         try:
             if kind != ARCHIVE_SUFFIX:
                 work, record_data = _extract_work(kind, data)

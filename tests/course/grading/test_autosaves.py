@@ -54,6 +54,22 @@ def test_autosave_of_another_learner_does_not_count(bob: Path, packing: str, nam
     assert ("BOB" in graded, "ALICE" in graded) == (not is_blank, False)
 
 
+def test_autosave_beside_a_damaged_notebook_does_not_count(bob: Path, packing: str) -> None:
+    RecordPage(bob / "a.ipynb").type_command("ALICE")
+    (bob / "a.ipynb").write_text("{")
+    assert read_graded(bob, packing) == ""
+
+
+def test_opening_a_submission_changes_nothing_in_it(bob: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Opening makes a backup of the other learner's autosave, and the instructor is now in that folder."""
+    RecordPage(bob / "a.ipynb").type_command("ALICE")
+    (before,) = find_submissions([str(bob.parent)])
+    assert RecordPage(bob / "a.ipynb").backup
+    monkeypatch.chdir(bob)
+    (after,) = find_submissions([str(bob.parent)])
+    assert (after.sessions, after.unused, after.remarks) == (before.sessions, before.unused, before.remarks)
+
+
 def test_files_that_are_submitted_by_themselves_count(bob: Path, packing: str) -> None:
     (bob / "first").mkdir()
     RecordPage(bob / "first" / "a.ipynb").type_command("AUTOSAVE")
