@@ -136,6 +136,16 @@ export function filterLoadedContent(
   if (!Reflect.set(model, "fromJSON", loadFiltered)) reportMissing("NotebookModel.fromJSON");
 }
 
+/** Call a function whenever a notebook's content has been loaded again. No signal tells that from an edit. */
+export function afterLoading(model: Pick<INotebookModel, "fromJSON">, callback: () => void): void {
+  const load = model.fromJSON.bind(model);
+  const loadAndCall = (content: INotebookContent) => {
+    load(content);
+    callback();
+  };
+  if (!Reflect.set(model, "fromJSON", loadAndCall)) reportMissing("NotebookModel.fromJSON");
+}
+
 /**
  * Whether a dialog only reports a symptom of a lost server. Dialogs have no IDs, so this compares the translated title.
  * JupyterHub's dialog is not one of them: it can restart the server.

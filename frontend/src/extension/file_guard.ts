@@ -47,7 +47,10 @@ export class FileGuard {
       this.saveRequested.emit();
       return this.enqueue(async () => ((await this.check()) ? save() : cancelSave()));
     });
-    void context.sessionContext.ready.then(() => guardKernelStarts(context.sessionContext, () => this.verify()));
+    void context.sessionContext.ready.then(() => {
+      guardKernelStarts(context.sessionContext, () => this.verify());
+      return this.verify(); // the page may be older than the server from which it has opened the notebook
+    });
   }
 
   /** Return false if the page is stale. A server that cannot be reached proves nothing, and accepts no writes. */

@@ -5,6 +5,7 @@ import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
 import type { Notebook, NotebookPanel } from "@jupyterlab/notebook";
 import type { KernelMessage } from "@jupyterlab/services";
+import { afterLoading } from "../private_api";
 import type { Connection } from "./connection";
 import { type LessonFlow, readProgress } from "./lesson_flow";
 import { createCloseSignal, listOutputs } from "./notebooks";
@@ -74,9 +75,13 @@ function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Co
   panel.disposed.connect(() => clearTimeout(timer));
 }
 
-/** Keep updating the outputs that were loaded from the file. Jupyter forgets their display IDs when the page is reloaded. */
+/** Keep updating the outputs that were loaded from the file. Jupyter forgets their display IDs at every load. */
 function followDisplayUpdates({ context }: NotebookPanel): void {
-  const loadedIds = new Set(listOutputs(context.model).map(({ output }) => output.metadata.hasim_display_id));
+  const listIds = () => new Set(listOutputs(context.model).map(({ output }) => output.metadata.hasim_display_id));
+  let loadedIds = listIds();
+  afterLoading(context.model, () => {
+    loadedIds = listIds();
+  });
   context.sessionContext.iopubMessage.connect((_, message) => {
     if (message.header.msg_type !== "update_display_data") return;
     const { data, metadata } = (message as KernelMessage.IUpdateDisplayDataMsg).content;

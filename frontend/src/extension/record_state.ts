@@ -85,7 +85,7 @@ class RecordState {
 
   private detectReplacement(): void {
     const record = this.context.model.getMetadata(RECORD_KEY);
-    if (isEqual(record, this.current)) return;
+    if (isEqual(record, this.current) || isStale(this.context)) return; // a stale page may have read another folder
     this.current = record;
     this.pages = [UUID.uuid4()]; // messages that are on their way belong to the previous record
     this.replaced.emit();

@@ -166,6 +166,20 @@ def test_hidden_cell_whose_output_was_lost_has_a_start_button(lab_page: LabPage,
 
 
 @pytest.mark.exhaustive
+def test_lesson_goes_on_after_the_notebook_is_reloaded_from_disk(lab_page: LabPage) -> None:
+    page = lab_page.page
+    start(lab_page)
+    for position, button in enumerate((RUN, KILL)):
+        page.click(button)
+        wait_for_stop(page, position + 1)
+    lab_page.save()
+    page.evaluate("window.jupyterapp.shell.currentWidget.context.revert()")
+    wait_for_stop(page, 2)
+    page.locator(ANSWER).first.click()
+    wait_for_stop(page, 3)
+
+
+@pytest.mark.exhaustive
 def test_own_copy_of_a_lesson_resumes_under_any_name(lab_page: LabPage) -> None:
     page = lab_page.page
     start(lab_page)

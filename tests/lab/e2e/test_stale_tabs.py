@@ -25,6 +25,11 @@ pytestmark = pytest.mark.browser
 
 LESSON = "01-failover.ipynb"
 STALE = ".hasim-stale"
+OPEN_AGAIN = """async (path) => {
+  const { commands, shell } = window.jupyterapp;
+  shell.currentWidget.dispose();
+  await commands.execute('docmanager:open', { path });
+}"""
 TRY_TO_WRITE = """async () => {
   const { context, sessionContext } = window.jupyterapp.shell.currentWidget;
   await Promise.allSettled([context.save(), sessionContext.startKernel(), sessionContext.changeKernel({})]);
@@ -95,6 +100,8 @@ def test_submissions_opened_in_turn_stay_apart(
                 use_old_tab(tab.page)
             if not word:
                 old_tabs[0].save_screenshot("stale")
+                old_tabs[1].page.evaluate(OPEN_AGAIN, LESSON)
+                old_tabs[1].page.wait_for_selector(f"{STALE}:visible")
                 with old_tabs[0].page.expect_navigation():
                     old_tabs[0].page.click(f"{STALE} .hasim-reload")
                 wait_for_rest(old_tabs[0].page)
