@@ -278,12 +278,18 @@ def _explain_other_nodes(
         if instance.role is Role.PROMOTED:
             names = format_list([node.name for node in promoted], lang)
             clauses.append(translate("placement_reason.promoted", lang, nodes=names))
-    main = select_deciding(causes)
-    if main and main[0].key in categories.UNAVAILABLE_NODE and not state.old_nodes:
-        # A node that is unavailable does not explain why the resource is not on one that is available.
-        main = [*main, *select_deciding([cause for cause in causes if cause.key not in categories.UNAVAILABLE_NODE])]
+    main = _select_main_causes(causes, state)
     dependencies = [cause.dependency.describe(lang) for cause in main if cause.dependency]
     return causes, [*clauses, *main, *dependencies[:1]]
+
+
+def _select_main_causes(causes: Sequence[Cause], state: PredictedResourceRoles) -> Sequence[Cause]:
+    """Return the deciding causes. An unavailable node does not explain why a resource avoids an available one."""
+    main = select_deciding(causes)
+    if not main or main[0].key not in categories.UNAVAILABLE_NODE or state.old_nodes:
+        return main
+    on_available_nodes = [cause for cause in causes if cause.key not in categories.UNAVAILABLE_NODE]
+    return [*main, *select_deciding(on_available_nodes)]
 
 
 def select_deciding(causes: Sequence[Cause]) -> Sequence[Cause]:

@@ -108,10 +108,14 @@ def _assess_harm(before: World, records: Sequence[EventRecord], after: World) ->
             harm.add(Damage("missing", node=node))
     if is_website_up(before) and not is_website_up(after):
         harm.add(Damage("outage"))
+    return harm | _assess_resources(before, records, after)
 
+
+def _assess_resources(before: World, records: Sequence[EventRecord], after: World) -> set[Damage]:
+    """Return the failed operations, and the resources that were interrupted, stay down, or run twice."""
     operations = [record for record in records if isinstance(record, OperationRecord) and record.operation != "monitor"]
     stops = {(strip_instance(each.resource), each.node) for each in operations if each.operation in ("stop", "start")}
-    harm |= {Damage("failed", strip_instance(each.resource)) for each in operations if is_failure(each)}
+    harm = {Damage("failed", strip_instance(each.resource)) for each in operations if is_failure(each)}
     running = find_running(after)
     for name, nodes in find_running(before).items():
         hosts = running.get(name, ())

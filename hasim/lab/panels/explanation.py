@@ -121,16 +121,13 @@ def render_answer(
     link = _render_what_if_link(settings, lang) if may_reveal else ""
     paragraphs = [text for text in (explanation.summary, *explanation.details) if text != summary]
     evidence = [_render_evidence(line, origins, lang) for line in explanation.evidence]
-    remedies = [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies if not remedy.is_prevention]
-    preventions = [_render_remedy(remedy, lang, tools) for remedy in explanation.remedies if remedy.is_prevention]
     urgent = [finding for finding in session.diagnose(lang=lang) if finding.symptom or finding.situation == "refused"]
     # Also mention the urgent problems that this explanation does not already cover.
     others = [escape(finding.cause) for finding in urgent if not set(explanation.headline).issubset(finding.headline)]
 
     details = "".join(f"<p>{escape(text)}</p>" for text in paragraphs)
     details += _render_list("explanation.evidence", evidence, lang)
-    details += _render_list("explanation.remedies", remedies, lang)
-    details += _render_list("explanation.preventions", preventions, lang)
+    details += _render_remedies(explanation.remedies, lang, tools)
     details += _render_list("panel.why.other_problems", others, lang)
     if primitive := _find_primitive(session, name):
         scores = compare_scores(cib, int(session.world.now), primitive, zone=get_timezone(session.world.timezone))
@@ -140,6 +137,14 @@ def render_answer(
     first_remedy = _render_first_remedy(explanation, lang, tools) if may_reveal else ""
     answer = f'<p class="hasim-cause">{escape(summary)}</p>{first_remedy}{forecast}{link}'
     return _wrap(answer + render_more(details, lang), lang)
+
+
+def _render_remedies(remedies: tuple[Remedy, ...], lang: str, tools: str) -> str:
+    """Render the fixes and the preventions, each under their heading."""
+    fixes = [_render_remedy(remedy, lang, tools) for remedy in remedies if not remedy.is_prevention]
+    preventions = [_render_remedy(remedy, lang, tools) for remedy in remedies if remedy.is_prevention]
+    html = _render_list("explanation.remedies", fixes, lang)
+    return html + _render_list("explanation.preventions", preventions, lang)
 
 
 def _render_first_remedy(explanation: Explanation, lang: str, tools: str) -> str:
