@@ -3,20 +3,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { computeDockLayout } from "../src/extension/dock_layout";
-import { chooseLayout, countColumns, getMaxFontSize, listRuns } from "../src/widgets/cluster_view/layout";
+import type { InstanceData } from "../src/generated/messages";
+import {
+  chooseLayout,
+  countColumns,
+  findSharedNotes,
+  getFontSizes,
+  listRuns,
+} from "../src/widgets/cluster_view/layout";
 import { computeMenuPosition } from "../src/widgets/menu";
 import { createFrame, createNode } from "./factories";
 
 const NODE_COUNTS = Array.from({ length: 16 }, (_, index) => index + 1);
 const WIDTHS = [320, 480, 560, 640, 960, 1920];
 const HEIGHTS = [200, 300, 420, 900];
-const LAPTOP = { width: 632, height: 250, maxSize: 15 };
-const PROJECTOR = { width: 705, height: 480, maxSize: 40 };
+const LAPTOP = { width: 632, height: 250, ...getFontSizes(false, 680) };
+const PROJECTOR = { width: 798, height: 400, ...getFontSizes(true, 720) };
 
 const createInventory = (count: number) => ({
   resources: Array.from({ length: count }, (_, index) => `web${index}`),
   group_count: 1,
-  has_fence_device: false,
 });
 
 test("grid has no empty columns, and cards are at least 70 pixels wide", () => {
@@ -51,9 +57,9 @@ test("diagram without a grid has one column", () => {
   assert.equal(countColumns(0, 640, 420), 1);
 });
 
-test("maximum font size follows the window height only in large mode", () => {
-  assert.equal(getMaxFontSize(false, 1080), 15);
-  assert.equal(getMaxFontSize(true, 1080), 60);
+test("font size follows the window height only in large mode", () => {
+  assert.deepEqual(getFontSizes(false, 1080), { minSize: 11, maxSize: 15 });
+  assert.deepEqual(getFontSizes(true, 1080), { minSize: 30, maxSize: 30 });
 });
 
 test("a small cluster has full detail at a legible size", () => {
@@ -62,14 +68,10 @@ test("a small cluster has full detail at a legible size", () => {
   assert.ok(laptop.size >= 12 && projector.size >= 20);
 });
 
-test("adding a fence device keeps the density", () => {
-  const inventory = createInventory(2);
-  const fenced = { ...inventory, has_fence_device: true };
-  for (const room of [LAPTOP, PROJECTOR])
-    for (let height = 150; height < 600; height += 5) {
-      const [before, after] = [inventory, fenced].map((each) => chooseLayout(each, 2, { ...room, height }));
-      assert.equal(after.density, before.density, `${room.width}x${height}`);
-    }
+test("only a note that several resources show is shared", () => {
+  const notes = { a: "unmanaged", b: "failed", c: "unmanaged", d: "", e: "" };
+  const resources = Object.entries(notes).map(([id, note]) => ({ id, note }) as InstanceData);
+  assert.deepEqual([...findSharedNotes({ ...createNode("node1"), resources })], [["unmanaged", ["a", "c"]]]);
 });
 
 test("detail is reduced before text becomes smaller than 11 px", () => {

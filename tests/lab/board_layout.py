@@ -28,11 +28,13 @@ FIND_PROBLEMS = """() => {
     for (const other of all('.hasim-viewport :is(.hasim-message, .hasim-client)'))
       if (overlaps(setting.getBoundingClientRect(), other.getBoundingClientRect()))
         problems.push(`covered: ${setting.textContent}`);
+  for (const part of all('.hasim-viewport :is(.overflowing > *, .hasim-inactive)'))
+    if (part.scrollHeight > part.clientHeight + 2) problems.push(`scrolls: ${part.innerText}`);
   const [plot] = all('.hasim-plot');
   if (plot.scrollWidth > plot.clientWidth || plot.scrollHeight > plot.clientHeight) problems.push('the plots scroll');
   return problems;
 }"""
-"""JavaScript that lists small text, resources without a name, and parts of the Board that are covered."""
+"""JavaScript that lists small text, resources without a name, and parts of the Board that are covered or scroll."""
 READ_TERMINAL = """({ xterm: { cols, rows, options, buffer: { active } } }) => {
   const lines = Array.from({ length: active.length }, (_, row) => active.getLine(row).translateToString(true));
   return [cols, rows, options.fontSize, active.viewportY, lines];

@@ -163,7 +163,7 @@ def test_votes_are_shown_per_partition() -> None:
     frame = draw(session)
     votes = [(part["nodes"], part["votes"]["own"], part["votes"]["quorate"]) for part in frame["partitions"]]
     assert votes == [(["node1", "node2"], 2, True), (["node3"], 1, False)]
-    assert list_facts(session, "node3") == ["network cable unplugged", "node1 assumes that node3 is down"]
+    assert list_facts(session, "node3") == ["cable unplugged", "node1 assumes node3 is down"]
 
 
 def test_votes_do_not_apply_to_node_without_corosync() -> None:
@@ -181,7 +181,7 @@ def test_node_of_another_cluster_is_shown_as_unclean() -> None:
         session.run(node, "systemctl start pacemaker")
     session.run("node2", "corosync-quorumtool -e 1")
     session.settle()
-    assert list_facts(session, "node2") == ["node1 sees node2 as UNCLEAN: it may still be running"]
+    assert list_facts(session, "node2") == ["node1 sees node2 as UNCLEAN"]
 
 
 @pytest.mark.slow
@@ -250,7 +250,7 @@ def test_watchdog_countdown_ends_at_reset(fault: str, reason: str) -> None:
     session.settle()
     session.run("node1", "crm configure property stonith-watchdog-timeout=10")
     session.settle()
-    assert list_facts(session, "node3") == ["watchdog armed (5 s timeout)"]
+    assert list_facts(session, "node3") == ["watchdog armed, timeout 5 s"]
     if fault == "unplug":
         session.fault("unplug", node="node3")
     else:
@@ -336,3 +336,17 @@ def test_manual_confirmation_has_no_fence_arrow() -> None:
     frame = draw(session)
     assert "fence" in str(frame["facts"]["node2"])
     assert not frame["fencing"]
+
+
+@pytest.mark.slow
+def test_failed_fencing_is_one_line_with_the_unclean_state() -> None:
+    session = Session("tutorial")
+    session.configure(fencing=True)
+    session.fault("host-down", host="192.168.0.250")
+    session.power("node1", on=False)
+    (fact,) = list_facts(session, "node1")
+    assert fact.startswith("UNCLEAN: ")
+    assert "node2" in fact
+    (row,) = (row for row in draw(session)["nodes"][1]["restrictions"] if row["id"] == "power-switch")
+    assert (row["note"], list_facts(session, "node2")) == ("start failed", [])
+    assert row["detail"].startswith("(fail count INFINITY): Fence agent did not complete")

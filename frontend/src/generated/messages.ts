@@ -271,7 +271,6 @@ export interface InstanceData {
 export interface InventoryData {
   resources: string[];
   group_count: number;
-  has_fence_device: boolean;
 }
 
 export interface KernelReport {
@@ -383,6 +382,7 @@ export interface RecordMessage {
 export interface RestrictionData {
   id: string;
   note: string;
+  detail: string;
   allowed: boolean;
   can_unmove: boolean;
   selection: string;

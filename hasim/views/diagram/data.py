@@ -28,10 +28,14 @@ class InstanceData(TypedDict):
 
 
 class RestrictionData(TypedDict):
-    """The failures of a resource on a node where it no longer runs, a ban from the node, or a move to it."""
+    """The failures of a resource on a node where it no longer runs, a ban from the node, or a move to it.
+
+    `detail` continues the note if the card has room for it.
+    """
 
     id: str
     note: str
+    detail: str
     allowed: bool
     can_unmove: bool
     selection: str
@@ -161,7 +165,6 @@ class InventoryData(TypedDict):
 
     resources: list[str]
     group_count: int
-    has_fence_device: bool
 
 
 class SceneData(MechanismsData):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from math import ceil
-from textwrap import shorten
 from typing import Final
 
 from hasim.i18n import format_list, translate
@@ -24,7 +23,6 @@ from hasim.views.diagram.data import (
 from hasim.views.mechanisms import Countdown, DiskView, FencingView, VoteCount
 
 _MAX_LISTED_LINKS: Final = 4
-_MAX_REASON_LENGTH: Final = 110
 
 
 def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
@@ -204,33 +202,26 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactDa
     name = node.name
     if name in mechanisms.frozen:
         yield _create_fact("failure", "error", translate("diagram.frozen", lang))
-    yield from _list_failure_facts(view, name, lang)
     yield from _list_storage_facts(view, name, lang)
     for number, unplugged in enumerate(mechanisms.unplugged):
         if name in unplugged:
             link = _format_link_suffix(number, len(mechanisms.unplugged), lang)
             yield _create_fact("cut", "error", translate("diagram.unplugged", lang) + link)
+    operations = [fencing for fencing in mechanisms.fencing if fencing.target == name]
     watchdog = mechanisms.watchdogs.get(name)
-    if watchdog:
-        if watchdog.countdown:
-            text = translate(f"diagram.watchdog.{watchdog.reason}", lang)
-            yield _create_fact("watchdog", "error", text, serialize_countdown(watchdog.countdown, lang))
-        else:
-            yield _create_fact("watchdog", "", translate("diagram.watchdog", lang, seconds=watchdog.timeout // 1000))
-    yield from _list_belief_facts(view, node, lang)
-    for fencing in mechanisms.fencing:
-        if fencing.target == name:
-            text = _label_fencing(fencing, node, lang)
-            yield _create_fact("fence", "error", text, serialize_countdown(fencing.countdown, lang))
-
-
-def _list_failure_facts(view: ClusterView, node: str, lang: str) -> Iterator[FactData]:
-    """Yield a line for each failed operation that has set a fail count on the node to INFINITY."""
-    for failure in view.mechanisms.failures:
-        if failure.node == node:
-            text = translate("diagram.failure", lang, resource=failure.resource, operation=failure.operation)
-            reason = shorten(failure.reason, _MAX_REASON_LENGTH, placeholder=" …")
-            yield _create_fact("failure", "error", f"{text}: {reason}" if reason else text)
+    if watchdog and watchdog.countdown:
+        text = translate(f"diagram.watchdog.{watchdog.reason}", lang)
+        yield _create_fact("watchdog", "error", text, serialize_countdown(watchdog.countdown, lang))
+    elif watchdog and not operations:
+        yield _create_fact("watchdog", "", translate("diagram.watchdog", lang, seconds=watchdog.timeout // 1000))
+    beliefs = mechanisms.beliefs.get(name, {})
+    for fencing in operations:
+        text = _label_fencing(fencing, node, lang)
+        if fencing.phase != "done" and "unclean" in beliefs.values():
+            text = f"UNCLEAN: {text}"
+        yield _create_fact("fence", "error", text, serialize_countdown(fencing.countdown, lang))
+    if not operations:  # Otherwise, their lines say how the other nodes see this one.
+        yield from _list_belief_facts(view, node, lang)
 
 
 def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactData]:
@@ -238,17 +229,15 @@ def _list_belief_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator
     # Narrow cards have space only for short, important notes.
     has_wide_cards = len(view.nodes) <= 3
     inquorate = {each.name for each in view.nodes if each.quorate is False}
-    is_fencing_target = any(fencing.target == node.name for fencing in view.mechanisms.fencing)
     for observer, belief in view.mechanisms.beliefs.get(node.name, {}).items():
         # The observer has lost the node, has not noticed that it is down, or takes a running member for offline.
         if belief == "unclean" and node.state != "unclean":
             if not has_wide_cards and observer in inquorate:
                 continue
-            key = "diagram.peer_view.unclean" if has_wide_cards else "diagram.peer_view.unclean.short"
-            tone = "error"
+            key, tone = "diagram.peer_view.unclean", "error"
         elif belief in MEMBER_STATES and not node.is_up:
             key, tone = "diagram.peer_view.online", "warning"
-        elif belief == "offline" and node.state in MEMBER_STATES and not is_fencing_target and has_wide_cards:
+        elif belief == "offline" and node.state in MEMBER_STATES and has_wide_cards:
             key, tone = "diagram.peer_view.offline", "warning"
         else:
             continue

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from textwrap import shorten
+from typing import Final
 
 from hasim.core.moves import is_from_move
 from hasim.i18n import join_sentences, translate
@@ -36,6 +38,8 @@ from hasim.views.labels import (
     list_restrictions,
 )
 from hasim.views.states import NODE_STATES, classify_node
+
+_MAX_REASON_LENGTH: Final = 110
 
 
 def describe_outage(view: cluster.ClusterView, lang: str, world: World | None = None) -> str:
@@ -77,7 +81,6 @@ def _serialize_inventory(view: cluster.ClusterView) -> InventoryData:
     return {
         "resources": [resource.id for resource in view.resources if not resource.is_helper],
         "group_count": len({resource.group for resource in view.resources if resource.group}),
-        "has_fence_device": view.mechanisms.has_fence_device,
     }
 
 
@@ -125,11 +128,20 @@ def _serialize_restrictions(view: cluster.ClusterView, node: str, lang: str) -> 
 
     def create_row(name: str, note: str, *, allowed: bool, can_unmove: bool) -> RestrictionData:
         selection = str(cluster.Selection("resource", (name, node)))
-        return {"id": name, "note": note, "allowed": allowed, "can_unmove": can_unmove, "selection": selection}
+        return RestrictionData(
+            id=name, note=note, detail="", allowed=allowed, can_unmove=can_unmove, selection=selection
+        )
 
     allowed = {item.id for item in view.resources if node in item.fail_counts and not item.has_reached_threshold(node)}
-    failures = list_restrictions(view, node, lang)
-    rows = [create_row(name, note, allowed=name in allowed, can_unmove=False) for name, note in failures]
+    rows = []
+    fatal_failures = {failure.resource: failure for failure in view.mechanisms.failures if failure.node == node}
+    for name, note in list_restrictions(view, node, lang):
+        row = create_row(name, note, allowed=name in allowed, can_unmove=False)
+        if failure := fatal_failures.get(name):
+            reason = shorten(failure.reason, _MAX_REASON_LENGTH, placeholder=" …")
+            row["note"] = translate("diagram.failure", lang, operation=failure.operation)
+            row["detail"] = f"({note}): {reason}" if reason else f"({note})"
+        rows.append(row)
     for name, constraint in list_bans(view, node):
         note = translate("caption.banned", lang, constraint=constraint)
         rows.append(create_row(name, note, allowed=False, can_unmove=is_from_move(constraint)))

@@ -20,7 +20,7 @@ import type {
   SettingData,
 } from "../../generated/messages";
 import { createIcon } from "./icons";
-import { findPartition, isSplit, type Layout, listRuns, listTopLevelNodes, usesGrid } from "./layout";
+import { findPartition, findSharedNotes, isSplit, type Layout, listRuns, listTopLevelNodes, usesGrid } from "./layout";
 import { fillSlots, type Slots } from "./steps";
 
 export interface RenderContext {
@@ -75,8 +75,9 @@ function createResource(
   { id, key, kind, role, note, clone, selection, state, is_helper: isHelper }: InstanceData,
   node: string,
   context: RenderContext,
+  hasSharedNote: boolean,
 ) {
-  const origin = context.moved[key];
+  const origin = context.moved[key] === node ? "" : context.moved[key]; // a copy may have stayed behind
   const isPromoted = ["Promoted", "Master"].includes(role);
   const monitor = context.frame.monitors[selection];
   const isSelected = context.scores?.members.includes(id);
@@ -86,6 +87,7 @@ function createResource(
     promoted: isPromoted,
     moved: origin,
     selected: isSelected,
+    shared: hasSharedNote,
   };
   const element = createBox(
     ["hasim-resource", state, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
@@ -103,7 +105,7 @@ function createResource(
   return makeSelectable(element, selection, id, role, note, monitor?.text);
 }
 
-function createResources(node: NodeData, context: RenderContext) {
+function createResources(node: NodeData, context: RenderContext, sharedNotes: Map<string, string[]>) {
   const container = createBox("hasim-resources");
   const groups = new Map<string, HTMLElement>();
   for (const resource of fillSlots(node, context.slots)) {
@@ -112,7 +114,9 @@ function createResources(node: NodeData, context: RenderContext) {
       groups.set(resource.group, container.appendChild(createBox("hasim-group", label)));
     }
     (groups.get(resource.group) || container).append(
-      resource.isVacant ? createVacancy(resource) : createResource(resource, node.name, context),
+      resource.isVacant
+        ? createVacancy(resource)
+        : createResource(resource, node.name, context, sharedNotes.has(resource.note)),
     );
   }
   return container;
@@ -120,12 +124,13 @@ function createResources(node: NodeData, context: RenderContext) {
 
 /** Create the row of a resource that has failed on a node, is banned from it, or was moved to it. */
 function createRestriction(restriction: RestrictionData, labels: DiagramLabels) {
-  const { id, note, allowed, selection, can_unmove: canUnmove } = restriction;
+  const { id, note, detail, allowed, selection, can_unmove: canUnmove } = restriction;
   const text = createElement("span", "", allowed ? `${id}: ` : `⊘ ${id}: `);
   text.append(createElement("span", "hasim-resource-note", note));
+  if (detail) addTooltip(text, `${note} ${detail}`).append(createElement("span", "hasim-detail", ` ${detail}`));
   const row = createBox(
     `hasim-restriction ${allowed ? "allowed" : ""}`,
-    makeSelectable(text, selection, `${id}: ${note}`),
+    makeSelectable(text, selection, `${id}: ${note}`, detail),
   );
   row.dataset.hasimDefaultSelection = selection;
   if (canUnmove) {
@@ -205,12 +210,14 @@ function createNode(node: NodeData, context: RenderContext, hasLetter = false): 
   if (context.rebooted.includes(node.name) && !isFenced)
     facts.push({ icon: "reboot", tone: "warning", text: labels.rebooted, countdown: null });
   const footer = createBox("hasim-node-footer", ...facts.map(createFact), score && createScore(score, context));
+  const sharedNotes = findSharedNotes(node);
   const card = createBox(
     `hasim-node ${node.state} ${node.kind}`,
     makeSelectable(header, node.selection, `${node.name}: ${node.label}`),
     createBox(
       "hasim-node-body",
-      createResources(node, context),
+      createResources(node, context, sharedNotes),
+      ...[...sharedNotes].map(([note, ids]) => createBox("hasim-shared-note", `${ids.join(", ")}: ${note}`)),
       ...node.restrictions.map((restriction) => createRestriction(restriction, labels)),
       ...frame.nodes.filter((guest) => guest.host === node.name).map((guest) => createNode(guest, context)),
     ),
@@ -342,11 +349,12 @@ export function createDiagram(context: RenderContext, layout: Layout): HTMLEleme
     makeSelectable(createElement("span", "hasim-broken-link", text), selection, text),
   );
   const inactive = createInactive(context); // it takes the place of a missing client, which leaves room for the devices
+  const devices = createBox("hasim-devices", ...brokenLinks, ...frame.devices.map(createDevice));
   const diagram = createBox(
     "hasim-diagram",
     createBox("hasim-diagram-header", settings, client || inactive, splitButton),
     createNodes(context, layout),
-    createBox("hasim-diagram-footer", client && inactive, ...brokenLinks, ...frame.devices.map(createDevice)),
+    createBox("hasim-diagram-footer", client && inactive, devices),
   );
   diagram.dataset.density = layout.density;
   diagram.style.fontSize = `${layout.size}px`;

@@ -1,6 +1,6 @@
 // Chooses the diagram's grid and scale from the viewport and the configuration. This module does not access the DOM.
 
-import type { InventoryData, SceneData } from "../../generated/messages";
+import type { InventoryData, NodeData, SceneData } from "../../generated/messages";
 
 export interface Layout {
   /** Resources are drawn as rows with icons, as pills side by side, or as squares. */
@@ -12,14 +12,14 @@ export interface Layout {
   voteLines: number;
 }
 
-/** The viewport and the largest font size, in pixels. */
-export type Room = { width: number; height: number; maxSize: number };
+/** The viewport and the range of font sizes, in pixels. */
+export type Room = { width: number; height: number; minSize: number; maxSize: number };
 
 const MIN_FONT_SIZE_PX = 11;
 const DEFAULT_FONT_SIZE_PX = 15;
 const FONT_SIZE_STEP_PX = 0.5;
 const MINIMAL_FONT_RATIO = 0.8;
-const LARGE_MODE_LINES = 18; // lines of text per window height
+const LARGE_MODE_LINES = 36; // lines of text per window height, which gives 20 px at 720 px
 const MAX_SINGLE_ROW_NODES = 5;
 const MIN_SINGLE_ROW_CARD_WIDTH_PX = 100;
 const CARD_ASPECT_RATIO = 2;
@@ -36,7 +36,7 @@ const HEADER_EM = 2;
 const RESOURCE_ROW_EM = 1.7;
 const PILL_ROW_EM = 1.5;
 const CHARACTER_EM = 0.6;
-const NARROW_CARD_EM = 13;
+const NARROW_CARD_EM = 12;
 const VOTES_WIDTH_EM = 30;
 const MIN_FULL_CARD_EM = 9;
 
@@ -64,6 +64,14 @@ export function listRuns(frame: SceneData, names: string[]): [first: number, las
   return runs;
 }
 
+/** Return the notes that several resources of a node have, each with their IDs. A crowded card shows such a note once. */
+export function findSharedNotes({ resources }: NodeData): Map<string, string[]> {
+  const notes = new Map<string, string[]>();
+  for (const { id, note, state, is_helper: isHelper } of resources)
+    if (note && !isHelper && state !== "dead") notes.set(note, [...(notes.get(note) ?? []), id]);
+  return new Map([...notes].filter(([, ids]) => ids.length > 1));
+}
+
 /** Return the number of grid columns for `count` cards in a viewport of the given size. */
 export function countColumns(count: number, width: number, height: number) {
   const fitsInOneRow = count <= 2 || (count <= MAX_SINGLE_ROW_NODES && width >= count * MIN_SINGLE_ROW_CARD_WIDTH_PX);
@@ -71,8 +79,12 @@ export function countColumns(count: number, width: number, height: number) {
   return Math.ceil(count / rows) || 1;
 }
 
-export const getMaxFontSize = (isLargeMode: boolean, windowHeight: number) =>
-  isLargeMode ? Math.round(windowHeight / LARGE_MODE_LINES) : DEFAULT_FONT_SIZE_PX;
+/** Return the range of font sizes. A projector has only one, so that a new resource does not move the cards. */
+export function getFontSizes(isLargeMode: boolean, windowHeight: number) {
+  if (!isLargeMode) return { minSize: MIN_FONT_SIZE_PX, maxSize: DEFAULT_FONT_SIZE_PX };
+  const size = Math.max(MIN_FONT_SIZE_PX, Math.round(windowHeight / LARGE_MODE_LINES));
+  return { minSize: size, maxSize: size };
+}
 
 /** Return the height in em that the resources need on a card of the given width, after another node has failed. */
 function estimateResourceHeight(inventory: InventoryData, nodeCount: number, density: string, cardWidth: number) {
@@ -89,24 +101,27 @@ function estimateResourceHeight(inventory: InventoryData, nodeCount: number, den
 }
 
 /** Return the most detailed and largest layout in which the cards have room for their resources and for a few facts. */
-export function chooseLayout(inventory: InventoryData, nodeCount: number, { width, height, maxSize }: Room): Layout {
+export function chooseLayout(inventory: InventoryData, nodeCount: number, room: Room): Layout {
+  const { width, height, minSize, maxSize } = room;
   const columns = countColumns(nodeCount, width, height);
   const rows = Math.ceil(nodeCount / columns) || 1;
-  const minSize = Math.max(MIN_FONT_SIZE_PX, maxSize / 2); // 20 px on a projector with 720 lines
   const largest = Math.max(minSize, Math.min(maxSize, Math.floor(width / MIN_WIDTH_EM)));
-  for (const density of ["full", "compact"] as const)
-    for (let size = largest; size >= minSize; size -= FONT_SIZE_STEP_PX) {
-      const cardWidth = width / size / columns - CARD_GAP_EM;
-      const isNarrow = rows === 1 && cardWidth < NARROW_CARD_EM;
-      const voteLines = isNarrow ? Math.min(4, Math.ceil(VOTES_WIDTH_EM / cardWidth)) : 2;
-      const cardHeight = (height / size - MARGIN_ROWS_EM - voteLines * LINE_EM) / rows;
-      // At the smallest size, names matter more than the room for facts, and a new fence device keeps the density.
-      const isSmallest = size - FONT_SIZE_STEP_PX < minSize;
-      const isLastChance = density === "compact" && isSmallest;
-      const factLines = MIN_FACT_LINES + Number(isNarrow) + Number(inventory.has_fence_device && !isSmallest);
-      const factHeight = isLastChance ? 0 : factLines * LINE_EM;
-      const needed = HEADER_EM + factHeight + estimateResourceHeight(inventory, nodeCount, density, cardWidth);
-      if (needed <= cardHeight) return { density, size, columns, voteLines };
-    }
-  return { density: "minimal", size: MINIMAL_FONT_RATIO * minSize, columns, voteLines: 2 };
+
+  function tryLayout(density: Layout["density"], size: number, factLines: number): Layout | null {
+    const cardWidth = width / size / columns - CARD_GAP_EM;
+    const isNarrow = rows === 1 && cardWidth < NARROW_CARD_EM;
+    const voteLines = isNarrow ? Math.min(4, Math.ceil(VOTES_WIDTH_EM / cardWidth)) : 2;
+    const cardHeight = (height / size - MARGIN_ROWS_EM - voteLines * LINE_EM) / rows;
+    const factHeight = factLines && (factLines + Number(isNarrow)) * LINE_EM;
+    const needed = HEADER_EM + factHeight + estimateResourceHeight(inventory, nodeCount, density, cardWidth);
+    return needed <= cardHeight ? { density, size, columns, voteLines } : null;
+  }
+
+  for (let size = largest; size >= minSize; size -= FONT_SIZE_STEP_PX) {
+    const layout = tryLayout("full", size, MIN_FACT_LINES);
+    if (layout) return layout;
+  }
+  // At the smallest size, names matter more than the room for facts.
+  const minimal: Layout = { density: "minimal", size: MINIMAL_FONT_RATIO * minSize, columns, voteLines: 2 };
+  return tryLayout("compact", minSize, 0) ?? minimal;
 }

@@ -4,7 +4,7 @@ import morphdom from "morphdom";
 import { createSvgElement } from "../../dom";
 import type { InventoryData, SceneData } from "../../generated/messages";
 import { createDiagram, type RenderContext } from "./diagram";
-import { chooseLayout, getMaxFontSize, listTopLevelNodes, type Room } from "./layout";
+import { chooseLayout, getFontSizes, listTopLevelNodes, type Room } from "./layout";
 import { formatPath, routeWires } from "./wires";
 
 const MOVE_DURATION_MS = 600;
@@ -40,11 +40,13 @@ function drawWires(diagram: HTMLElement, frame: SceneData) {
   diagram.append(layer); // prepending would restyle all siblings
 }
 
-/** Let the cards scroll whose content does not fit. The others must not clip a resource that moves in. */
+/** Condense the cards whose content does not fit, and let them scroll if it still does not. Their size stays the same. */
 function markOverflow(diagram: HTMLElement) {
-  const cards = [...diagram.querySelectorAll(".hasim-nodes > .hasim-node")];
-  const overflowing = cards.filter((card) => card.scrollHeight > card.clientHeight + 1);
-  for (const card of overflowing) card.classList.add("overflowing");
+  let cards = [...diagram.querySelectorAll(".hasim-nodes > .hasim-node")];
+  for (const className of ["crowded", "overflowing"]) {
+    cards = cards.filter((card) => card.scrollHeight > card.clientHeight + 1);
+    for (const card of cards) card.classList.add(className);
+  }
   for (const part of diagram.querySelectorAll<HTMLElement>(".overflowing > :is(.hasim-node-body, .hasim-node-footer)"))
     if (part.scrollHeight > part.clientHeight) part.tabIndex = 0; // allow scrolling with the keyboard
 }
@@ -64,7 +66,7 @@ function getContentKey({
 /** Return the functions that draw frames in the `viewport` element. */
 export function createRenderer(viewport: HTMLElement) {
   let room: Room | null = null;
-  let inventory: InventoryData = { resources: [], group_count: 0, has_fence_device: false };
+  let inventory: InventoryData = { resources: [], group_count: 0 };
   let shownKey = "";
   let moveEndTime = 0;
   const measureResources = (): ResourceBoxes =>
@@ -80,8 +82,8 @@ export function createRenderer(viewport: HTMLElement) {
 
   /** Measure the viewport. This forces a layout, so it is done only when its size has changed. */
   function measureRoom(): Room {
-    const maxSize = getMaxFontSize(viewport.closest(".hasim-large") !== null, innerHeight);
-    room = { width: viewport.clientWidth, height: viewport.clientHeight, maxSize };
+    const fontSizes = getFontSizes(viewport.closest(".hasim-large") !== null, innerHeight);
+    room = { width: viewport.clientWidth, height: viewport.clientHeight, ...fontSizes };
     return room;
   }
 
