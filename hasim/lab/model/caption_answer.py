@@ -23,6 +23,7 @@ from hasim.simulator.stack.status.records import FenceRequestRecord, OperationSt
 from hasim.views.captions.claims import MINOR, START_KEYS, Claim
 from hasim.views.captions.headline import compose_headline
 from hasim.views.captions.narrative import build_narrative
+from hasim.views.captions.reasons import find_click
 from hasim.views.captions.results import PROBLEM_KEYS, RUNNING_KEYS
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import choose_resource
@@ -110,7 +111,8 @@ class _CaptionExplainer:
             claim for claim in major_results if not claim.key.startswith("result.running") and self._was_started(claim)
         ]
         answer = (
-            self._explain_resource(major_results, PROBLEM_CLAIMS)
+            self._explain_futile_click()
+            or self._explain_resource(major_results, PROBLEM_CLAIMS)
             or self._explain_separation()
             or self._explain_outage(is_new=True)
             or self._explain_resource(new_placements, PLACEMENT_CLAIMS)
@@ -124,6 +126,12 @@ class _CaptionExplainer:
             or self._explain_resource(self.results, (*PLACEMENT_CLAIMS, "result.stopped"))
         )
         return answer or self._explain_input(with_rules)
+
+    def _explain_futile_click(self) -> CaptionAnswer | None:
+        """Explain the state of the resource or node on which a click had no effect."""
+        name = None if self.causes or self.results else find_click(self.narrative).get("target")
+        explanation = self._ask_why(name) if name else None
+        return _summarize(explanation) if explanation else None
 
     def _was_started(self, claim: Claim) -> bool:
         """Return whether the cluster started a resource of a claim during the captioned steps."""

@@ -361,11 +361,16 @@ class BoardController(ObservableBoardState):
         """Replace the history of the current branch with that of a checkpoint."""
         self.run_step("", lambda: self.session.replay.restore(checkpoint))
 
-    def adopt(self, alternative: Session, note: str = "") -> None:
+    def adopt(self, alternative: Session, note: str = "", caption: str = "") -> None:
         """Continue with an alternative in place of the current branch. `undo` reverts this."""
         if self.autosave and len(self.branches.names) > 1 and alternative.nodes != self.session.nodes:
             self.autosave.archive()  # The file has one header, so it cannot keep the other branches.
-        self.run_step(note or translate("what_if.adopted", self.lang), lambda: self.session.replay.adopt(alternative))
+
+        def action() -> None:
+            self.session.replay.adopt(alternative)
+            self.outcome.reply = caption
+
+        self.run_step(note or translate("what_if.adopted", self.lang), action)
 
     def replay_on_branch(self, name: str, branch: Session, inputs: Iterable[SessionInput], note: str) -> None:
         """Add a branch, switch to it and apply `inputs` as one animation."""

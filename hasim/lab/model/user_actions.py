@@ -54,7 +54,7 @@ class StepOutcome:
     earlier_output: dict[int, str] = field(default_factory=dict)
     """The output of the commands before the last one, by their index in `lines`."""
     reply: str = ""
-    """The caption of an action that changed nothing, until the diagram has shown it."""
+    """The caption of an action that has no events of its own, until the diagram has shown it."""
 
     def add_command(self, line: str) -> None:
         """Log another command, and keep the output so far with the previous one."""

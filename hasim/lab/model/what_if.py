@@ -21,6 +21,7 @@ from hasim.replay.editing.alternative import (
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.log.verbs import get_verb_specs
 from hasim.session import Session, SessionError
+from hasim.views.captions.headline import describe_adoption
 from hasim.views.comparison import ENFORCE_QUORUM, create_quorum_trial, format_change, format_setting, format_value
 
 RECENT_ACTIONS: Final = 10
@@ -236,7 +237,8 @@ class WhatIfModel:
         changes = translate("list.separator", self._lang).join(map(self.describe_change, self.changes.values()))
         self.clear()
         self._controller.close_what_if()
-        self._controller.adopt(alternative, translate("what_if.adopted_changes", self._lang, changes=changes))
+        note = translate("what_if.adopted_changes", self._lang, changes=changes)
+        self._controller.adopt(alternative, note, caption=describe_adoption(alternative.world, self._lang))
 
     # Work
 

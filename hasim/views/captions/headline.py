@@ -1,8 +1,8 @@
 """Compose a headline for a sequence of steps, with a sentence each for the cause, the result and the reason.
 
-A headline tells only the last episode, and says so if there were others. The first sentence selects from its events
-and keeps their order. The second describes the final state. A short third one may say what decided it. Claims are added
-by priority for as long as the headline fits into two lines.
+A headline tells only the last episode. The first sentence selects from its events and keeps their order. The second
+describes the final state. A short third one may say what decided it. Claims are added by priority for as long as the
+headline fits into two lines.
 """
 
 from __future__ import annotations
@@ -13,25 +13,27 @@ from functools import partial
 from itertools import product
 from typing import Final, NamedTuple
 
-from hasim.i18n import has_message, join_sentences
+from hasim.i18n import has_message, join_sentences, translate
 from hasim.i18n.display import measure_width
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.views.captions.claims import CAUSE, HINT, MINOR, RESULT, START_KEYS, STEP, Claim
-from hasim.views.captions.context import MAX_NAMES, CaptionContext
+from hasim.views.captions.context import MAX_NAMES, CaptionContext, build_caption_context
 from hasim.views.captions.event_captions import drop_outdated_count
 from hasim.views.captions.narrative import Narrative, build_narrative, find_last_episode
-from hasim.views.captions.reasons import find_obstacle, find_reason
+from hasim.views.captions.reasons import describe_futile_click, find_obstacle, find_reason
 from hasim.views.captions.results import (
     DOWN_KEYS,
     find_client_impact,
     list_results,
+    list_states,
     merge_results,
     restate_start,
     unify_moves,
 )
 from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, select_fitting
+from hasim.views.cluster_builder import build_cluster_view
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
 SETTING_KEYS: Final = (
@@ -86,7 +88,7 @@ class Headline:
     """The text of a headline, and the claims in its first two sentences.
 
     `impact` is the closing remark about the website. `is_abridged` is true if
-    the text says that it leaves out earlier episodes. `reason` is the last sentence, if there is one.
+    the text leaves out earlier episodes. `reason` is the last sentence, if there is one.
     """
 
     text: str
@@ -125,6 +127,13 @@ def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
     return compose_headline(build_narrative(before, steps), lang).text if steps else ""
 
 
+def describe_adoption(world: World, lang: str) -> str:
+    """Return the headline of an alternative that has replaced a session: where its services are now."""
+    states = list_states(world, build_cluster_view(world))
+    sentence = format_sentence(states, build_caption_context(world), lang)
+    return join_sentences([translate("caption.adopted", lang), sentence], lang)
+
+
 def compose_headline(narrative: Narrative, lang: str) -> Headline:
     """Return the most detailed headline that fits and has all essential clauses, falling back to the most compact."""
     # Only the last cause and its consequences are told. Without earlier ones, that is the narrative itself.
@@ -133,7 +142,7 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     causes = _list_causes(episode)
     results = list_results(episode, narrative)
     if not causes and not results:
-        return Headline("", (), ())
+        return Headline(describe_futile_click(narrative, lang), (), ())
 
     has_input = any(claim.priority == CAUSE for claim in episode.claims)
     if has_input and not is_abridged and not is_only_monitoring(Simulation(narrative.before)):
@@ -196,13 +205,13 @@ def _format_headline(
     results = [result for result in full.results if result in selected]
     results = _restate_earlier_starts(results, causes, starts)
 
-    # The first sentence says whether earlier episodes are left out, and the last one ends with the remark.
+    # The last sentence ends with the remark.
     cause_sentence = ""
     if causes:
         worded = [_shorten(cause) for cause in causes] if full.reason else causes
         cause_remark = "" if results else remark
-        cause_sentence = format_sentence(worded, context, lang, cause_remark, is_abridged=full.is_abridged)
-    result_sentence = format_sentence(results, context, lang, remark, is_abridged=full.is_abridged and not causes)
+        cause_sentence = format_sentence(worded, context, lang, cause_remark)
+    result_sentence = format_sentence(results, context, lang, remark)
     text = join_sentences([cause_sentence, result_sentence, full.reason], lang)
     impact = full.impact if remark else None
     return replace(full, text=text, causes=causes, results=results, impact=impact)

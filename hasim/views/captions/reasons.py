@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Final
+from typing import Any, Final
 
 from hasim.core.cib import Cib
 from hasim.explain import categories
 from hasim.explain.explanation import Explanation
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.live.subject import explain_subject
-from hasim.i18n import translate
-from hasim.simulator.stack.status.cluster_status import get_current_cib
+from hasim.i18n import join_sentences, translate
+from hasim.replay.log.inputs import FaultAction
+from hasim.simulator.stack import Simulation
+from hasim.simulator.stack.settle import is_only_monitoring
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib
 from hasim.simulator.stack.world import World
 from hasim.views.captions.claims import RESULT, START_KEYS, Claim
 from hasim.views.captions.narrative import Narrative
@@ -57,6 +60,9 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     if keys.intersection(QUORUM_KEYS) and present.cause_keys & categories.LACKS_QUORUM:
         return ""  # The headline already reports the lack of quorum, and `find_reason` adds the votes.
 
+    if _has_abandoned_fencing(present, keys, world):  # The device may work again by now, so it is not blamed.
+        return translate("caption.fencing_abandoned", lang)
+
     clauses = []
     # Ignore the causes that pass by themselves, such as a failure that the next monitor will find.
     notable_causes = present.cause_keys - _EVIDENT_CAUSES
@@ -70,6 +76,12 @@ def find_obstacle(narrative: Narrative, claims: Sequence[Claim], lang: str) -> s
     if claim.key == "move_requested" and present.situation in ("running", "stopped"):
         clauses = explainer.list_reasons_to_stay(present, claim.nodes[0]) or clauses
     return explainer.format_sentence(clauses[:1], brief=True)
+
+
+def _has_abandoned_fencing(present: Explanation, keys: set[str], world: World) -> bool:
+    """Return whether a resource waits for a fencing that last failed before the claims, and that nothing retries."""
+    has_failed_earlier = "unfenced-failed" in present.cause_keys and "fencing.failed" not in keys
+    return has_failed_earlier and is_only_monitoring(Simulation(world))
 
 
 def _list_claims_to_explain(claims: Sequence[Claim], keys: set[str]) -> list[Claim]:
@@ -88,6 +100,49 @@ def describe_obstacle(world: World, name: str, lang: str) -> str:
     explainer = ReactionExplainer((), world, lang)
     clauses = explainer.list_obstacles(present) if present.is_problem else []
     return explainer.format_sentence(clauses[:1], brief=True)
+
+
+def find_click(narrative: Narrative) -> Mapping[str, Any]:
+    """Return the arguments of the last click or method call, in which "target" names its resource or node."""
+    for step in reversed(narrative.steps):
+        if isinstance(step.input.action, FaultAction):
+            where = step.input.action.where
+            return {"target": where.get("node"), "host": where.get("host")}
+        if step.input.call:
+            return step.input.call
+    return {}
+
+
+def describe_futile_click(narrative: Narrative, lang: str) -> str:
+    """Say that a click has changed nothing, and why. Return "" for other steps, or if an effect may be yet to come."""
+    click = find_click(narrative)
+    name = click.get("target")
+    world = narrative.steps[-1].world
+    if not name or narrative.claims or find_running(world) != find_running(narrative.before):
+        return ""
+    if name in world.machines and not world.machines[name].on:
+        reason = translate("caption.futile.off", lang, node=name)
+    elif click.get("host"):
+        reason = translate("caption.futile.unreachable", lang, node=name, host=click["host"])
+    elif is_only_monitoring(Simulation(world)):
+        destination = click["node"] if click.get("verb") == "move" else ""
+        reason = _describe_hindrance(narrative, name, destination, lang)
+    else:
+        return ""
+    return join_sentences([translate("caption.futile", lang), reason], lang)
+
+
+def _describe_hindrance(narrative: Narrative, name: str, destination: str, lang: str) -> str:
+    """Return a short sentence on what keeps a resource or node out of service, or off `destination`, or ""."""
+    present = _explain_present(narrative, name, "", lang)
+    if present is None:
+        return ""
+    explainer = ReactionExplainer((), narrative.steps[-1].world, lang)
+    if present.situation != "running":
+        return explainer.format_sentence(explainer.list_obstacles(present)[:1], brief=True)
+    if not destination or destination in present.nodes:
+        return ""
+    return explainer.format_sentence(explainer.list_reasons_to_stay(present, destination)[:1], brief=True)
 
 
 def _explain_present(narrative: Narrative, name: str, side: str, lang: str) -> Explanation | None:

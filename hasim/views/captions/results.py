@@ -64,6 +64,12 @@ _RECOVERY_KEYS: Final = (
     "role.started",
     "node.standby.off",
     "joined",
+    "fault.host-up",
+    "fault.host-up.gateway",
+    "fault.host-up.qdevice",
+    "fault.reachable",
+    "fault.reachable.gateway",
+    "fault.disk-found",
 )
 _RESTART_KEYS: Final = ("rebooted", "fault.power-on", "machine.restarted", "software.started", "software.restarted")
 
@@ -118,18 +124,22 @@ def _list_damage(narrative: Narrative) -> list[Claim]:
 
 
 def _list_lasting_outages(episode: Narrative) -> Iterator[Claim]:
-    """Yield the services that remain stopped after an attempt to recover them or the return of a node."""
+    """Yield the services that remain stopped after an attempt to recover them, a repair, or the return of a node."""
     attempts = [claim for claim in episode.claims if claim.key in _RECOVERY_KEYS]
     # While the cluster is still busy, a service may yet start.
     if not attempts or not is_only_monitoring(Simulation(episode.steps[-1].world)):
         return
+    unclean = _find_unclean_nodes(episode.steps[-1].world)
     for resource in episode.last.resources:
-        # Skip what runs or is believed to run, as well as fence devices and ping resources.
-        if resource.running or resource.roles or resource.is_helper:
-            continue
         names = {resource.id, *resource.parents}
         # An attempt that names no resource, such as the return of a node, concerns all of them.
-        if any(not claim.resources or names.intersection(claim.resources) for claim in attempts):
+        is_concerned = any(not claim.resources or names.intersection(claim.resources) for claim in attempts)
+        if resource.running or resource.is_helper or not is_concerned:
+            continue
+        status = _classify_resource(resource, episode.last, unclean)
+        if status.key == "result.awaiting_fencing":
+            yield Claim(status.key, RESULT, resources=(resource.id,), nodes=status.nodes, time=episode.last.time)
+        elif not resource.roles:  # Otherwise, the cluster believes that it runs.
             yield Claim("result.inactive.still", RESULT, resources=(resource.id,), time=episode.last.time)
 
 
@@ -243,6 +253,18 @@ def _classify_absence(dead: Sequence[str], unclean: set[str]) -> ResourceStatus:
     if waiting:
         return ResourceStatus("result.awaiting_fencing", waiting)
     return ResourceStatus("result.undetected" if dead else "result.inactive")
+
+
+def list_states(world: World, view: ClusterView) -> list[Claim]:
+    """Return where each service other than a clone runs, or why it does not. `view` is that of `world`."""
+    unclean = _find_unclean_nodes(world)
+    states = []
+    for resource in view.resources:
+        status = _classify_resource(resource, view, unclean)
+        if not (resource.is_helper or resource.cloned or status.key == "pending"):
+            key = "result.running" if status.key == "running" else status.key
+            states.append(Claim(key, RESULT, resources=(resource.id,), nodes=status.nodes))
+    return merge_results(states, across_nodes=True)
 
 
 def _list_resource_results(narrative: Narrative) -> Iterator[Claim]:

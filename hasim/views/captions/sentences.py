@@ -32,13 +32,8 @@ def format_sentences(claims: Iterable[Claim], context: CaptionContext, lang: str
     return join_sentences(dict.fromkeys(format_sentence([claim], context, lang) for claim in claims), lang)
 
 
-def format_sentence(
-    claims: Sequence[Claim], context: CaptionContext, lang: str, remark: str = "", *, is_abridged: bool = False
-) -> str:
-    """Join claims into one sentence that does not repeat its subject. `remark` precedes the final period.
-
-    With `is_abridged`, the sentence starts by saying that other events came first.
-    """
+def format_sentence(claims: Sequence[Claim], context: CaptionContext, lang: str, remark: str = "") -> str:
+    """Join claims into one sentence that does not repeat its subject. `remark` precedes the final period."""
     groups: list[list[str]] = []  # The clauses of a group share their subject.
     previous_subject = None
     for number, claim in enumerate(claims, 1):
@@ -57,11 +52,10 @@ def format_sentence(
         if template.startswith("{" + field + "}") and clause.startswith(subject_text):
             subject = (field, claim.resources or claim.nodes)
 
-        begins_sentence = not groups and not is_abridged
         begins_with_name = template.startswith("{")  # A name keeps its case.
         if subject is not None and subject == previous_subject:
             groups[-1].append(clause.removeprefix(subject_text).lstrip())
-        elif begins_sentence and not begins_with_name:
+        elif not groups and not begins_with_name:
             groups.append([clause[:1].upper() + clause[1:]])
         else:
             groups.append([clause])
@@ -70,8 +64,6 @@ def format_sentence(
     # In English, clauses with the same subject are joined by "and", and the groups by ", and".
     joined_groups = [_join(group, last_key="same", lang=lang) for group in groups]
     text = _join(joined_groups, last_key="last", lang=lang)
-    if is_abridged:
-        text = translate("caption.abridged", lang, text=text)
     return CJK_SPACE.sub("", text)
 
 

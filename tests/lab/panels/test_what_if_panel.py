@@ -141,6 +141,8 @@ def test_command_is_combined_with_settings_removed_and_adopted(board: Board, pan
     finish(panel)
     panel.adopt.click()
     assert board.session.running()["httpd"] == ["node4"]
+    caption = "Your actions were repeated with the changes. vip and httpd are running on node4."
+    assert board.view.animator.caption == caption
     assert open_panel(board).command.value == ""
 
 

@@ -206,5 +206,5 @@ def test_late_effect_of_a_lost_gateway_is_not_blamed_on_a_recovered_failure() ->
     session.settle()
     animate(session, {"fault": "host-down", "host": "192.168.0.1"}, {"wait": 2.5})
     summary = animate(session, *run_and_settle("pkill -9 httpd")).summary
-    assert summary.startswith("After earlier events, default_ping_set")
+    assert summary.startswith("default_ping_set")
     assert "website" not in animate(session, *run_and_settle("kill -9 $(pidof pacemaker-based)", "node2")).summary

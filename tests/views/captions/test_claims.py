@@ -98,16 +98,14 @@ def test_headline_tells_only_the_last_episode(lines: Sequence[str]) -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure rsc_defaults resource-stickiness=100")
     animation = animate(session, *({"at": "node2", "run": line} for line in lines), {"settle": True})
-    assert animation.summary.startswith(
-        "After earlier events, the history of httpd was cleared on node2. vip and httpd moved to node2."
-    )
+    assert animation.summary.startswith("The history of httpd was cleared on node2. vip and httpd moved to node2.")
 
 
 @pytest.mark.slow
 def test_change_after_a_pause_is_the_last_cause() -> None:
     line = "pkill -9 httpd; sleep 30; crm node standby node1"
     summary = animate(Session("tutorial"), *run_and_settle(line)).summary
-    assert summary == "After earlier events, node1 was put in standby mode. vip and httpd moved to node2."
+    assert summary == "node1 was put in standby mode. vip and httpd moved to node2."
 
 
 @pytest.mark.slow
@@ -203,7 +201,7 @@ def test_resource_that_starts_where_a_failure_was_only_reported_has_moved(home: 
 @pytest.mark.slow
 def test_last_episode_without_a_captioned_cause_is_one_sentence() -> None:
     summary = animate(Session("tutorial"), *run_and_settle("pkill -9 httpd; sleep 20; crm_resource -R")).summary
-    assert "events, httpd is running" in summary
+    assert summary == "httpd is running on node1."
 
 
 @pytest.mark.slow
