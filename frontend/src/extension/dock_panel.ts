@@ -2,6 +2,7 @@
 
 import type { ILabShell, JupyterFrontEnd } from "@jupyterlab/application";
 import type { NotebookPanel } from "@jupyterlab/notebook";
+import { MessageLoop } from "@lumino/messaging";
 import { BoxLayout, BoxPanel, Panel, SplitPanel, Widget } from "@lumino/widgets";
 import { computeDockLayout } from "./dock_layout";
 
@@ -18,6 +19,7 @@ export class DockPanel {
   private readonly split = new SplitPanel({ spacing: 5 });
   private readonly notebook = new BoxPanel({ spacing: 0 });
   private layout = computeDockLayout(Infinity); // the panel has no width yet
+  private isFullscreenWanted = false;
   private hasUserSize = false;
   private isWide = false;
 
@@ -36,6 +38,12 @@ export class DockPanel {
     if (panel.content.mode !== "edit") this.moveNotebook(); // it would interrupt the typing
     const observer = new ResizeObserver(() => this.updateOrientation());
     observer.observe(panel.node);
+    MessageLoop.installMessageHook(panel, (_, { type }) => {
+      // `isVisible` changes only after the hook has seen the message.
+      if (["after-show", "after-hide"].includes(type))
+        queueMicrotask(() => this.setFullscreen(this.isFullscreenWanted));
+      return true;
+    });
     panel.disposed.connect(() => {
       observer.disconnect();
       this.setFullscreen(false);
@@ -77,9 +85,11 @@ export class DockPanel {
     content.outerNode.scrollTop = scrollTop;
   }
 
-  /** Enter or leave fullscreen mode, in which the notebook receives no keys or clicks. */
-  setFullscreen(enabled: boolean): void {
-    if (enabled === this.isFullscreen || (enabled && !this.panel.isVisible)) return;
+  /** Enter or leave fullscreen mode, in which the notebook receives no keys or clicks. It pauses while the notebook is hidden. */
+  setFullscreen(isWanted: boolean): void {
+    this.isFullscreenWanted = isWanted;
+    const enabled = isWanted && this.panel.isVisible;
+    if (enabled === this.isFullscreen) return;
     this.isFullscreen = enabled;
     this.app.shell.node.inert = enabled;
     this.sidebar.toggleClass("hasim-fullscreen", enabled);

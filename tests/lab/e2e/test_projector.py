@@ -1,5 +1,6 @@
 """Browser tests for the layout and keyboard handling of full-screen lectures."""
 
+from collections import Counter
 from itertools import cycle
 from typing import Any
 
@@ -29,6 +30,8 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     cut.push(...all(".hasim-note, .hasim-caption, .hasim-viewport, .hasim-lecture button")
       .filter((each) => !within(each, board)));
     cut.push(...all(".hasim-node-name, .hasim-resource-id").filter((each) => each.scrollWidth > each.clientWidth));
+    cut.push(...all(".hasim-caption, .hasim-node-body, .hasim-node-footer, .hasim-inactive, .hasim-plot").filter(
+      (each) => getComputedStyle(each).overflowY !== "visible" && each.scrollHeight > each.clientHeight + 2));
     const texts = document.createTreeWalker(board, NodeFilter.SHOW_TEXT);
     while (texts.nextNode()) {
       const { data, parentElement: parent } = texts.currentNode, { a, b } = parent.getScreenCTM?.() ?? { a: 1, b: 0 };
@@ -46,13 +49,35 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
   if (all(".hasim-log").length && !all(".hasim-plots-pane").length) names.add("the plot");
   return [board.clientWidth === innerWidth && board.clientHeight === innerHeight, ...names];
 }"""
+LIST_PLOT_TEXTS = """() => [...document.querySelectorAll(".hasim-fullscreen .hasim-plot text")]
+  .filter((each) => each.checkVisibility({ opacityProperty: true, visibilityProperty: true }))
+  .map((each) => each.textContent)"""
+OPEN_NOTEBOOK = "async (path) => { await window.jupyterapp.commands.execute('docmanager:open', { path }); }"
 
 
-def test_demo_is_presented_to_its_end_and_captures_keyboard_until_escape(lab_page: Any) -> None:
+def kill_until_both_nodes_give_up(lab_page: Any) -> list[str]:
+    """Click Kill six times, and return a message for each screen that clips something or omits a fail count."""
+    page = lab_page.page
+    expected: Counter[str] = Counter()
+    found = []
+    for number, fail_count in enumerate("123123", 1):
+        previous_texts = page.evaluate(LIST_PLOT_TEXTS)
+        browser.click(page, ".hasim-fullscreen .hasim-action-kill", skip=True)
+        page.wait_for_function(f"(texts) => String(({LIST_PLOT_TEXTS})()) !== String(texts)", arg=previous_texts)
+        page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
+        expected[fail_count] += 1
+        missing = expected - Counter(page.evaluate(LIST_PLOT_TEXTS))
+        filled, *cut = page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX)
+        if missing or cut or not filled:
+            found.append(f"kill {number}: {filled=}, {cut=}, missing={sorted(missing.elements())}")
+    return found
+
+
+def test_projector_shows_every_fail_count_and_captures_keyboard_until_escape(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     page.set_viewport_size(PROJECTOR)
     lab_page.open_lab("1 + 1", "2 + 2")
-    lab_page.add_cell("from hasim.lab import demo\nboard = demo('09-moving')\nboard")
+    lab_page.add_cell("from hasim.lab import demo\nboard = demo('01-failover')\nboard")
     page.wait_for_selector(".hasim-fullscreen .hasim-diagram")
     for key in "dd":
         keys.press(key)
@@ -62,16 +87,31 @@ def test_demo_is_presented_to_its_end_and_captures_keyboard_until_escape(lab_pag
     keys.press("Escape")
     page.wait_for_selector(".hasim-why", state="hidden")
     keys.press("PageDown")
-    lab_page.wait_for_text(".hasim-note", "node2")
-    lab_page.wait_for_resource("httpd", "node2")
+    page.wait_for_selector(".hasim-fullscreen .hasim-note")
     page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
+    problems = kill_until_both_nodes_give_up(lab_page)
     lab_page.save_screenshot("projector")
-    assert present_remaining_scenes(lab_page, "09-moving") == []
     keys.press("Escape")
     page.wait_for_selector(".hasim-fullscreen", state="detached")
     assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
     page.click(".jp-Notebook .cm-content >> nth=0")  # The notebook accepts input again.
     page.wait_for_selector(".jp-Notebook .cm-focused")
+    assert problems == []
+
+
+@pytest.mark.exhaustive
+def test_projector_does_not_cover_another_notebook(lab_page: Any) -> None:
+    page = lab_page.page
+    lab_page.open_lab("from hasim.lab import demo")
+    open_demo(lab_page, "01-failover", "en")
+    folder = lab_page.server("jupyter").folder
+    browser.write_notebook(folder / "beside-a-demo.ipynb", "1 + 1")
+    page.evaluate(OPEN_NOTEBOOK, "beside-a-demo.ipynb")
+    page.wait_for_selector(".hasim-fullscreen", state="detached")
+    page.click(".jp-Notebook:visible .cm-content")
+    page.wait_for_selector(".jp-Notebook .cm-focused")
+    page.click(f".lm-TabBar-tab:has-text('{lab_page.path.name}')")
+    page.wait_for_selector(".hasim-fullscreen .hasim-diagram")
 
 
 FIND_OBSCURED_CONTROLS = """() => {
