@@ -354,10 +354,10 @@
 .hasim-cluster-view .hasim-diagram {
   /* The scripts override these properties. */
   --hasim-columns: 1; --hasim-rows: 1; --hasim-vote-lines: 2; --hasim-animation-delay: 0s; --hasim-countdown-fraction: 0;
-  --hasim-footer-height: 2.6em; --hasim-small-text: clamp(.85em, var(--hasim-min-font-size, 11px), 1em);
+  --hasim-small-text: clamp(.85em, var(--hasim-min-font-size, 11px), 1em);
   position: absolute; inset: 0; isolation: isolate; line-height: 1.2;
   /* layout.ts has the sum of the fixed heights. */
-  display: grid; grid-template: 2.4em 1.4em minmax(0, 1fr) .9em var(--hasim-footer-height) / minmax(0, 1fr);
+  display: grid; grid-template: 2.4em 1.4em minmax(0, 1fr) .9em calc(2.4em + 4px) / minmax(0, 1fr);
   & .hasim-icon { width: 1.25em; height: 1.25em; flex: none; fill: none; stroke: currentColor; stroke-width: 1.8; stroke-linecap: round; stroke-linejoin: round; }
 
   /* Wires */
@@ -374,7 +374,8 @@
   & .hasim-settings { font-size: var(--hasim-small-text); }
   & .hasim-split { grid-column: 3; justify-self: end; display: flex; gap: .3em; align-items: center; margin-right: 4px; border-radius: .3em; color: var(--hasim-accent);
     font-size: var(--hasim-small-text); }
-  & .hasim-diagram-footer { grid-row: 5; display: flex; gap: .8em; justify-content: safe center; align-items: start; padding: 0 4px; font-size: var(--hasim-small-text); line-height: 1.1; }
+  & .hasim-diagram-footer { grid-row: 5; display: grid; grid-template: 100% / 1fr auto 1fr; align-items: start; padding: 0 .4em; font-size: var(--hasim-small-text); line-height: 1.1; }
+  & .hasim-devices { grid-column: 2; display: flex; gap: .8em; align-items: start; }
 
   /* The client and the devices */
   & :is(.hasim-client, .hasim-device) { display: flex; gap: .4em; align-items: center; padding: .1em .6em; border: 2px solid var(--hasim-border);
@@ -383,6 +384,7 @@
   & .hasim-client > b { white-space: nowrap; }
   & .hasim-client { border: 2px var(--hasim-state-line) var(--hasim-state-color); color: var(--hasim-state-color); }
   & .hasim-device { border-radius: .35em; padding-inline: .4em; }
+  & .hasim-device.disk { flex: none; }
   & .hasim-device.unneeded { border-color: transparent; color: var(--hasim-muted); }
   & .hasim-device.error { border-color: var(--hasim-error); color: var(--hasim-error); }
   & .hasim-device.accent { border-color: var(--hasim-accent); color: var(--hasim-accent); }
@@ -391,14 +393,17 @@
   & .hasim-device.lost .hasim-device-note { color: var(--hasim-error); }
 
   /* Nodes. The last row of their grid is for the votes. */
-  & .hasim-nodes { --hasim-card-gap: 3.4em; grid-row: 3; display: grid; justify-content: center; gap: .3em var(--hasim-card-gap); padding: 0 .4em;
-    grid-template: repeat(var(--hasim-rows), minmax(0, 1fr)) calc(var(--hasim-vote-lines) * 1.1em + .2em) / repeat(var(--hasim-columns), minmax(0, 24em)); }
+  & .hasim-nodes { --hasim-card-gap: 2.8em; grid-row: 3; display: grid; justify-content: center; gap: .3em var(--hasim-card-gap); padding: 0 .4em;
+    grid-template: repeat(var(--hasim-rows), minmax(0, 1fr)) calc(var(--hasim-vote-lines) * 1.1em + .2em) / repeat(var(--hasim-columns), minmax(0, 28em)); }
   & .hasim-nodes.grid { --hasim-card-gap: 1.2em; }
   & .hasim-nodes.dense { --hasim-card-gap: .6em; }
   & .hasim-nodes:has(> .redundant) { --hasim-card-gap: 7em; }
   & .hasim-node-body { display: flex; flex-direction: column; gap: .2em; }
   & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { overflow: hidden auto; scrollbar-width: thin; }
-  & .hasim-node.overflowing .helper { display: none; }
+  & :is(.hasim-node.crowded .helper, .crowded .shared > .hasim-resource-note, .hasim-shared-note:not(.crowded *)) { display: none; }
+  & :is(.overflowing .hasim-detail, .overflowing.fencing > * > .hasim-node-state) { display: none; }
+  & .hasim-shared-note { padding: 0 .3em; color: var(--hasim-view-foreground); font-size: var(--hasim-small-text); font-weight: 600; }
+  & .overflowing > .hasim-node-footer { line-height: 1; }
   & .overflowing > .hasim-node-body { flex-shrink: 100; min-height: 1.6em; }
   & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .15em; min-width: 0; padding: 0 .4em .25em;
     border: 2px var(--hasim-state-line) var(--hasim-state-color); border-radius: .65em; background: var(--hasim-state-hatch), var(--hasim-view-background); }
@@ -441,7 +446,9 @@
   & .hasim-restriction.allowed:has(.hasim-unmove)::before { content: "→ " / ""; }
   & .hasim-unmove { padding: 0 .3em; border: 0; border-radius: 4px; box-shadow: inset 0 0 0 1px; color: var(--hasim-accent); background: var(--hasim-background); font: inherit; cursor: pointer; }
   & .hasim-restriction.allowed { color: var(--hasim-warning); }
-  & .hasim-inactive { display: flex; gap: .2em .5em; flex-wrap: wrap; justify-content: center; max-height: 100%; overflow: hidden auto; font-weight: 600; }
+  & .hasim-inactive { display: flex; gap: .2em .5em; flex-wrap: wrap; align-items: center; max-height: 100%; padding: .1em .4em; overflow: hidden auto;
+    border-radius: .4em; background: var(--hasim-warning-surface); font-weight: 600; }
+  & .hasim-diagram-footer > .hasim-inactive { width: max-content; max-width: 22em; margin-right: 1.5em; }
   & .hasim-inactive-resource { border: 1px var(--hasim-state-line) var(--hasim-state-color); border-radius: .4em; padding: 0 .5em; }
 
   /* A vacancy keeps the place of a resource that is on the node at another moment of the animation. */
@@ -467,9 +474,12 @@
   & .hasim-fact.ok { color: var(--hasim-ok); }
   & .hasim-fact.warning { color: var(--hasim-warning); }
   & .hasim-fact.error { color: var(--hasim-error); }
-  & .hasim-countdown { display: inline-flex; gap: .3em; align-items: center; color: var(--hasim-view-foreground); font-weight: 600; font-variant-numeric: tabular-nums; }
+  & .hasim-countdown { display: inline-flex; gap: .3em; align-items: center; color: var(--hasim-view-foreground); font-weight: 600; font-variant-numeric: tabular-nums;
+    overflow-wrap: anywhere; }
   & .hasim-countdown::before { content: ""; flex: none; width: 1.1em; height: 1.1em; padding: .12em; border: 1px solid; border-radius: 50%;
     background: conic-gradient(var(--hasim-accent) calc(var(--hasim-countdown-fraction) * 1turn), transparent 0) content-box; }
+  & .hasim-fact .hasim-countdown { display: inline; }
+  & .hasim-fact .hasim-countdown::before { display: inline-block; margin-right: .3em; vertical-align: top; }
   & .hasim-resource .hasim-countdown { margin-left: auto; font-size: var(--hasim-small-text); font-weight: 400; color: var(--hasim-muted); }
   & .hasim-resource .hasim-resource-note:empty + .hasim-countdown { margin-left: 0; }
   & .hasim-votes { --hasim-vote-color: var(--hasim-ok); display: flex; flex-wrap: wrap; gap: 0 .45em; align-items: center; justify-content: center;
@@ -514,8 +524,8 @@
   & .hasim-partition-label { flex: none; display: inline-grid; place-items: center; width: 1.3em; }
   & .hasim-broken-link { padding: .1em .3em; border: 2px dashed var(--hasim-error); border-radius: .55em; color: var(--hasim-error); font-weight: 600; }
 
-  /* Compact density: resources are side by side, and only abnormal states have a label. */
-  &:not([data-density="full"]) {
+  /* At compact density and in a crowded card, resources are side by side, and only abnormal states have a label. */
+  &:not([data-density="full"]), & .crowded {
     & .hasim-node { gap: .15em; padding: 0 .25em .25em; }
     & .hasim-node-header { padding-top: .1em; column-gap: .25em; }
     & :is(.hasim-resource > .hasim-icon, .hasim-node-header > .hasim-icon, .hasim-tag, .hasim-resource-note:empty, .hasim-resource:not(.promoted) .hasim-resource-role),
@@ -613,8 +623,8 @@
 .hasim-large.hasim-controls:not(.hasim-what-if-open):has(.hasim-nodes > :nth-child(4 of .hasim-node)) { grid-template-columns: minmax(0, 64fr) minmax(0, 36fr); }
 /* Unless a panel needs its height, the timeline spans the window, and the texts stand beside the diagram. */
 .hasim-large.hasim-controls:not(.hasim-what-if-open, .hasim-terminal-open):not(:has(.hasim-page, .hasim-shows-placement)) {
-  --hasim-text-width: 38%; --hasim-plots-height: 34vh;
-  grid-template: "diagram note" auto "diagram caption" minmax(0, 1fr) "diagram log" auto "plots plots" var(--hasim-plots-height)
+  --hasim-text-width: 34%; --hasim-plots-height: 34vh;
+  grid-template: "diagram note" auto "diagram caption" auto "diagram log" minmax(8vh, 1fr) "plots plots" var(--hasim-plots-height)
     "bar bar" auto / minmax(0, 1fr) var(--hasim-text-width) !important;
   &:has(.hasim-nodes > :nth-child(4 of .hasim-node)) { --hasim-text-width: 26%; --hasim-plots-height: 37vh; }
   & .hasim-nodes:has(> :nth-child(4 of .hasim-node)) { --hasim-vote-lines: 2.6; } /* A longer text extends into the gap below. */
@@ -622,6 +632,10 @@
   & .hasim-cluster-view .hasim-viewport { grid-area: 1 / 1 / 4 / 2; }
   & .hasim-cluster-view .hasim-caption { grid-area: 2 / 2; height: auto; min-height: 0; }
   & :is(.hasim-note-bar, .hasim-output) { z-index: 1; }
+  /* The output gets the room that the caption leaves. */
+  & .hasim-output { height: auto; min-height: 0; max-height: none; container-type: size; }
+  & .hasim-output > .widget-html-content { flex: none; }
+  & .hasim-log { max-height: 100cqh; }
   & .hasim-note-bar { font-size: var(--hasim-min-font-size); }
   & .hasim-stepper { position: absolute; gap: .5em; }
   & .hasim-stepper button { height: 1.35em; }
@@ -664,7 +678,7 @@
 .hasim-large .hasim-note { margin: 0; padding-block: 0; line-height: 1.2; }
 /* The height is fixed, so that output takes no room from the plot. A click opens all of it in a panel. */
 .hasim-large .hasim-output { grid-area: log; margin: 0; height: 11.5vh; overflow: auto; display: flex; flex-direction: column-reverse; }
-.hasim-large .hasim-log { padding: .2em .6em; border: 1px solid var(--hasim-divider); border-radius: 4px; background: var(--hasim-surface);
+.hasim-large .hasim-log { padding: .2em .3em; border: 1px solid var(--hasim-divider); border-radius: 4px; background: var(--hasim-surface);
   white-space: pre-wrap; overflow-wrap: anywhere; font-size: var(--hasim-min-font-size); line-height: 1.2; }
 .hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 11.5vh; overflow: auto; }
 .hasim-large .hasim-log > samp { flex: none; }
@@ -683,7 +697,6 @@
 .hasim-large .hasim-cluster-view .hasim-log-line { font-size: 1em; }
 .hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; word-break: keep-all; }
 .hasim-large .hasim-cluster-view .hasim-device.gateway.unneeded:not(:only-child) .hasim-device-title { display: none; }
-.hasim-large .hasim-cluster-view .hasim-diagram:has(.hasim-device.disk) { --hasim-footer-height: 3.7em; }
 `,""]),i.d(e,{},{A:o})},116(a,e,i){var t=i(95),s=i.n(t),r=i(96),o=(i.n(r))()(s());o.push([a.id,`/* CodeMirror detects wrapping from the computed style. */
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
