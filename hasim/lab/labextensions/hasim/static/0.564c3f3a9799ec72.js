@@ -443,6 +443,7 @@
     color: var(--hasim-muted); font-size: var(--hasim-small-text); font-weight: 400; }
   & .helper > :is(.hasim-icon, .hasim-tag, .hasim-previous-node, .hasim-resource-note, .hasim-countdown) { display: none; }
   & .hasim-restriction { padding: 0 .3em; color: var(--hasim-error); font-size: var(--hasim-small-text); overflow-wrap: anywhere; }
+  & .hasim-restriction .hasim-resource-note { font-size: inherit; }
   & .hasim-restriction.allowed:has(.hasim-unmove)::before { content: "→ " / ""; }
   & .hasim-unmove { padding: 0 .3em; border: 0; border-radius: 4px; box-shadow: inset 0 0 0 1px; color: var(--hasim-accent); background: var(--hasim-background); font: inherit; cursor: pointer; }
   & .hasim-restriction.allowed { color: var(--hasim-warning); }
