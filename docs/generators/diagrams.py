@@ -27,6 +27,8 @@ from scripts import ROOT, browser
 
 SIZE = 640, 420
 """The size of the cluster view in pixels, about that of the side panel in a 1440 x 900 window."""
+SCENE_SIZES = {"16-nodes": (640, 490)}
+"""The scenes whose cards would scroll at that size."""
 
 FRAME_INTERVAL_MS = 80
 PAUSE_MS = 2000
@@ -194,7 +196,7 @@ def main() -> None:
         with browser.open_page(Path(name)) as page:
             page.emulate_media(reduced_motion="reduce")
             for scene, traits in scenes.items():
-                show_scene(page, traits)
+                show_scene(page, traits, SCENE_SIZES.get(scene, SIZE))
                 image = take_screenshot(page).quantize(256, Image.Quantize.FASTOCTREE)
                 image.save(folder / f"diagram-{scene}.png", optimize=True)
             for hours, (code, steps) in enumerate(failovers.items(), 1):
