@@ -401,7 +401,7 @@
   & .hasim-node-body { display: flex; flex-direction: column; gap: .2em; }
   & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { overflow: hidden auto; scrollbar-width: thin; }
   & :is(.hasim-node.crowded .helper, .crowded .shared > .hasim-resource-note, .hasim-shared-note:not(.crowded *)) { display: none; }
-  & :is(.overflowing .hasim-detail, .overflowing.fencing > * > .hasim-node-state) { display: none; }
+  & :is(.overflowing :is(.hasim-detail, .hasim-previous-node), .overflowing.fencing > * > .hasim-node-state) { display: none; }
   & .hasim-shared-note { padding: 0 .3em; color: var(--hasim-view-foreground); font-size: var(--hasim-small-text); font-weight: 600; }
   & .overflowing > .hasim-node-footer { line-height: 1; }
   & .overflowing > .hasim-node-body { flex-shrink: 100; min-height: 1.6em; }
