@@ -8,6 +8,10 @@ import numpy as np
 import pytest
 
 from hasim import Cluster
+from hasim.core.durations import read_seconds
+from hasim.i18n import LANGUAGES
+from hasim.i18n.display import format_duration
+from hasim.views.expected_downtime import YEAR_SECONDS, format_period, format_rounded
 
 
 def build_cluster(**options: Any) -> Cluster:
@@ -39,9 +43,9 @@ CALLS: dict[str, Callable[[Any], object]] = {
 @pytest.mark.parametrize("name", CALLS)
 def test_all_forms_of_a_duration_have_the_same_effect(name: str) -> None:
     expected = CALLS[name](120)
-    for value in (timedelta(minutes=2), np.timedelta64(2, "m"), "2min", "PT2M", "120"):
+    for value in (timedelta(minutes=2), np.timedelta64(2, "m"), "2min", "2.0 min", "PT2M", "120"):
         assert CALLS[name](value) == expected, value
-    for value in ("soon", "1.5min", "-1s", True):
+    for value in ("soon", "PT1.5M", "-1s", True):
         with pytest.raises(ValueError, match=repr(value)):
             CALLS[name](value)
 
@@ -52,3 +56,10 @@ def test_mean_time_is_not_limited_to_the_longest_interval_of_pacemaker() -> None
     from_text = cluster.expected_downtime(node_mttf="P1Y", node_mttr="4h", duration="P2Y")
     from_seconds = cluster.expected_downtime(node_mttf=365 * 86400, node_mttr=4 * 3600, duration=730 * 86400)
     assert from_text.summary().equals(from_seconds.summary())
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+@pytest.mark.parametrize("format_text", [format_duration, format_period, format_rounded])
+def test_every_printed_duration_is_accepted(format_text: Callable[[float, str], str], lang: str) -> None:
+    for seconds in (0.5, 90, 450, 9000, 30 * 86400, YEAR_SECONDS, 2 * YEAR_SECONDS):
+        assert read_seconds(format_text(seconds, lang)) == seconds
