@@ -14,11 +14,11 @@ from hasim.analysis.failure_model import (
     FAILURE_RATES,
     PROCESS_RATES,
     RATE_NAMES,
-    FailureEvent,
     FailureModel,
     MeanSeconds,
     list_enabled_services,
     list_failing_primitives,
+    list_process_failures,
     prepare_cluster,
     restart_history,
 )
@@ -476,8 +476,8 @@ def simulate_history(session: ReplayT, duration: object, seed: object, rates: Ma
     (model,) = _list_models({name: [_convert_rate(name, value, session, lang)] for name, value in rates.items()}, lang)
 
     means = [model.node_mttf, model.partition_mttf] * len(session.nodes)
-    for primitive in list_failing_primitives(StateSampler().sample(session.world).catalog):
-        means += [model.get_mean_seconds(FailureEvent(kind, resource=primitive)) for kind in PROCESS_RATES.values()]
+    catalog = StateSampler().sample(session.world).catalog
+    means += [model.get_mean_seconds(event) for event in list_process_failures(catalog, session.nodes)]
     failures = round(sum(seconds / mean for mean in means if mean))
     if failures > _MAX_HISTORY_FAILURES:
         raise SessionError(translate("downtime.history.too_many", lang, failures=failures, limit=_MAX_HISTORY_FAILURES))

@@ -175,6 +175,14 @@ def list_failing_primitives(configuration: SampledConfiguration) -> list[str]:
     return [name for service in list_enabled_services(configuration) for name in configuration.members[service]]
 
 
+def list_process_failures(configuration: SampledConfiguration, nodes: Sequence[str]) -> Iterator[FailureEvent]:
+    """Yield the process failures that are independent of each other. Only those of a clone's instances have a node."""
+    for primitive in list_failing_primitives(configuration):
+        hosts = nodes if configuration.resources[primitive].clone else [""]
+        for node in hosts:
+            yield from (FailureEvent(kind, node, primitive) for kind in PROCESS_RATES.values())
+
+
 def find_instances(world: World, primitive: str) -> dict[str, RunningPrimitive]:
     """Return the running instances of a primitive by node."""
     resource = read_resources(world).get(primitive)

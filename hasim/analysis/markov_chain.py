@@ -6,7 +6,7 @@ on the way. The rates are applied afterward, so other rates need no new simulati
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
@@ -208,13 +208,19 @@ class MarkovChain:
         if not has_expiring_bans and not any(rule.timeout for rule in rules.values()):
             return flow
 
-        # The last improvement stands for the remaining error.
-        downtimes = [0.0, self._sum_downtime(flow)]
+        # The last improvement stands for the remaining error. At first, that is all that the timeouts can affect.
+        downtimes = [self._sum_downtime(self._omit_bans(flow)), self._sum_downtime(flow)]
         for flow in flows:
             downtimes.append(self._sum_downtime(flow))
             if np.ptp(downtimes[-3:]) <= _TIMEOUT_TOLERANCE * downtimes[-1]:  # Two can agree by chance.
                 break
         return flow._replace(error=abs(downtimes[-1] - downtimes[-2]))
+
+    def _omit_bans(self, flow: ChainFlow) -> ChainFlow:
+        """Return a flow without the states in which a fail count matters, and without the kills that lead to them."""
+        has_ban = [bool(state.decisive_counts) for state in self.states]
+        reaches_threshold = [edge.event.reaches_threshold for edge in self.edges]
+        return ChainFlow(np.where(reaches_threshold, 0, flow.rates), np.where([*has_ban, False], 0, flow.occupancy))
 
     def _sum_downtime(self, flow: ChainFlow) -> float:
         """Return the downtime in the states and events that have been explored."""
@@ -326,6 +332,15 @@ def _are_close(low: float, high: float, tolerance: float = TOLERANCE) -> bool:
 
 
 def _choose_route(parts: Sequence[tuple[float, tuple[ChainEdge, ...]]]) -> tuple[ChainEdge, ...]:
-    """Return the shortest route to any of the parts that contribute much to a cause."""
-    largest = max(seconds for seconds, _ in parts)
-    return min((route for seconds, route in parts if seconds >= largest / 4), key=len)
+    """Return a typical route to a cause, or one that needs only some of its failures. `parts` have their seconds."""
+    ranked = sorted(parts, key=lambda part: -float(f"{part[0]:.6g}"))  # Rounded, to be the same on every computer.
+    largest = ranked[0][0]
+    typical = min((route for seconds, route in parts if seconds >= largest / 4), key=len)
+    # Most of the period follows earlier failures, which have only changed such details as the DC.
+    failures = _count_failures(typical)
+    simpler = [route for seconds, route in ranked if seconds > 0 and _count_failures(route) < failures]
+    return min(simpler, key=lambda route: (_count_failures(route).total(), len(route)), default=typical)
+
+
+def _count_failures(route: Sequence[ChainEdge]) -> Counter[EventKind]:
+    return Counter(edge.event.kind for edge in route if edge.event.kind.is_failure)

@@ -12,7 +12,6 @@ from random import Random
 from typing import Final, NamedTuple
 
 from hasim.analysis.failure_model import (
-    PROCESS_RATES,
     EventKind,
     FailureEvent,
     FailureModel,
@@ -21,7 +20,7 @@ from hasim.analysis.failure_model import (
     find_instances,
     list_crash_loops,
     list_failing_nodes,
-    list_failing_primitives,
+    list_process_failures,
 )
 from hasim.analysis.reaction import measure_time_to_rest
 from hasim.core.errors import SessionError
@@ -37,7 +36,7 @@ _MAX_LOOP_EVENTS: Final = 300_000
 
 
 class TimedEvent(NamedTuple):
-    """An event at a simulated time in seconds. `choice`, from 0 to 1, selects the instance of a clone."""
+    """An event at a simulated time in seconds. `choice`, from 0 to 1, selects one of the copies in a split brain."""
 
     time: float
     event: FailureEvent
@@ -74,8 +73,8 @@ class RandomHistory:
             streams.append(self._draw_cycle(FailureEvent(EventKind.FAIL, node), FailureEvent(EventKind.REPAIR, node)))
             cut, heal = FailureEvent(EventKind.ISOLATE, node), FailureEvent(EventKind.RECONNECT, node)
             streams.append(self._draw_cycle(cut, heal))
-        for primitive in list_failing_primitives(self._sampler.sample(self._session.world).catalog):
-            streams += [self._draw_cycle(FailureEvent(kind, resource=primitive)) for kind in PROCESS_RATES.values()]
+        for event in list_process_failures(self._sampler.sample(self._session.world).catalog, self._nodes):
+            streams.append(self._draw_cycle(event))
         return merge(*streams)
 
     def _draw_cycle(self, *events: FailureEvent) -> Iterator[TimedEvent]:
@@ -94,7 +93,8 @@ class RandomHistory:
         session, event = self._session, timed.event
         if event.resource:
             hosts = sorted(find_instances(session.world, event.resource))
-            if not hosts:  # A stopped resource cannot fail.
+            hosts = [host for host in hosts if event.node in ("", host)]
+            if not hosts:  # A stopped resource or instance cannot fail.
                 return
             event = event._replace(node=hosts[int(timed.choice * len(hosts))])
         with session.replay.undo_group():

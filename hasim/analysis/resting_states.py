@@ -260,13 +260,15 @@ class RestingStateSpace(WorldCache[FailureEvent]):
             yield FailureEvent(EventKind.RECONNECT if node in isolated else EventKind.ISOLATE, node), 1
         for primitive in list_failing_primitives(sample.catalog):
             hosts = self._find_hosts(world, sample, primitive)
+            # Each instance of a clone has the full rate. The copies in a split brain share it, as in a random history.
+            factor = 1 if sample.catalog.resources[primitive].clone else 1 / max(len(hosts), 1)
             for node in hosts:
                 if primitive in world.machines[node].crash_loops:
                     continue
-                yield FailureEvent(EventKind.KILL, node, primitive), 1 / len(hosts)
-                yield FailureEvent(EventKind.CRASH_LOOP, node, primitive), 1 / len(hosts)
+                yield FailureEvent(EventKind.KILL, node, primitive), factor
+                yield FailureEvent(EventKind.CRASH_LOOP, node, primitive), factor
                 if primitive in self.rules:
-                    yield FailureEvent(EventKind.KILL, node, primitive, reaches_threshold=True), 1 / len(hosts)
+                    yield FailureEvent(EventKind.KILL, node, primitive, reaches_threshold=True), factor
         if build_visit_inputs(world, sample):
             yield FailureEvent(EventKind.VISIT), 1
         for timer in list_failure_timers(world, sample):

@@ -623,3 +623,34 @@ def test_history_with_too_many_failures_is_refused() -> None:
 )
 def test_random_histories_agree(name: str) -> None:
     assert abs(compare(DESIGNS[name], history_count=25).deviation) < 3
+
+
+@pytest.mark.slow
+def test_each_instance_of_a_clone_crashes_at_the_given_rate() -> None:
+    cluster = Cluster(["a", "b", "c"])
+    cluster.add_resource("cache")
+    cluster.add_clone("caches", "cache")
+    graph = cluster.expected_downtime(resource_mttf=DAY).graph()
+    assert sum(rate for _, _, rate in graph.out_edges(0, data="rate")) == pytest.approx(3 / DAY)
+    history = cluster.simulate_failures(30 * DAY, resource_mttf=DAY)
+    assert [history.fail_count("cache", node) for node in cluster.nodes] == pytest.approx([30] * 3, abs=14)
+
+
+@pytest.mark.slow
+def test_example_of_a_failover_has_no_needless_failure() -> None:
+    cluster = Cluster(["a", "b", "c"], fencing=True, stickiness=100)
+    cluster.add_resource("web")
+    result = cluster.expected_downtime(node_mttf=30 * DAY, node_mttr=600)
+    (index,) = result.causes().query("cause == 'failover'").index
+    assert [node for _, _, node in list_faults(result.session(index))] == cluster.running()["web"]
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive
+def test_lower_bound_keeps_the_causes_that_no_failure_timeout_affects() -> None:
+    cluster = Cluster(["a", "b", "c"], fencing=True, stickiness=100, migration_threshold=3, failure_timeout=DAY)
+    for name, seconds in (("vip", 0), ("db", 60), ("web", 0)):
+        cluster.add_resource(name, start_time=seconds)
+    cluster.add_group("stack", ["vip", "db", "web"])
+    result = cluster.expected_downtime(**PARTITIONS, resource_mttf=30 * DAY)
+    assert result.summary()["downtime_low"].item() > 0.95 * result.causes()["downtime"].sum()
