@@ -28,8 +28,8 @@ class Cluster(Session):
     The plots and tables of the history start when the cluster has been built, which is at the first call that does
     not change the configuration, such as `kill` or `wait`.
 
-    `kill` strikes halfway between two monitor operations, so that its downtime is the average one. To choose the moment
-    yourself, call `wait` before it or pass ``settle=False``.
+    `kill` strikes halfway between two monitor operations, also after a `wait`, so that its downtime is the average one.
+    To strike at once, pass ``settle=False``.
 
     Parameters
     ----------

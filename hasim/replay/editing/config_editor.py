@@ -29,7 +29,7 @@ from hasim.replay.log.board_actions import (
     is_placed,
     list_kill_targets,
 )
-from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, DEFAULTS_KEY, JOINED_KEY, PAUSE_KEY, SettleAction
+from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, DEFAULTS_KEY, JOINED_KEY, PAUSE_KEY
 from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
 from hasim.simulator.stack.faults.kill_commands import build_kill_command, can_kill, measure_time_to_mid_interval
@@ -40,16 +40,12 @@ _TARGET_ROLE = SettingSpec("target_role", "meta", "target-role")
 
 
 def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
-    """In a `Cluster`, wait until a resource is halfway between two monitors, unless the user has chosen the moment.
+    """In a `Cluster`, wait until a resource is halfway between two monitors.
 
-    Settling ends just after a monitor, so the downtime would otherwise always be the longest possible one.
+    Settling ends just after a monitor, and a round wait just before one. The downtime would otherwise be the longest or
+    the shortest possible one, instead of the average.
     """
-    history = session.history
-    # An alternative continues a settle with a pause.
-    last = next((step.input for step in reversed(history) if not (step.input.is_pause and step.input.is_joined)), None)
-    has_settled = last is None or isinstance(last.action, SettleAction)
-    # After a wait or any other input, the user has chosen the moment.
-    if session.replay.header.get(CLUSTER_KEY) and has_settled:
+    if session.replay.header.get(CLUSTER_KEY):
         with suppress(SessionError):  # The kill reports that there is no target.
             ConfigEditor(session, metadata={}).pause({"verb": "pause", "target": resource, "node": node})
 
