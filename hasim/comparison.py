@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Generic
 
-from hasim.i18n import join_sentences, translate
+from hasim.i18n import translate
 from hasim.i18n.display import display_text
 from hasim.replay.dataframes import build_frame
 from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.editing.observation import observe_runs
 from hasim.replay.serialization import ReplayT
 from hasim.views import comparison
 from hasim.views.differences import ResourceOutcome
@@ -23,7 +24,8 @@ class Comparison(Generic[ReplayT]):
     Attributes
     ----------
     original, alternative : Session
-        Independent sessions, which you can inspect, continue, save, or show on a Board.
+        Independent sessions, which you can inspect, continue, save, or show on a Board. Both end equally long after
+        the last action, so `original` can end later than the session that it repeats.
     resource : str
         The resource that differs most, which the outcomes, the explanation, and the summary describe. Its final state
         counts most, then whether it ever ran on too many nodes, then whether you acted on it, and then its downtime or
@@ -36,12 +38,13 @@ class Comparison(Generic[ReplayT]):
     outcomes : tuple of str
         One line for the original and one for the alternative.
     explanation : str
-        The first decision about `resource` at which the sessions part, its reason, and any risk that only one of them
-        takes, in at most 50 English words. It starts with "No difference" only if the same nodes are fenced, and every
-        resource ends on the same nodes after the same downtime and time on too many nodes, to within half a second.
+        How each session ends, starting with a risk to data or an outage that lasts; the first step at which they
+        differ; and a reason that holds in only one of them. It has at most 50 English words. It starts with
+        "No difference" only if the same nodes are fenced, and every resource ends on the same nodes after the same
+        downtime and time on too many nodes, to within half a second.
     needs_quorum : bool
         Whether ``no-quorum-policy=ignore`` defeats added nodes: with ``stop``, the resource ends up running, with less
-        duplication or fewer fenced nodes. The explanation then starts with that, and gives the result with ``stop``.
+        duplication or fewer fenced nodes. The explanation then gives that as its reason.
     notes : tuple of str
         A sentence for each action that was no longer possible, and each command that would have undone a change.
     action_times : tuple of tuple of float
@@ -68,16 +71,16 @@ class Comparison(Generic[ReplayT]):
         self.lang = lang = lang or builder.original.lang
         self.changes = tuple(builder.changes)
         self.commands = tuple(dict.fromkeys(builder.commands))
-        writer = comparison.ComparisonWriter(builder, lang, is_on_board=is_on_board)
+        self.original, self.alternative = runs = observe_runs(builder)
+        writer = comparison.ComparisonWriter(builder, runs, lang, is_on_board=is_on_board)
         self.resource, self.primitive = writer.resource, writer.primitive
         self._summaries = writer.before, writer.after
         self.outcomes = writer.describe_outcomes()
-        sentences = writer.explain_ignored_quorum(quorum_trial) if quorum_trial else []
-        self.needs_quorum = bool(sentences)
-        self.explanation = join_sentences(sentences or writer.explain(), lang)
+        quorum_advice = writer.advise_quorum(quorum_trial) if quorum_trial else []
+        self.needs_quorum = bool(quorum_advice)
+        self.explanation = writer.explain(quorum_advice)
         self.notes = tuple(comparison.list_notes(builder, lang))
         self.action_times = tuple((each.original.time / 1000, each.alternative.time / 1000) for each in builder.actions)
-        self.original, self.alternative = builder.original.fork(), builder.alternative.fork()
 
     @property
     def titles(self) -> tuple[str, str]:
@@ -152,7 +155,7 @@ class Comparison(Generic[ReplayT]):
         Write ``summary["duplicated"]``, because ``summary.duplicated`` is a method of every DataFrame.
 
         Do not rank the sessions by ``downtime`` alone. A split brain can also corrupt data, and an outage that has not
-        ended counts only until now. The `explanation` says whether a difference is due to the timing of the monitors.
+        ended counts only as far as it was observed. The `explanation` says whether a difference is due to chance.
 
         Examples
         --------

@@ -653,7 +653,8 @@ class Session(Replay):
         node : str, optional
             Node on which to kill the resource. By default, every node on which it is running.
         settle : bool, default True
-            Return only when the cluster has reacted.
+            Return only when the cluster has reacted. A `Cluster` also waits first, until the resource is halfway
+            between two monitor operations. With False, the kill strikes at once.
 
         Raises
         ------
@@ -1586,6 +1587,10 @@ class Session(Replay):
         waited for recovery, so does the alternative, and the next action follows after the same pause. This session is
         not changed.
 
+        Both runs are observed for the same time after the last action: until both have come to rest, which includes a
+        failure timeout of up to ten minutes that ends an outage. If only one is then still down, they continue until it
+        has been down for at least a minute longer than the other.
+
         Parameters
         ----------
         resource : str, optional
@@ -1654,7 +1659,7 @@ class Session(Replay):
 
         The period starts with a healthy copy of this cluster: all nodes and links work, there are no fail counts, and
         the cluster software starts at boot. Failures are independent, and all times are exponentially distributed.
-        A duration is a number of seconds, a `datetime.timedelta`, or a text such as "4h" or "P30D". A list of values,
+        A duration is a number of seconds, a `datetime.timedelta`, or a text such as "4h" or "30 d". A list of values,
         for a mean time or a setting, compares them.
 
         Parameters
@@ -1668,8 +1673,8 @@ class Session(Replay):
             The mean time until a given node is cut off from the others, on all links, and until it is connected again.
             Clients, fence devices, and a quorum device still reach it. Split brain counts as downtime.
         resource_mttf : float, timedelta, str, mapping or list, optional
-            The mean time between two crashes of each primitive of a service, which a restart cures. With a mapping
-            from primitives to mean times, the other primitives never crash.
+            The mean time between two crashes of each primitive of a service, and of each instance of a clone. A
+            restart cures them. With a mapping from primitives to mean times, the other primitives never crash.
         crash_loop_mttf : float, timedelta, str, mapping or list, optional
             The mean time until a primitive begins to crash after every start on its current node. A restart does not
             help, but another node does. The fault lasts until the administrator comes.

@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
-from typing import Any, Final
+from collections.abc import Sequence
+from typing import Any, Final, NamedTuple, TypeVar
 
 from hasim.core.cib.score import format_score
 from hasim.explain.explanation import MAX_SUMMARY_WORDS
 from hasim.explain.summary import count_words
 from hasim.i18n import format_list, join_sentences, translate
-from hasim.i18n.display import format_downtime_parts, format_duration, format_seconds, truncate
+from hasim.i18n.display import format_downtime_parts, format_duration, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.editing.divergence import Branch, find_divergence
+from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline
+from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.log.verbs import format_verb
+from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
@@ -23,6 +27,7 @@ from hasim.views.differences import (
     choose_member,
     choose_subject,
     compare_phases,
+    find_longest_interval,
     list_differences,
     summarize_resources,
 )
@@ -32,6 +37,8 @@ from hasim.views.timeline_series import choose_resource, list_with_clients
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
 """The least share of a difference in downtime that a phase needs to explain it."""
+_RUN_NAMES: Final = ("original", "changed")
+_StepT = TypeVar("_StepT", HistoryAction, TimelineStep)
 ENFORCE_QUORUM: Final = SettingChange("no_quorum_policy", "stop")
 """The change that is tried if a cluster with more nodes ignores the loss of quorum."""
 
@@ -85,8 +92,9 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     notes = []
     for change, command in builder.overrides.items():
         notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
+    actions = [each.action for each in builder.actions]
     for action, reason in builder.skipped:
-        notes.append(translate("what_if.skipped", lang, action=_name_action(builder, action, lang), reason=reason))
+        notes.append(translate("what_if.skipped", lang, action=_name_step(action, actions, lang), reason=reason))
     # Hardware failures are replayed only on the original nodes, which favors a larger cluster.
     has_more_nodes = len(builder.alternative.nodes) > len(builder.original.nodes)
     if has_more_nodes and any(each.action.verb == "broken" for each in builder.actions):
@@ -94,18 +102,28 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     return notes
 
 
-def _name_action(builder: AlternativeBuilder[Any], action: HistoryAction, lang: str) -> str:
-    """Return the name of an action, with its number if the same action was taken several times."""
-    label = " ".join([format_verb(action.verb, lang), *action.targets])
-    actions = [each.action for each in builder.actions]
-    same = [other for other in actions if other.verb == action.verb and other.targets == action.targets]
-    if len(same) > 1 and action in same:
-        return translate("what_if.action.numbered", lang, action=label, number=same.index(action) + 1)
+def _name_step(step: _StepT, steps: Sequence[_StepT], lang: str) -> str:
+    """Return the name of an action or a step, with its number if `steps` has several like it."""
+    label = " ".join([format_verb(step.verb, lang), *step.targets])
+    same = [other for other in steps if other.verb == step.verb and other.targets == step.targets]
+    if len(same) > 1 and step in same:
+        return translate("what_if.action.numbered", lang, action=label, number=same.index(step) + 1)
     return translate("what_if.action.single", lang, action=label)
+
+
+class _Finding(NamedTuple):
+    """Something that happens in only one run, and why. `side` is 0 for the original, and 1 for the alternative."""
+
+    side: int
+    event: str
+    reason: reasons.Reason
 
 
 class ComparisonWriter:
     """Describes the results of a finished `AlternativeBuilder` in sentences.
+
+    Every explanation has one form: how each run ends, the first step at which they differ, and a reason that holds in
+    only one of them.
 
     Attributes
     ----------
@@ -115,15 +133,18 @@ class ComparisonWriter:
         What became of `resource` in the original and in the alternative.
     """
 
-    def __init__(self, builder: AlternativeBuilder[Any], lang: str, *, is_on_board: bool = False) -> None:
+    def __init__(
+        self, builder: AlternativeBuilder[Any], runs: tuple[Replay, Replay], lang: str, *, is_on_board: bool = False
+    ) -> None:
+        """Compare the `runs` that `observe_runs` has returned for the builder."""
         self._builder = builder
+        self._runs = runs
         self._lang = lang
         self._is_on_board = is_on_board
-        self._original_timeline = builder.original.replay.timeline()
-        self._alternative_timeline = builder.alternative.replay.timeline()
+        self._original_timeline, self._alternative_timeline = (run.replay.timeline() for run in runs)
         self._with_clients = list_with_clients(self._original_timeline)
         preferred = self._choose_preferred()
-        self._summaries = summarize_resources(builder.original, builder.alternative, preferred)
+        self._summaries = summarize_resources(*runs, preferred)
         self.resource = choose_subject(self._summaries, self._original_timeline, preferred)
         self.primitive = choose_member(self._summaries, self._original_timeline, self.resource, preferred)
         self.before, self.after = self._summaries[self.resource]
@@ -165,12 +186,11 @@ class ComparisonWriter:
             return self._translate("outcome.empty")
         lang = self._lang
         parts = [self._describe_state(summary, timeline)]
-        outages = timeline.select_outages([summary.resource])
-        is_ongoing = bool(outages) and outages[-1].end is None
+        is_ongoing = timeline.is_down(summary.resource)
         if summary.duplicated:
             time = format_downtime_parts(summary.downtime, summary.duplicated, lang)
             parts.append(self._translate("outcome.so_far", time=time) if is_ongoing else time)
-        elif outages:
+        elif summary.outages:
             key = "outcome.still_down" if is_ongoing else "outcome.down"
             parts.append(self._translate(key, time=format_duration(summary.downtime, lang), count=summary.outages))
         elif summary.is_healthy:  # For an unhealthy resource, "no downtime" would read as a success.
@@ -191,130 +211,214 @@ class ComparisonWriter:
             state = "promoted.partly"
         return self._translate(f"outcome.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
 
-    def explain(self) -> list[str]:
-        """Return the fullest explanation that is short enough."""
-        versions = self._list_explanations()
-        for version in versions:
-            if count_words(join_sentences(version, self._lang), self._lang) <= MAX_SUMMARY_WORDS:
-                return version
-        return versions[-1]
-
-    def _list_explanations(self) -> list[list[str]]:
-        """Return the ways to explain the first difference, from long to short. Some of their sentences are empty."""
+    def explain(self, quorum_advice: Sequence[str] = ()) -> str:
+        """Return the fullest explanation that is short enough. `quorum_advice` replaces its step and its reason."""
         builder = self._builder
         if not builder.commands and builder.original.nodes == builder.alternative.nodes:
-            return [[self._translate("unchanged")]]
-        same_result = self._describe_sameness()
-        risk = self._describe_risk()
+            return self._translate("unchanged")
         members = self._original_timeline.list_members(self.resource)
         # Look for the first decision that differs, for the main primitive or else for any member of its resource.
-        branches = find_divergence(builder, [self.primitive]) or find_divergence(builder, members)
-        if not branches:
-            reason = self._explain_downtime() or self._explain_same_decisions()
-            fallback = self._translate("why.same_decisions", resource=self.resource)
-            return [[same_result, reason or fallback, risk], [same_result, fallback, risk]]
-        return self._list_divergence_explanations(*branches, same_result, risk)
+        branches = find_divergence(self._runs, builder.actions, [self.primitive])
+        branches = branches or find_divergence(self._runs, builder.actions, members)
+        findings = self._list_findings(branches) if branches else []
+        findings += filter(None, [self._explain_downtime()])
+        if quorum_advice:
+            versions = [list(quorum_advice), [quorum_advice[0]]]
+        elif findings:
+            # Take the first whose reason is about a changed setting, or else the first that has a reason.
+            finding = max(findings, key=lambda each: (self._is_about_change(each.reason), bool(each.reason.full)))
+            versions = self._list_wordings(self._describe_first_step(branches), finding)
+        else:
+            versions = [[self._explain_same_decisions()], []]
+        ending = self._describe_endings(has_branches=bool(branches))
+        texts = [join_sentences([ending, *version], self._lang) for version in versions]
+        return next((text for text in texts if count_words(text, self._lang) <= MAX_SUMMARY_WORDS), texts[-1])
 
-    def _list_divergence_explanations(
-        self, original: Branch, alternative: Branch, same: str, risk: str
-    ) -> list[list[str]]:
-        """Return the ways to describe two different decisions, each between the sentences `same` and `risk`."""
-        members = self._original_timeline.list_members(self.resource)
-        has_new_timeout = any(change.name in ("failure_timeout", COMMAND) for change in self._builder.changes)
-        expiry = reasons.describe_expiry(original, alternative, members, self._lang) if has_new_timeout else ""
-        lead = expiry or reasons.locate_divergence(original, alternative, self._lang)
-        first, second, reason = self._contrast_decisions(original, alternative)
-        short_reason = reason.brief or reason.full
-        is_ending_told = same or self._is_stopped_by_change(original, alternative)
-        ending = "" if is_ending_told else reasons.describe_ending(alternative, self.primitive, self._lang)
-        if not ending and any(each.decision and each.decision.kind == "fenced" for each in (original, alternative)):
-            ending = self._explain_downtime()  # The resource ends up in the same place, so say what fencing costs.
-        return [
-            [same, lead, first, second, reason.full, ending, risk],
-            [same, expiry, first, second, reason.full, ending, risk],
-            [same, expiry, first, second, short_reason, ending, risk],
-            [same, expiry, first, second, ending, risk],
-        ]
+    # How each run ends
 
-    def _contrast_decisions(self, original: Branch, alternative: Branch) -> tuple[str, str, reasons.Reason]:
-        """Return a sentence on what each session did, and the reason for the one that is told second.
+    def _describe_endings(self, *, has_branches: bool) -> str:
+        """Say how both runs end, starting with the one that has a problem."""
+        problems = [self._describe_problem(side) for side in (0, 1)]
+        if problems[0] != problems[1]:
+            worse = self._find_worse_side()
+            other = (self.before, self.after)[1 - worse]
+            nodes = format_list(other.promoted or other.nodes, self._lang)
+            second = problems[1 - worse] or self._translate(f"end.{other.state}", nodes=nodes)
+            key = f"end.{_RUN_NAMES[worse]}"
+            return self._translate(key, resource=self.resource, first=problems[worse], second=second)
 
-        The reason is printed after both sentences, so the session that it explains comes second. A branch has no
-        `decision` if it merely did not do what the other did.
-        """
-        old, old_reason = reasons.explain_branch(original, alternative, self.primitive, self._lang)
-        new, new_reason = reasons.explain_branch(alternative, original, self.primitive, self._lang)
-        new_sentence = self._translate("why.alternative", text=new)
-        # Do not say the same twice: both sessions may fence the same node, for different reasons.
-        old_sentence = "" if old == new else self._translate("why.original", text=old)
+        shared = self._translate("end.both", resource=self.resource, problem=problems[0]) if problems[0] else ""
+        if not list_differences(self.before, self.after):
+            return join_sentences([self._describe_sameness(), shared], self._lang)
+        if self.after.state == "duplicated":  # Its length is beside the point.
+            return shared
+        is_chance = not has_branches and self._is_chance()
+        return join_sentences([shared, self._contrast_results(is_chance=is_chance)], self._lang)
 
-        # If only the alternative ends with the resource stopped, explain what keeps it stopped.
-        if self._is_stopped_by_change(original, alternative):
-            decided_to_stop = alternative.decision and alternative.decision.key[0] == "stopped"
-            if not decided_to_stop:
-                new_sentence = self._translate("why.ends_stopped", text=new, resource=self.primitive)
-            obstacle = reasons.explain_state(self._builder.alternative, self.primitive, self._lang)
-            return old_sentence, new_sentence, obstacle
+    def _describe_problem(self, side: int) -> str:
+        """Return the predicate of a sentence about a run's risk to data or its lasting outage, or "" for neither."""
+        outcome, other_outcome = self._summaries[self.resource][side], self._summaries[self.resource][1 - side]
+        run, other = self._runs[side], self._runs[1 - side]
+        nodes = format_list(outcome.promoted or outcome.nodes, self._lang)
+        if outcome.state == "duplicated":
+            return self._translate("end.duplicated.promoted" if outcome.promoted else "end.duplicated", nodes=nodes)
+        if not outcome.is_healthy:
+            key = outcome.state if outcome.state in ("blocked", "absent") else "down"
+            return self._translate(f"end.{key}", nodes=nodes)
+        if outcome.duplicated and other_outcome.state != "duplicated":
+            return self._translate("end.was_duplicated", time=format_duration(outcome.duplicated, self._lang))
+        if reasons.has_acted_without_quorum(run) and not reasons.has_acted_without_quorum(other):
+            return self._translate("end.inquorate")
+        if reasons.is_unprotected(run, other):
+            return self._translate("end.unfenced")
+        return ""
 
-        # A reason that is not about a changed setting usually holds in both sessions.
-        if self._is_about_change(new_reason):
-            return old_sentence, new_sentence, new_reason
-        # What kept the original down matters more than how the alternative chose a node.
-        was_left_down = original.decision is None or original.decision.kind == "stopped"
-        if was_left_down and not self.before.nodes and self.after.is_healthy:
-            obstacle = reasons.explain_stop(original, self.primitive, self._lang)
-            if obstacle.full:
-                return new_sentence, old_sentence, obstacle
-        if self._is_about_change(old_reason) or not new_reason.full:
-            return new_sentence, old_sentence, old_reason
-        return old_sentence, new_sentence, new_reason
+    def _find_worse_side(self) -> int:
+        """Return the run that risks data, or else is still down, or else was down for longer. A tie gives 1."""
 
-    def _is_about_change(self, reason: reasons.Reason) -> bool:
-        """Return whether a reason is about the Pacemaker option of a changed setting."""
-        specs = get_alternative_settings()
-        options = {specs[change.name].option for change in self._builder.changes if change.name != COMMAND}
-        options.discard("failure-timeout")  # The first sentence tells what it has changed.
-        return bool(reason.full) and not options.isdisjoint(filter(None, reason.settings))
+        def rank(side: int) -> tuple[bool, bool, bool, float]:
+            outcome = self._summaries[self.resource][side]
+            has_problem = bool(self._describe_problem(side))
+            has_risk = has_problem and outcome.is_healthy
+            return outcome.state == "duplicated", has_risk, has_problem, round(outcome.downtime)
 
-    def _is_stopped_by_change(self, original: Branch, alternative: Branch) -> bool:
-        """Return whether only the alternative ends with the resource stopped, and not merely by staying idle."""
-        only_original_acted = original.decision and not alternative.decision
-        return self.after.state == "stopped" and self.before.is_healthy and not only_original_acted
+        return max((1, 0), key=rank)
 
     def _describe_sameness(self) -> str:
-        """Say that the results are the same, or return ""."""
-        if list_differences(self.before, self.after):
-            return ""
-        # The compared resource fares the same. Use a narrower wording if other resources or the fencings differ.
+        """Say that the results are the same. The wording is narrower if other resources or the fencings differ."""
         has_other_difference = any(list_differences(*pair) for pair in self._summaries.values())
         old_fenced = sorted(event.node for event in self._original_timeline.fencings)
         new_fenced = sorted(event.node for event in self._alternative_timeline.fencings)
-        return self._translate("same.services" if has_other_difference or old_fenced != new_fenced else "same")
+        if has_other_difference or old_fenced != new_fenced:
+            return self._translate("same.services")
+        return self._translate("same.by_chance" if self._is_chance() else "same")
+
+    def _contrast_results(self, *, is_chance: bool) -> str:
+        """Give the final nodes and the downtime of two runs with the same problem or none, as far as they differ."""
+        before, after = self.before, self.after
+        # The promoted instance of a clone matters most, unless only another instance differs.
+        old_nodes, new_nodes = before.promoted, after.promoted
+        if old_nodes == new_nodes:
+            old_nodes, new_nodes = before.nodes, after.nodes
+        parts = []
+        if old_nodes and new_nodes and old_nodes != new_nodes:
+            parts.append("nodes")
+        if abs(after.downtime - before.downtime) > TOLERANCE_SECONDS or not parts:
+            parts.append("chance" if is_chance and not parts else "downtime")
+        return self._translate(
+            f"end.{'.'.join(parts)}",
+            resource=self.resource,
+            old_nodes=format_list(old_nodes, self._lang),
+            new_nodes=format_list(new_nodes, self._lang),
+            before=format_duration(before.downtime, self._lang),
+            after=format_duration(after.downtime, self._lang),
+        )
+
+    # The first step at which the runs differ
+
+    def _describe_first_step(self, branches: tuple[Branch, Branch] | None) -> str:
+        """Name the step before the first decision that differs or, without one, before the first outage that does."""
+        moments = []  # Each has a run and a time in seconds.
+        if branches:
+            moments = [(each.session, each.decision.event.time / 1000) for each in branches if each.decision]
+            if not moments:
+                return self._translate("first.start")
+        else:
+            old, new = (run.replay.timeline().list_unavailable_periods([self.resource]) for run in self._runs)
+            for (start, end), (new_start, new_end) in zip(old, new, strict=False):
+                if abs((end - start) - (new_end - new_start)) > TOLERANCE_SECONDS:
+                    moments.append((self._runs[0], start))
+        if not moments:
+            return ""
+        run, seconds = moments[0]
+        steps = run.replay.timeline().steps
+        earlier = [step for step in steps if step.time <= seconds and step.verb != "wait"]
+        return self._translate("first.step", step=_name_step(earlier[-1], steps, self._lang)) if earlier else ""
+
+    # The reason
+
+    def _list_findings(self, branches: tuple[Branch, Branch]) -> list[_Finding]:
+        """Return what keeps only one run down, and what each did where they first differ, the worse one first."""
+        lang = self._lang
+        worse = self._find_worse_side()
+        outcomes = self._summaries[self.resource]
+        findings = []
+        if outcomes[worse].state not in ("running", "promoted", "duplicated", outcomes[1 - worse].state):
+            obstacle = reasons.explain_state(self._runs[worse], self.primitive, lang)
+            # Any other obstacle exists in both runs, but only here does it leave no node.
+            is_shared = outcomes[worse].state == "stopped" and not self._is_about_change(obstacle)
+            event = self._translate("decision.nowhere", resource=self.primitive) if is_shared else ""
+            if obstacle.full:
+                findings.append(_Finding(worse, event, obstacle))
+
+        members = self._original_timeline.list_members(self.resource)
+        decided = [reasons.explain_branch(branches[side], branches[1 - side], self.primitive, lang) for side in (0, 1)]
+        first = worse if any(branch.decision for branch in branches) else 1  # Only the change can alter the start.
+        for side in (first, 1 - first):
+            event, reason = decided[side]
+            _, other_reason = decided[1 - side]
+            expiry = reasons.explain_expiry(branches[side], branches[1 - side], members, lang)
+            if self._is_about_change(expiry):
+                reason = expiry
+            findings.append(_Finding(side, event, reasons.Reason() if reason.full == other_reason.full else reason))
+        return findings
+
+    def _is_about_change(self, reason: reasons.Reason) -> bool:
+        """Return whether a reason is about the Pacemaker option of a changed setting, or one that a command names."""
+        specs = get_alternative_settings()
+        changes = self._builder.changes
+        options = " ".join(change.value if change.name == COMMAND else specs[change.name].option for change in changes)
+        return any(setting and setting in options for setting in reason.settings)
+
+    def _list_wordings(self, step: str, finding: _Finding) -> list[list[str]]:
+        """Return the ways to tell the first step and a finding, from long to short."""
+
+        def tell(event: str, reason: str) -> str:
+            reason = self._continue_sentence(reason)
+            text = self._translate("why.event", event=event, reason=reason) if event and reason else reason
+            text = text or event + translate("sentence.end", self._lang)
+            return self._translate(f"why.{_RUN_NAMES[finding.side]}", text=text)
+
+        event, (full, brief, _) = finding.event, finding.reason
+        wordings = []
+        for reason in filter(None, [full, brief]):
+            wordings += [[step, tell(event, reason)], [step, tell("", reason)]]
+        if full:
+            wordings.append([tell("", full)])
+        if event:
+            wordings.append([step, tell(event, "")])
+        return [*wordings, [step]]
+
+    def _continue_sentence(self, text: str) -> str:
+        """Return a sentence without its initial capital, unless that belongs to a name."""
+        word = text.partition(" ")[0]
+        is_name = word in ("Corosync", "Pacemaker", *self._runs[0].nodes, *self._summaries)
+        return text if is_name or not word.istitle() else text[0].lower() + text[1:]
 
     def _explain_same_decisions(self) -> str:
-        """Say why the changes have altered no decision, or else what keeps the resource down, or return ""."""
+        """Say why the changes have altered no decision, or else what keeps the resource down."""
         builder = self._builder
         lang = self._lang
         changes_preference = any(change.name == "preferred_node" for change in builder.changes)
         if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
             return self._translate("no_actions")
+        start = builder.actions[0].positions[1] if builder.actions else None
         for change in builder.changes:
-            fact = reasons.describe_setting(builder, change, self.primitive, lang, self._is_on_board)
+            fact = reasons.describe_setting(self._runs, start, change, self.primitive, lang, self._is_on_board)
             if fact:
                 return fact
-        if self.after.is_healthy:
-            return ""
-        return reasons.explain_state(builder.alternative, self.primitive, lang).full
+        obstacle = "" if self.after.is_healthy else reasons.explain_state(self._runs[1], self.primitive, lang).full
+        return obstacle or self._translate("why.same_decisions", resource=self.resource)
 
-    def explain_ignored_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
+    def advise_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return sentences on how enforcing quorum would have been safer, or none if it would not.
 
-        `trial` is the finished builder from `create_quorum_trial`. The sentences replace those of `explain`.
+        `trial` is the finished builder from `create_quorum_trial`.
         """
         lang = self._lang
-        trial_timeline = trial.alternative.replay.timeline()
+        runs = observe_runs(trial)
         # `self.after` is the result of ignoring the loss of quorum, and `enforced` is that of the trial.
-        _, enforced = summarize_resources(trial.original, trial.alternative, self.resource)[self.resource]
+        _, enforced = summarize_resources(*runs, self.resource)[self.resource]
         ends_split = self.after.state == "duplicated"
         overlaps_less = ends_split or enforced.duplicated < self.after.duplicated - TOLERANCE_SECONDS
         fences_fewer = len(enforced.fenced) < len(self.after.fenced)
@@ -325,11 +429,13 @@ class ComparisonWriter:
         inquorate = format_list(reasons.list_inquorate(self._alternative_timeline), lang)
         return [
             self._translate("why.quorum.defeats", count=added_count, nodes=inquorate),
-            self._translate("why.quorum.enforced", outcome=self._describe_outcome(enforced, trial_timeline)),
+            self._translate("why.quorum.enforced", outcome=self._describe_outcome(enforced, runs[1].replay.timeline())),
         ]
 
-    def _explain_downtime(self) -> str:
-        """Return the durations of the phase that accounts for most of a difference in downtime, or ""."""
+    # The phases of the downtime
+
+    def _find_main_phase(self) -> tuple[str, float, float]:
+        """Return the phase that accounts for most of a difference in downtime, or "", and its seconds in each run."""
         added_downtime = self.after.downtime - self.before.downtime
         phases = compare_phases(self._original_timeline, self._alternative_timeline, self.resource)
         # Waiting is no reason, because it depends on what ends it, which may be the user's next action.
@@ -337,41 +443,54 @@ class ComparisonWriter:
         if not any(change.name in ("monitor_interval", "node_count", COMMAND) for change in self._builder.changes):
             phases.pop("detection", None)  # No other change affects it. The outage has only begun at another moment.
         if abs(added_downtime) <= TOLERANCE_SECONDS or not phases:
-            return ""
-
-        # Find the phase that contributes the largest fraction of the difference.
+            return "", 0, 0
         shares = {phase: (new - old) / added_downtime for phase, (old, new) in phases.items()}
         main_phase = max(shares, key=lambda phase: shares[phase])
-        if shares[main_phase] < _MIN_PHASE_SHARE:
-            return ""
-        numbers = map(format_seconds, phases[main_phase])
-        before, after = (translate("duration.seconds", self._lang, number=number) for number in numbers)
-        reason = self._explain_detection(added_downtime) if main_phase == "detection" else ""
+        old, new = phases[main_phase]
+        return (main_phase, old, new) if shares[main_phase] >= _MIN_PHASE_SHARE else ("", 0, 0)
+
+    def _compare_intervals(self) -> tuple[float, float] | None:
+        """Return the intervals in seconds of the monitors that found failures in each run, if they differ."""
+        old, new = (find_longest_interval(run.replay.timeline()) for run in self._runs)
+        return (old, new) if old and new and old != new else None
+
+    def _is_chance(self) -> bool:
+        """Return whether the moment of a failure has made a difference, or has hidden that of two monitor intervals."""
+        intervals = self._compare_intervals()
+        if not intervals or not self._has_chosen_moment():
+            return self._find_main_phase()[0] == "chance"
+        added_downtime = self.after.downtime - self.before.downtime
+        return (added_downtime if intervals[1] > intervals[0] else -added_downtime) <= TOLERANCE_SECONDS
+
+    def _has_chosen_moment(self) -> bool:
+        """Return whether a kill has struck at a moment of the user's, instead of halfway between two monitors."""
+        history = self._builder.original.history
+        starts = [each.positions[0] for each in self._builder.actions if each.action.is_kill]
+        return any(not start or history[start - 1].input.call.get("verb") != "pause" for start in starts)
+
+    def _explain_downtime(self) -> _Finding | None:
+        """Return the phase of the outages that takes another time in the alternative, and the reason if it is known."""
+        lang = self._lang
+        phase, old, new = self._find_main_phase()
+        intervals = self._compare_intervals()
+        before, after = format_duration(old, lang), format_duration(new, lang)
         outage_count = max(self.before.outages, self.after.outages)
         if outage_count > 1:
-            after = self._translate("part.total", time=after, number=outage_count)
-        return join_sentences([self._translate(f"part.{main_phase}", before=before, after=after), reason], self._lang)
-
-    def _explain_detection(self, added_downtime: float) -> str:
-        """Return why the alternative detected failures sooner or later, or "" if the reason is unknown."""
-        intervals = reasons.describe_intervals(self._original_timeline, self._alternative_timeline, self._lang)
-        if intervals:
-            return intervals
+            after = self._translate("part.total", time=after)
+        if intervals and (phase == "detection" or self._is_chance()):
+            text = self._translate("part.detection", before=before, after=after)
+            if self._has_chosen_moment():
+                before, after = (format_duration(interval / 2, lang) for interval in intervals)
+                text = self._translate("part.average", before=before, after=after)
+            event = self._translate("decision.monitors", interval=format_duration(intervals[1], lang))
+            return _Finding(1, event, reasons.Reason(text, settings=("interval",)))
+        if not phase:
+            return None
+        if phase == "fencing" and not min(old, new):
+            text = self._translate("part.fencing.only", time=format_duration(max(old, new), lang))
+            return _Finding(int(new > old), "", reasons.Reason(text, settings=("stonith-enabled",)))
         # The token timeout grows with the number of nodes, which explains a change in the same direction.
         added_nodes = len(self._alternative_timeline.nodes) - len(self._original_timeline.nodes)
-        is_same_direction = added_nodes * added_downtime > 0
-        return self._translate("why.token") if is_same_direction else ""
-
-    def _describe_risk(self) -> str:
-        """Return a warning if only one session ran a resource twice, or acted without quorum or fencing, or ""."""
-        original = self._builder.original
-        alternative = self._builder.alternative
-        if bool(self.before.duplicated) != bool(self.after.duplicated):
-            return self._translate("risk.duplicates.original" if self.before.duplicated else "risk.duplicates.changed")
-        if reasons.has_acted_without_quorum(original) != reasons.has_acted_without_quorum(alternative):
-            return self._translate("risk.quorum")
-        if self.before.is_healthy and reasons.is_unprotected(original, alternative):
-            return self._translate("risk.fencing")
-        if self.after.is_healthy and reasons.is_unprotected(alternative, original):
-            return self._translate("risk.fencing")
-        return ""
+        if phase == "detection" and added_nodes * (new - old) > 0:
+            phase = "token"
+        return _Finding(1, "", reasons.Reason(self._translate(f"part.{phase}", before=before, after=after)))

@@ -5,29 +5,26 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import takewhile
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
 from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.forecast import PLANS
+from hasim.explain.live.history import describe_fencing_reason
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
-from hasim.explain.live.triggers import describe_triggers
+from hasim.explain.live.wording import Clause
 from hasim.i18n import format_list, join_sentences, translate
-from hasim.i18n.display import format_duration
-from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.editing.alternative import SettingChange
 from hasim.replay.editing.divergence import Branch
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
-from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
-from hasim.simulator.stack.world import World
-from hasim.views.differences import find_longest_interval
 
 FAILURE_SETTINGS: Final = list_topic("failures")
 """The settings that are about the failures of resources."""
@@ -80,36 +77,20 @@ def _get_reason(reaction: Reaction | None) -> Reason:
     return Reason(reaction.decider, reaction.brief, reaction.settings) if reaction else Reason()
 
 
-def locate_divergence(original: Branch, alternative: Branch, lang: str) -> str:
-    """Say after which event two sessions first differ, or return "" if there is none."""
-    decisions = [branch.decision for branch in (original, alternative) if branch.decision]
-    if not decisions:
-        return ""
-    first = min(decisions, key=lambda decision: decision.time)
-    # A change of a resource has known triggers. For a fencing or a failed start, take all that preceded it.
-    if isinstance(first.event, Outcome):
-        triggers = first.episode.find_triggers(first.event)
-    else:
-        triggers = [trigger for trigger in first.episode.triggers if trigger.time <= first.time]
-    trigger = describe_triggers(triggers[-1:], lang)
-    return translate("what_if.first.trigger", lang, trigger=trigger) if trigger else ""
-
-
-def describe_expiry(original: Branch, alternative: Branch, primitives: Sequence[str], lang: str) -> str:
-    """Name the failures that had expired in only one session when the two first differ, or return ""."""
-    old = _list_fail_counts(original, primitives)
-    new = _list_fail_counts(alternative, primitives)
-    for key, expired in (("changed", _find_expired(new, old)), ("original", _find_expired(old, new))):
-        if expired:
-            resources = format_list(sorted({row.resource for row in expired}), lang)
-            nodes = format_list(sorted({row.node for row in expired}), lang)
-            return translate(f"what_if.first.expired.{key}", lang, resource=resources, nodes=nodes)
-    return ""
+def explain_expiry(branch: Branch, other: Branch, primitives: Sequence[str], lang: str) -> Reason:
+    """Name the failures that had expired in one session, but still counted in the other, when the two first differ."""
+    expired = _find_expired(_list_fail_counts(branch, primitives), _list_fail_counts(other, primitives))
+    if not expired:
+        return Reason()
+    resources = format_list(sorted({row.resource for row in expired}), lang)
+    nodes = format_list(sorted({row.node for row in expired}), lang)
+    text = translate("what_if.why.had_expired", lang, resource=resources, nodes=nodes)
+    return Reason(text, settings=("failure-timeout",))
 
 
 def _list_fail_counts(branch: Branch, primitives: Sequence[str]) -> list[FailCountChange]:
     """Return the changes in the fail counts of some primitives up to a branch's decision, or else to its end."""
-    end_ms = branch.decision.event.time if branch.decision else _get_world(branch).time
+    end_ms = branch.decision.event.time if branch.decision else branch.world.time
     rows = branch.session.replay.timeline().fail_counts
     return [row for row in rows if row.resource in primitives and row.time <= end_ms / 1000]
 
@@ -122,23 +103,11 @@ def _find_expired(rows: Sequence[FailCountChange], others: Sequence[FailCountCha
     return [row for row in rows if row.cause == "expired" and (row.resource, row.node) in lower]
 
 
-def _get_world(branch: Branch) -> World:
-    """Return the state of a session just before the action that follows the first difference."""
-    session = branch.session
-    return session.history[branch.end - 1].world if branch.end else session.replay.initial_world
-
-
 def _rewind(branch: Branch) -> Replay:
     """Return a copy of a session that ends just before the action that follows the first difference."""
     past = branch.session.fork()
     past.replay.seek(branch.end)
     return past
-
-
-def explain_stop(branch: Branch, resource: str, lang: str) -> Reason:
-    """Return what kept a primitive down where a session first differs from the other, if it was down."""
-    past = _rewind(branch)
-    return Reason() if past.running().get(resource) else explain_state(past, resource, lang)
 
 
 def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> tuple[str, Reason]:
@@ -157,26 +126,28 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
         case Outcome():
             explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
             text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
-            return text, _get_reason(explainer.explain_outcome(episode, event))
+            reason = _get_reason(explainer.explain_outcome(episode, event))
+            if event.kind == "stopped" and not (past := _rewind(branch)).running().get(event.resource):
+                reason = explain_state(past, event.resource, lang)  # It matters more why no other node took over.
+            elif event.kind == "stopped" and "no-quorum-policy" in reason.settings and _differ_in_policy(branch, other):
+                reason = Reason(_describe_policy(past, lang), settings=reason.settings)  # Both runs have lost quorum.
+            return text, reason
         case Fencing():
             text = translate("what_if.decision.fenced", lang, node=event.node)
-            reason = _explain_fencing(session, episode, event, lang)
-            return text, reason._replace(settings=(*reason.settings, "stonith-enabled"))
+            return text, _explain_fencing(session, episode, event, lang)
 
     # The event is a failed start.
     failed_starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]
     attempts = sum((each.resource, each.node) == (event.resource, event.node) for each in failed_starts)
     name, _, _ = event.resource.partition(":")  # Remove the number of a clone instance.
-    return translate("what_if.decision.failed", lang, resource=name, node=event.node, count=attempts), Reason()
+    text = translate("what_if.decision.failed", lang, resource=name, node=event.node, count=attempts)
+    if attempts > 1 and read_setting(branch.world, "start_failure_is_fatal").get("") is False:
+        return text, Reason(translate("what_if.why.retries", lang), settings=("start-failure-is-fatal",))
+    return text, Reason()
 
 
-def describe_ending(alternative: Branch, resource: str, lang: str) -> str:
-    """Say where a primitive ends up in the alternative, or return "" if it is there since the runs first differ."""
-    nodes = alternative.session.running().get(resource, [])
-    if nodes == find_running(_get_world(alternative)).get(resource, []):
-        return ""
-    key = "what_if.why.ends_running" if nodes else "what_if.why.ends_down"
-    return translate(key, lang, resource=resource, nodes=format_list(nodes, lang))
+def _differ_in_policy(branch: Branch, other: Branch) -> bool:
+    return read_setting(branch.world, "no_quorum_policy") != read_setting(other.world, "no_quorum_policy")
 
 
 def _is_unrelated(event: object, counterpart: object) -> bool:
@@ -193,15 +164,18 @@ def _explain_omission(
     """Return what happened instead of the `omitted` event, which only the other session had, and the reason."""
     past = _rewind(branch)
     timeline = past.replay.timeline()
+    inquorate = list_inquorate(timeline)
     if isinstance(omitted, Outcome | OperationRecord):
         resource, _, _ = omitted.resource.partition(":")  # Remove the number of a clone instance.
     match omitted:
         case Fencing(node=node) if all(each.node != node for each in timeline.fencings):
             return translate("what_if.decision.not_fenced", lang, node=node), Reason()
-        case Outcome(kind="stopped", node=node):
+        case Outcome(kind="stopped", node=node) if node in (*past.running().get(resource, ()), *inquorate):
             text = translate("what_if.decision.not_stopped", lang, resource=resource, node=node)
-            policy = _describe_policy(past, lang) if node in list_inquorate(timeline) else ""
+            policy = _describe_policy(past, lang) if node in inquorate else ""
             return text, Reason(policy, settings=("no-quorum-policy",))
+        case Outcome(kind="restarted") if past.running().get(resource):  # Its placement is not what differs.
+            return translate("what_if.decision.not_restarted", lang, resource=resource), Reason()
         case Outcome(kind="promoted", node=node):
             return translate("what_if.decision.not_promoted", lang, resource=resource, node=node), Reason()
 
@@ -224,7 +198,11 @@ def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: 
     explainer = ReactionExplainer([replace(episode, records=tuple(records))], session.world, lang)
     reaction = explainer.explain_fencing(fencing.node)
     if reaction and fencing.decision and not is_outside_partition(fencing.decision.cib, fencing.node):
-        return Reason(reaction.event)  # The node is still a member, so this names the failure that called for fencing.
+        # The node is still a member, so a failure has called for fencing.
+        failure = describe_fencing_reason(fencing, session.world, lang)
+        return Reason(explainer.format_sentence([Clause(failure)] if failure else []), settings=reaction.settings)
+    if reaction and "stonith-enabled" in reaction.settings:  # Its reason is the loss of the node, which both runs have.
+        return Reason(translate("what_if.why.must_fence", lang, node=fencing.node))
     return _get_reason(reaction)
 
 
@@ -247,24 +225,24 @@ def has_acted_without_quorum(session: Replay) -> bool:
 
 
 def describe_setting(
-    builder: AlternativeBuilder[Any], change: SettingChange, resource: str, lang: str, is_on_board: bool
+    runs: tuple[Replay, Replay], start: int | None, change: SettingChange, resource: str, lang: str, is_on_board: bool
 ) -> str:
-    """Return a sentence on why a changed setting has made no difference, or "" if no reason is known."""
-    session = builder.alternative
-    original = builder.original.replay.timeline()
-    alternative = session.replay.timeline()
+    """Return a sentence on why a changed setting has made no difference, or "" if no reason is known.
+
+    `start` is the alternative's number of inputs before the first action, or None if there was no action.
+    """
+    _, session = runs
+    original, alternative = (run.replay.timeline() for run in runs)
     # A change that names no resource concerns all primitives.
-    concerned = alternative.configuration.members.get(change.resource, alternative.primitives)
+    concerned = alternative.configuration.members.get(change.resource or "", alternative.primitives)
     counts = [row for row in alternative.fail_counts if row.resource in concerned]
     match change.name:
         case "no_quorum_policy" | "node_count":
-            return _describe_quorum(builder, lang, is_policy_changed=change.name == "no_quorum_policy")
-        case "preferred_node" if builder.actions and session.running().get(resource) == [change.value]:
+            return _describe_quorum(session, lang, is_policy_changed=change.name == "no_quorum_policy")
+        case "preferred_node" if start is not None and session.running().get(resource) == [change.value]:
             # It has ended up there without the preference too, so explain only where it ran initially.
-            _, first_action_position = builder.actions[0].positions  # In the original and in the alternative.
-            start = Branch(session, decision=None, end=first_action_position)
-            text, reason = _explain_omission(start, omitted=None, resource=resource, lang=lang)
-            return join_sentences([text, reason.full], lang)
+            text, reason = _explain_omission(Branch(session, None, start), omitted=None, resource=resource, lang=lang)
+            return join_sentences([text + translate("sentence.end", lang), reason.full], lang)
         case "stickiness" | "preferred_node" if resource not in alternative.cloned:
             return _describe_placement_setting(session, alternative, change, resource, lang)
         case "fencing" if not original.fencings and not alternative.fencings:
@@ -332,15 +310,6 @@ def _describe_failure_timeout(
     return join_sentences(sentences, lang)
 
 
-def describe_intervals(first: Timeline, second: Timeline, lang: str) -> str:
-    """Give the intervals of the monitors that found failures in the two sessions, or return "" unless they differ."""
-    old = find_longest_interval(first)
-    new = find_longest_interval(second)
-    if not old or not new or old == new:
-        return ""
-    return translate("what_if.why.interval", lang, before=format_duration(old, lang), after=format_duration(new, lang))
-
-
 def list_inquorate(timeline: Timeline) -> list[str]:
     """Return the nodes that were ever without quorum, except briefly while they joined."""
     states = timeline.node_states
@@ -364,12 +333,12 @@ def _describe_policy(session: Replay, lang: str) -> str:
     return translate(f"what_if.why.quorum.{key}", lang, nodes=nodes, policy=policy)
 
 
-def _describe_quorum(builder: AlternativeBuilder[Any], lang: str, *, is_policy_changed: bool) -> str:
+def _describe_quorum(session: Replay, lang: str, *, is_policy_changed: bool) -> str:
     """Say which nodes of the alternative lost quorum and what the policy did, or why none lost it."""
-    world = builder.alternative.world
-    timeline = builder.alternative.replay.timeline()
+    world = session.world
+    timeline = session.replay.timeline()
     if list_inquorate(timeline):
-        return _describe_policy(builder.alternative, lang)
+        return _describe_policy(session, lang)
 
     # No node of the alternative lost quorum.
     has_two_node = any(stack.corosync and stack.corosync.two_node for stack in world.stacks.values())

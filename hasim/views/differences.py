@@ -73,12 +73,13 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     series = [placement[member] for member in members if member in placement]
     # The last member of a group runs only where all others do.
     final = series[-1].current if series else PlacementSegment()
+    if not final.nodes:  # The processes of a resource that has failed to stop still exist.
+        final = final._replace(nodes=tuple(session.running().get(members[-1], ())))
     # Later rows overwrite earlier ones, which leaves the final count of each member on each node.
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
 
-    # An outage that still lasts has the end None.
     outages = timeline.select_outages([name])
-    is_down = bool(outages) and outages[-1].end is None
+    is_down = timeline.is_down(name)
     split_brains = timeline.select_multiple_active([name])
     duplicated = sum_periods((row.start, timeline.resolve_end(row.end)) for row in split_brains)
     is_duplicated = any(row.end is None for row in split_brains)
@@ -134,7 +135,6 @@ def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Di
     which it was active on too many nodes.
     """
     if before.state != after.state:
-        # A problem that has not ended can look shorter than one that has, so the durations are not compared.
         severity = _ENDS_DUPLICATED if "duplicated" in (before.state, after.state) else _OTHER_STATE
         return [Difference(severity, 0, "placement")]
     differences = []

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from hasim import Cluster, Session
-from hasim.i18n import translate
+from hasim.i18n import split_sentences, translate
 from hasim.i18n.display import format_duration
 from tests.support import generate_seeds
 from tests.support.lesson_cards import list_cards
@@ -74,10 +74,10 @@ def test_subject_is_resource_that_differs_and_not_last_one_affected() -> None:
     cluster.kill("web")
     cluster.power("n1", on=False)
     comparison = cluster.what_if(monitor_interval=60)
-    assert comparison.explanation.startswith("Detecting failures takes")
+    assert "the monitor runs every 60 s: detecting failures takes" in comparison.explanation
     assert comparison.primitive == "web"
     assert "highest fail count was 2 (web)" in cluster.what_if(migration_threshold=5).explanation
-    assert "With the change, n1 is fenced" in cluster.what_if(fencing=True).explanation
+    assert "With the change, the recovery waits 1 s for fencing" in cluster.what_if(fencing=True).explanation
 
 
 def test_failback_is_credited_to_expiry_and_not_to_kill() -> None:
@@ -112,10 +112,10 @@ def test_split_brain_does_not_read_as_better_in_either_direction() -> None:
     cluster.partition(["n1"])
     cluster.wait(100)
     comparison = cluster.what_if(no_quorum_policy="ignore")
-    assert comparison.summary()["duplicated"].tolist() == pytest.approx([0, 100], abs=2)
+    assert comparison.summary()["duplicated"].tolist() == pytest.approx([0, 160], abs=2)
     for each in (comparison, comparison.alternative.what_if(no_quorum_policy="stop")):
         assert "(split brain)" in " ".join(each.outcomes)
-        assert "can corrupt data" in each.explanation
+        assert "can corrupt data" in split_sentences(each.explanation)[0]
         assert "no downtime" not in str(each)
 
 
@@ -141,13 +141,6 @@ primitive job Dummy
     assert session.what_if(command="pcs resource delete job").outcomes[1] == "job is not configured"
 
 
-def split_sides(explanation: str) -> list[str]:
-    """Return the lead of an explanation, and what it says about the original and the alternative."""
-    lead, *parts = re.split("(Originally|With the change), ", explanation)
-    sides = dict(zip(parts[::2], parts[1::2], strict=True))
-    return [lead, sides.get("Originally", ""), sides["With the change"]]
-
-
 @pytest.mark.parametrize("is_followed_by_unrelated_action", [False, True])
 def test_first_differing_decision_has_its_reason(is_followed_by_unrelated_action: bool) -> None:
     cluster = create_cluster(migration_threshold=2)
@@ -155,11 +148,10 @@ def test_first_differing_decision_has_its_reason(is_followed_by_unrelated_action
     cluster.kill("web")
     if is_followed_by_unrelated_action:
         cluster.standby("n3")
-    lead, original, alternative = split_sides(cluster.what_if(migration_threshold=3).explanation)
-    assert "after web was killed on n1" in lead
-    assert "moves to n2" in original
-    assert "restarts on n1" in alternative
-    assert "fail count (2) was below migration-threshold (3)" in alternative
+    text = cluster.what_if(migration_threshold=3).explanation
+    assert text.startswith("With the change, web ends on n1 instead of n2. The runs first differ at “kill web” no. 2. ")
+    assert "With the change, web restarts on n1: the monitor" in text
+    assert text.endswith("fail count (2) was below migration-threshold (3).")
 
 
 @pytest.mark.parametrize(
@@ -185,9 +177,9 @@ def test_subject_is_resource_that_user_acted_on() -> None:
 def test_placement_before_first_action_is_first_difference() -> None:
     cluster = create_cluster(preferred_node="n1")
     cluster.power("n1", on=False)
-    _, original, alternative = split_sides(cluster.what_if(preferred_node="n3").explanation)
-    assert "starts out on n1" in original
-    assert "prefer n3" in alternative
+    text = cluster.what_if(preferred_node="n3").explanation
+    assert "The runs differ from the start. With the change, vip starts out on n3" in text
+    assert "prefer n3" in text
 
 
 def test_stop_after_different_start_is_explained() -> None:
@@ -195,7 +187,7 @@ def test_stop_after_different_start_is_explained() -> None:
     cluster.add_resource("web")
     cluster.standby("n2")
     explanation = cluster.what_if(command="crm resource ban web n1").explanation
-    assert "web ends up stopped" in explanation
+    assert explanation.startswith("With the change, web is still down; originally, it runs on n1.")
     assert "standby" in explanation
 
 
@@ -210,9 +202,7 @@ def test_second_failed_start_is_named() -> None:
     session.run("node1", "echo Bogus >> /etc/httpd/conf/httpd.conf")
     session.kill("httpd")
     text = session.what_if(command="crm configure property start-failure-is-fatal=false").explanation
-    _, original, alternative = split_sides(text)
-    assert "start-failure-is-fatal=true" in original
-    assert "2 attempts to start httpd on node1 fail" in alternative
+    assert "With the change, 2 attempts to start httpd on node1 fail: start-failure-is-fatal=false" in text
 
 
 @pytest.mark.exhaustive(sample=1)
@@ -229,8 +219,7 @@ def test_delay_on_device_that_is_created_later_decides_fence_race(loser: str, wi
     session.partition(["node1"])
     comparison = session.what_if(command=f"crm resource param switch set pcmk_delay_base {winner}:15s")
     assert comparison.alternative.running()["httpd"] == [winner]
-    _, _, alternative = split_sides(comparison.explanation)
-    assert f"pcmk_delay_base made {loser} wait 15 s longer" in alternative
+    assert f"pcmk_delay_base made {loser} wait 15 s longer" in comparison.explanation.rpartition("With the change")[2]
 
 
 @pytest.mark.parametrize("change", [{"fencing": False}, {"command": "crm configure property stonith-enabled=false"}])
@@ -253,16 +242,15 @@ def test_gain_from_ignoring_quorum_names_its_risk() -> None:
     cluster = create_cluster()
     cluster.power("n1", on=False)
     cluster.power("n2", on=False)
-    assert "without quorum risks" in cluster.what_if(no_quorum_policy="ignore").explanation
+    assert "without quorum, which risks" in cluster.what_if(no_quorum_policy="ignore").explanation
     assert "risk" not in cluster.what_if(node_count=5).explanation
 
 
-def test_freeze_is_named_if_node_is_fenced_either_way() -> None:
+def test_policy_is_named_if_node_is_fenced_either_way() -> None:
     cluster = create_cluster(fencing=True)
     cluster.partition(cluster.running()["web"])
-    _, original, alternative = split_sides(cluster.what_if(no_quorum_policy="freeze").explanation)
-    assert "is stopped on" in original
-    assert "no-quorum-policy=freeze" in alternative
+    text = cluster.what_if(no_quorum_policy="freeze").explanation
+    assert "Originally, vip is stopped on n2: n2 lost quorum, so no-quorum-policy=stop" in text
 
 
 def test_second_primary_is_subject() -> None:
@@ -298,9 +286,7 @@ def test_scores_are_those_at_time_of_move() -> None:
 def test_detection_is_told_apart_from_waiting() -> None:
     session = next(card.session for card in list_cards("02-status-and-logs") if card.name.endswith("/kill-now"))
     comparison = session.what_if(monitor_interval="2s")
-    runs = comparison.original, comparison.alternative
-    old, new = (format_duration(each.downtime("httpd")["detection"].sum(), "en") for each in runs)
-    assert f"Detecting failures takes {new} in total (2 outages) instead of {old}." in comparison.explanation
+    assert "depends on the moment of the failure, and averages 1 s instead of 5 s" in comparison.explanation
     assert "wait" not in comparison.explanation
 
 
@@ -320,7 +306,8 @@ def test_a_change_that_leaves_a_resource_stopped_names_the_obstacle_on_each_node
     for _ in range(3):
         session.kill("httpd")
     text = session.what_if(migration_threshold=1).explanation
-    assert "httpd ends up stopped. httpd reached its migration threshold on node1 and node2" in text
+    assert text.startswith("With the change, httpd is still down; originally, it runs on node2.")
+    assert "With the change, httpd reached its migration threshold on node1 and node2" in text
     assert "node2 is in standby" in session.what_if(command="crm node standby node2").explanation
 
 
@@ -342,3 +329,51 @@ def test_an_alternative_says_why_a_resource_stays_after_its_failure_has_expired(
     cluster.kill("vip")
     cluster.wait(200)
     assert "it stays on n2" in cluster.what_if(failure_timeout=60).alternative.why("vip").summary
+
+
+def test_resource_that_failed_to_stop_is_blocked_and_has_the_larger_total() -> None:
+    session = Session("tutorial")
+    session.run("node1", "pkill -STOP -x httpd")
+    session.settle()
+    comparison = session.what_if(fencing=True)
+    assert comparison.summary()["state"].tolist() == ["blocked", "running"]
+    old, new = comparison.summary()["downtime"]
+    assert old - new == pytest.approx(60, abs=1)
+    assert comparison.explanation.startswith(
+        "Originally, httpd is still down, blocked on node1; with the change, it runs"
+    )
+
+
+def test_slower_monitor_that_is_lucky_does_not_read_as_better() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    detection = session.what_if(monitor_interval=60).alternative.downtime("httpd")["detection"].sum()
+    session.undo()
+    session.wait(detection - 0.5)  # Just before the slower monitor.
+    session.kill("httpd")
+    comparison = session.what_if(monitor_interval=60)
+    old, new = comparison.summary()["downtime"]
+    assert new < old
+    assert split_sentences(comparison.explanation)[0].endswith("but only by chance.")
+    assert "averages 30 s instead of 5 s" in comparison.explanation
+
+
+def test_resource_that_is_about_to_start_is_not_called_down() -> None:
+    cluster = Cluster(["n1", "n2"])
+    for name in ("fs", "db", "app"):
+        cluster.run("n1", f"pcs resource create {name} ocf:pacemaker:Dummy --group stack")
+    cluster.settle()
+    for line in ("pcs resource disable db", "pcs node standby n1", "pcs resource enable db"):
+        cluster.run("n1", line)
+        cluster.settle()
+    assert "With the change, fs starts on n2" in cluster.what_if(preferred_node="n2").explanation
+
+
+def test_restart_is_credited_to_the_dependency_that_moved() -> None:
+    cluster = Cluster(["n1", "n2", "n3"])
+    cluster.add_resource("web", migration_threshold=1)
+    cluster.add_resource("db", start_time=20)
+    cluster.add_resource("api", preferred_node="n3")
+    cluster.add_order("db", "api")
+    cluster.kill("web")
+    assert "Originally, api restarts on n3: db has to move" in cluster.what_if(stickiness=100).explanation

@@ -18,6 +18,7 @@ from hasim.replay.editing.alternative import (
     list_possible_values,
     read_first_values,
 )
+from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.log.verbs import get_verb_specs
 from hasim.session import Session, SessionError
@@ -232,7 +233,7 @@ class WhatIfModel:
             builder = self._create_builder(logs=True)
             for _ in builder.build():
                 pass
-            alternative = builder.alternative
+            _, alternative = observe_runs(builder)
         changes = translate("list.separator", self._lang).join(map(self.describe_change, self.changes.values()))
         self.clear()
         self._controller.close_what_if()

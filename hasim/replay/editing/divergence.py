@@ -5,12 +5,14 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.editing.alternative import AlignedAction
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.record_fields import strip_instance_number
 from hasim.replay.replay import Replay
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import OperationRecord, OperationStartRecord
 
@@ -42,38 +44,44 @@ class Branch(NamedTuple):
     decision: ObservedDecision | None
     end: int
 
+    @property
+    def world(self) -> World:
+        """The state of the session just before the next action."""
+        return self.session.history[self.end - 1].world if self.end else self.session.replay.initial_world
 
-def find_divergence(builder: AlternativeBuilder[Any], primitives: Collection[str]) -> tuple[Branch, Branch] | None:
+
+def find_divergence(
+    runs: tuple[Replay, Replay], actions: Sequence[AlignedAction], primitives: Collection[str]
+) -> tuple[Branch, Branch] | None:
     """Return the branches of the original and the alternative, or None if they treat the primitives and nodes alike.
 
-    The decisions are compared action by action. Their order alone makes no difference. If the primitives already run
-    on other nodes before the first action, neither branch has a decision.
+    The decisions are compared whenever both `runs` are at rest before one of the `actions`, and at the end. Their order
+    alone makes no difference. If the primitives already run on other nodes at first, neither branch has a decision.
     """
-    original, alternative = builder.original, builder.alternative
-    # The number of inputs in both sessions before each action, and at the end.
-    ends = [action.positions for action in builder.actions]
-    ends.append((len(original.history), len(alternative.history)))
-    if _starts_on_other_nodes(builder, primitives):
-        old_end, new_end = ends[0]
-        return Branch(original, None, old_end), Branch(alternative, None, new_end)
+    original, alternative = runs
+    last_ends = len(original.history), len(alternative.history)
+    old_end, new_end = actions[0].positions if actions else last_ends
+    starts = Branch(original, None, old_end), Branch(alternative, None, new_end)
+    if _runs_on_other_nodes(starts[0].world, starts[1].world, primitives):
+        return starts
 
-    old = _group_by_action(original, primitives, [action.original.time for action in builder.actions])
-    new = _group_by_action(alternative, primitives, [action.alternative.time for action in builder.actions])
-    for index, (old_end, new_end) in enumerate(ends):
+    actions = [each for each in actions if _is_at_rest(each.original) and _is_at_rest(each.alternative)]
+    old = _group_by_action(original, primitives, [action.original.time for action in actions])
+    new = _group_by_action(alternative, primitives, [action.alternative.time for action in actions])
+    for index, (old_end, new_end) in enumerate([*(action.positions for action in actions), last_ends]):
         old_decision, new_decision = _find_differing_decisions(old[index], new[index])
         if old_decision or new_decision:
             return Branch(original, old_decision, old_end), Branch(alternative, new_decision, new_end)
     return None
 
 
-def _starts_on_other_nodes(builder: AlternativeBuilder[Any], primitives: Collection[str]) -> bool:
-    """Return whether the two sessions run any of the primitives on different nodes before the first action."""
-    if builder.actions:
-        old_world = builder.actions[0].original
-        new_world = builder.actions[0].alternative
-    else:
-        old_world, new_world = builder.original.world, builder.alternative.world
-    old_nodes, new_nodes = find_running(old_world), find_running(new_world)
+def _is_at_rest(world: World) -> bool:
+    return is_only_monitoring(Simulation(world))
+
+
+def _runs_on_other_nodes(original: World, alternative: World, primitives: Collection[str]) -> bool:
+    """Return whether two worlds run any of the primitives on different nodes."""
+    old_nodes, new_nodes = find_running(original), find_running(alternative)
     for name in primitives:
         is_clone = len(old_nodes.get(name, ())) > 1  # A clone may differ just because the number of nodes does.
         if not is_clone and old_nodes.get(name) != new_nodes.get(name):

@@ -195,6 +195,10 @@ class Timeline:
         """Return the outages of these resources."""
         return [outage for outage in self.outages if outage.resource in resources]
 
+    def is_down(self, resource: str) -> bool:
+        """Return whether a resource has an outage that has not ended."""
+        return any(outage.end is None for outage in self.select_outages([resource]))
+
     def list_members(self, service: str) -> Sequence[str]:
         """Return the primitives of a resource, or of `WEBSITE`."""
         members = self.configuration.members

@@ -159,17 +159,19 @@ def test_what_if_does_not_credit_an_action_of_both_runs(release: str) -> None:
         cluster.ban("web", "ash")
     getattr(cluster, release)("web")
     explanation = cluster.what_if(stickiness=0).explanation
-    assert "Originally, web runs on elm. Stickiness keeps web" in explanation
+    assert "Originally, web runs on elm: stickiness keeps web" in explanation
 
 
-@pytest.mark.parametrize(("before", "after", "run"), [(0, 60, "changed"), (60, 0, "original"), (60, 600, "original")])
+@pytest.mark.parametrize(
+    ("before", "after", "run"), [(0, 60, "With the change"), (60, 0, "Originally"), (60, 600, "Originally")]
+)
 def test_what_if_names_the_run_in_which_failures_expire(before: int, after: int, run: str) -> None:
     cluster = create_cluster(migration_threshold=1, failure_timeout=before)
     cluster.kill("web")
     cluster.wait(120)
     cluster.kill("web")
     explanation = cluster.what_if(failure_timeout=after).explanation
-    assert explanation.startswith(f"The failures of web on ash expired in the {run} run, but")
+    assert re.search(rf"{run}, web [a-z ]+ ash: the failures of web on ash.* had expired", explanation)
 
 
 def test_what_if_does_not_advise_waiting_for_a_failure_that_cannot_expire() -> None:

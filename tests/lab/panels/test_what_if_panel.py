@@ -68,11 +68,12 @@ def test_one_click_enforces_the_quorum_that_an_added_node_needs(board: Board, fe
         finish(panel)
     assert "ignore" in panel.unchanged.value
     assert panel.enforce_quorum.layout.display is None
-    promise = panel.explanation.value
+    reason = panel.explanation.value
     panel.enforce_quorum.click()
     assert finish(panel).running()["httpd"] == ["node2"]
     assert panel.model.comparison
-    assert panel.model.comparison.outcomes[1].partition(" ")[2].partition(",")[0] in promise
+    assert "defeats the added node" in reason
+    assert "defeats" not in panel.model.comparison.explanation
     assert panel.enforce_quorum.layout.display == "none"
 
 
@@ -87,7 +88,7 @@ def test_enforcing_quorum_is_not_offered_if_it_would_stop_the_service() -> None:
 
 def test_buttons_update_both_timelines(board: Board, panel: WhatIfPanel) -> None:
     panel.slider.value = "4"
-    last = finish(panel).history[-1]
+    last = next(step for step in reversed(finish(panel).history) if step.input.call)
     board.kill("httpd")
     assert finish(panel).running()["httpd"] == ["node2"]
     assert any(step is last for step in finish(panel).history)  # Only the new action was repeated.
@@ -232,3 +233,10 @@ def test_next_scene_uncovers_the_diagram(start: Session) -> None:
     open_panel(board)
     board.controller.lecture.advance()
     assert board.controller.panel == ""
+
+
+def test_adopted_cluster_is_the_one_in_the_lower_timeline(board: Board, panel: WhatIfPanel) -> None:
+    panel.slider.value = "1"
+    shown = finish(panel).dumps()
+    panel.adopt.click()
+    assert board.session.dumps() == shown

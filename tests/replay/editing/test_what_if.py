@@ -40,8 +40,9 @@ def assert_unchanged_values_reproduce(session: Session) -> None:
         first[name].update(value for step in session.history for value in read_setting(step.world, name).values())
     uniform = {name: values.pop() for name, values in first.items() if len(values) == 1}
     comparison = session.what_if(**{name: value for name, value in uniform.items() if value is not None})
-    assert comparison.alternative.dumps() == session.dumps()
-    assert comparison.alternative.records() == session.records()
+    assert comparison.alternative.dumps() == comparison.original.dumps()
+    assert comparison.alternative.records() == comparison.original.records()
+    assert comparison.alternative.dumps().startswith(session.dumps())  # A reaction that was under way is finished.
 
 
 def test_threshold_of_one_turns_three_kills_into_stopped_website() -> None:
@@ -151,14 +152,14 @@ def test_typed_kill_follows_resource(command: str) -> None:
 def test_cut_between_two_nodes_is_partition_of_three() -> None:
     session = Session("tutorial")
     session.partition(["node1"])
-    assert "or downtime. Each of the two nodes keeps quorum" in str(session.what_if(no_quorum_policy="stop"))
-    assert session.what_if(node_count=3).explanation.startswith("no-quorum-policy=ignore defeats the added node,")
+    assert "Each of the two nodes keeps quorum" in session.what_if(no_quorum_policy="stop").explanation
+    assert "no-quorum-policy=ignore defeats the added node," in session.what_if(node_count=3).explanation
     with_quorum = session.what_if(node_count=3, no_quorum_policy="stop")
     assert with_quorum.alternative.running()["httpd"] == ["node2"]
     assert "on two nodes" in with_quorum.outcomes[1]
     fenced = session.what_if(fencing=True)
     assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
-    assert "pcmk_delay_base" in fenced.explanation
+    assert "with fencing disabled" in fenced.explanation
     fenced.alternative.heal()
     larger = fenced.alternative.what_if(node_count=3, no_quorum_policy="stop").alternative
     larger.power("node1", on=True)
