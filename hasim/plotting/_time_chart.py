@@ -30,7 +30,7 @@ from hasim.plotting._axes import (
     shorten_names,
     shorten_text,
 )
-from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks, list_state_marks
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes, draw_marks, list_state_marks
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.replay import Replay
@@ -40,6 +40,7 @@ from hasim.views.timeline_series import ClientSeries, Outage, format_service
 
 PADDING_EM: Final = 0.3
 NAME_GAP_EM: Final = 0.5
+_FRAYED_EM: Final = 1.4
 MAX_NAME_EM: Final = 6.5
 SYMBOL_EM: Final = 1.1
 _MIN_BAR_EM, _SWATCH_EM, _KEY_GAP_EM = 0.15, 1.1, 0.8
@@ -116,6 +117,9 @@ class TimeChart:
     The data stop at x = `end`. `indent` is the space left of the Axes that the key may use.
     """
 
+    emphasizes_open_outages = False
+    """Whether an outage that has not ended gets a frayed end and its length so far."""
+
     def __init__(self, ax: Axes, timeline: Timeline, lang: str, end: float, indent: float = 0) -> None:
         self.ax = ax
         self.timeline = timeline
@@ -174,6 +178,13 @@ class TimeChart:
             return Box(rect._replace(height=rect.height / 2), blend(self.ax, error, 0.5), zorder=2.05), None
         return Box(rect, error, zorder=2.1), None
 
+    def _fray_end(self, scene: Scene, rect: Rect) -> Rect:
+        """Break the right end of a bar into dashes, to show that it goes on. Return the part that is still solid."""
+        length = min(_FRAYED_EM, rect.width / 4)
+        gaps = [rect._replace(x=rect.right - length * share, width=length / 7) for share in (0.95, 0.57, 0.22)]
+        scene.marks.append(Shapes(tuple(gaps), self.background, zorder=2.15, gid="open-end"))
+        return rect._replace(x=rect.x - length / 2, width=rect.width - length)
+
     def _classify_outage(self, outage: Outage) -> str:
         """Return the state of an outage, or "brief" on a long time axis, where seconds and hours look alike."""
         is_long = self.scale.right - self.scale.left > _LONG_HISTORY_SECONDS
@@ -218,6 +229,10 @@ class TimeChart:
         if outage.end == inf:
             words = [SERVICE_STATES[outage.state].format_word(self.lang), translate(f"plot.{outage.state}", self.lang)]
             words.sort(key=measure_label, reverse=True)
+            if self.emphasizes_open_outages:
+                so_far = format_duration(self.timeline.end - outage.periods[0][0], self.lang)
+                words.insert(0, translate(f"plot.so_far.{outage.state}", self.lang, duration=so_far))
+                rect = self._fray_end(scene, rect)
             self.label_bar(scene, rect, words, inside_color, "status")
             return
         text = format_duration(outage.seconds, self.lang)

@@ -120,3 +120,12 @@ def test_actions_that_take_no_time_in_one_session_keep_their_columns() -> None:
         cluster.power(node, on=is_on)
     (ax,) = cluster.what_if(node_count=2).plot().axes
     assert len(locate_actions(ax)) == 2 * 5
+
+
+def test_outage_that_has_not_ended_is_open_and_has_its_length_so_far() -> None:
+    cluster = Cluster(["a", "b"])
+    cluster.add_resource("web")
+    cluster.kill("web")
+    (ax,) = cluster.what_if(on_fail="stop").plot().axes
+    assert "65.2 s so far, still down" in [text.get_text() for text in ax.texts]
+    assert [patch.get_gid() for patch in ax.patches].count("open-end") == 1
