@@ -260,12 +260,17 @@ class ComparisonWriter:
         outcome, other_outcome = self._summaries[self.resource][side], self._summaries[self.resource][1 - side]
         run, other = self._runs[side], self._runs[1 - side]
         nodes = format_list(outcome.promoted or outcome.nodes, self._lang)
+        if not self.resource:
+            return ""
         if outcome.state == "duplicated":
             return self._translate("end.duplicated.promoted" if outcome.promoted else "end.duplicated", nodes=nodes)
+        if outcome.state == "blocked" and not run.replay.timeline().is_down(self.resource):
+            return self._translate("end.blocked.serving", nodes=nodes)
         if not outcome.is_healthy:
             key = outcome.state if outcome.state in ("blocked", "absent") else "down"
             return self._translate(f"end.{key}", nodes=nodes)
-        if outcome.duplicated and other_outcome.state != "duplicated":
+        margin = TOLERANCE_SECONDS if other_outcome.duplicated else 0
+        if outcome.duplicated > other_outcome.duplicated + margin:
             return self._translate("end.was_duplicated", time=format_duration(outcome.duplicated, self._lang))
         if reasons.has_acted_without_quorum(run) and not reasons.has_acted_without_quorum(other):
             return self._translate("end.inquorate")
@@ -343,13 +348,16 @@ class ComparisonWriter:
         worse = self._find_worse_side()
         outcomes = self._summaries[self.resource]
         findings = []
-        if outcomes[worse].state not in ("running", "promoted", "duplicated", outcomes[1 - worse].state):
-            obstacle = reasons.explain_state(self._runs[worse], self.primitive, lang)
+        for side in (worse, 1 - worse):
+            state = outcomes[side].state
+            if state in ("running", "promoted", "duplicated", outcomes[1 - side].state):
+                continue
+            obstacle = reasons.explain_state(self._runs[side], self.primitive, lang)
             # Any other obstacle exists in both runs, but only here does it leave no node.
-            is_shared = outcomes[worse].state == "stopped" and not self._is_about_change(obstacle)
+            is_shared = state == "stopped" and not self._is_about_change(obstacle)
             event = self._translate("decision.nowhere", resource=self.primitive) if is_shared else ""
             if obstacle.full:
-                findings.append(_Finding(worse, event, obstacle))
+                findings.append(_Finding(side, event, obstacle))
 
         members = self._original_timeline.list_members(self.resource)
         decided = [reasons.explain_branch(branches[side], branches[1 - side], self.primitive, lang) for side in (0, 1)]

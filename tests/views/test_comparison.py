@@ -155,7 +155,7 @@ def test_first_differing_decision_has_its_reason(is_followed_by_unrelated_action
 
 
 @pytest.mark.parametrize(
-    ("change", "reason"), [({"node_count": 5}, "1 of 3"), ({"no_quorum_policy": "ignore"}, "=ignore")]
+    ("change", "reason"), [({"node_count": 5}, "1 of 3"), ({"no_quorum_policy": "ignore"}, "=stop")]
 )
 def test_quorum_and_not_fencing_explains_why_resource_keeps_running(change: dict[str, Any], reason: str) -> None:
     cluster = create_cluster(fencing=True, preferred_node="n1")
@@ -377,3 +377,18 @@ def test_restart_is_credited_to_the_dependency_that_moved() -> None:
     cluster.add_order("db", "api")
     cluster.kill("web")
     assert "Originally, api restarts on n3: db has to move" in cluster.what_if(stickiness=100).explanation
+
+
+def test_run_that_is_still_down_has_its_obstacle_named_although_the_other_risks_data() -> None:
+    cluster = Cluster(["n1", "n2", "n3"])
+    cluster.add_resource("web")
+    cluster.partition(["n1"])
+    cluster.heal()
+    cluster.power("n2", on=False)
+    text = cluster.what_if(fencing=True).explanation
+    assert "with the change, it is still down" in text
+    assert "without quorum (1 of 3 votes" in text
+
+
+def test_cluster_without_resources_has_no_ending() -> None:
+    assert "In both runs" not in Cluster(["n1", "n2"]).what_if(fencing=True).explanation

@@ -109,6 +109,7 @@ def test_fencing_recovers_blocked_resource(tools: str) -> None:
     comparison = compare(replay_to_passage("06-failure-handling", tools), fencing=True)
     assert comparison.outcomes[0].startswith("slow is blocked on node1")
     assert comparison.outcomes[1].startswith("slow runs on node2")
+    assert comparison.explanation.startswith("Originally, slow stays blocked on node1 until someone intervenes;")
     assert not comparison.alternative.world.machines["node1"].on
     assert not comparison.notes
 
