@@ -1587,9 +1587,9 @@ class Session(Replay):
         waited for recovery, so does the alternative, and the next action follows after the same pause. This session is
         not changed.
 
-        Both runs are observed for the same time after the last action: until both have come to rest, which includes a
-        failure timeout of up to ten minutes that ends an outage. If only one is then still down, they continue until it
-        has been down for at least a minute longer than the other.
+        Both runs are observed for the same time after the last action, until both have come to rest. If both are down,
+        that includes a failure timeout of up to ten minutes that ends the outage in one. If only one is then still
+        down, they continue until it has been down for at least a minute longer than the other.
 
         Parameters
         ----------

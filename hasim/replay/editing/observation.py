@@ -14,15 +14,15 @@ from hasim.replay.serialization import ReplayT
 STILL_DOWN_SECONDS: Final = 60
 """How much longer both runs are observed if only one of them is still down."""
 _TIMER_SECONDS: Final = 660
-"""A run is not at rest if a timer ends an outage within this time. It covers a failure timeout of ten minutes."""
+"""How long to wait for a timer to end an outage that both runs have. It covers a failure timeout of ten minutes."""
 
 
 def observe_runs(builder: AlternativeBuilder[ReplayT]) -> tuple[ReplayT, ReplayT]:
     """Return copies of the original and the finished alternative that end equally long after the last action.
 
-    They continue until both have come to rest. If a service is then down in only one of them, they continue for another
-    minute, counted from when that run has been down for as long as the other. An outage without an end therefore never
-    has the smaller total.
+    They continue until both have come to rest or, if a service is down in both, until a timer soon ends that in one.
+    If it is then down in only one of them, they continue for another minute, counted from when that run has been down
+    for as long as the other. An outage without an end therefore never has the smaller total.
     """
     sources = builder.original, builder.alternative
     for source in sources:
@@ -33,12 +33,19 @@ def observe_runs(builder: AlternativeBuilder[ReplayT]) -> tuple[ReplayT, ReplayT
     last = builder.actions[-1]
     starts_ms = last.original.time, last.alternative.time
     _rest_together(runs, starts_ms)
+    if recoveries := _list_timed_recoveries(runs):
+        _extend(runs, min(recoveries), starts_ms)
     seconds = max(_measure_extension(original, alternative), _measure_extension(alternative, original))
     if seconds:
-        for run in runs:
-            _pause(run, seconds)
-        _rest_together(runs, starts_ms)  # A failure may have just expired.
+        _extend(runs, seconds, starts_ms)
     return runs
+
+
+def _extend(runs: Sequence[Replay], seconds: float, starts_ms: Sequence[int]) -> None:
+    """Observe both runs for some more seconds, and then until they rest again."""
+    for run in runs:
+        _pause(run, seconds)
+    _rest_together(runs, starts_ms)
 
 
 def _rest_together(runs: Sequence[Replay], starts_ms: Sequence[int]) -> None:
@@ -52,30 +59,31 @@ def _rest_together(runs: Sequence[Replay], starts_ms: Sequence[int]) -> None:
 
 
 def _settle(run: Replay) -> None:
-    """Let a run finish its reaction, and recover if it soon does so by itself."""
-    if not _finish_reaction(run):
-        return
-    timeline = run.replay.timeline()
-    down = [service for service in timeline.services if timeline.is_down(service)]
-    if not down:
-        return
-    later = run.fork()
-    _pause(later, _TIMER_SECONDS)
-    outages = later.replay.timeline().select_outages(down)
-    recoveries = [outage.end for outage in outages if outage.end is not None and outage.end > run.time]
-    if recoveries:
-        _pause(run, min(recoveries) - run.time)
-        _finish_reaction(run)
-
-
-def _finish_reaction(run: Replay) -> bool:
-    """Let a run react, and return whether it has come to rest. One that has already failed to is not tried again."""
-    last = next((step for step in reversed(run.history) if not step.input.is_pause), None)
-    if last and isinstance(last.input.action, SettleAction) and not last.settled:
-        return False
+    """Let a run finish its reaction, if it has one."""
     settle = SessionInput(SettleAction(is_quick=True), {JOINED_KEY: True}).to_json()
-    has_reaction = bool(run.fork().apply(settle).records)
-    return not has_reaction or run.apply(settle).settled
+    if not _is_restless(run) and run.fork().apply(settle).records:
+        run.apply(settle)
+
+
+def _is_restless(run: Replay) -> bool:
+    """Return whether a run has just failed to settle, as in a crash loop. More time would not change that."""
+    last = next((step for step in reversed(run.history) if not step.input.is_pause), None)
+    return last is not None and isinstance(last.input.action, SettleAction) and not last.settled
+
+
+def _list_timed_recoveries(runs: Sequence[Replay]) -> list[float]:
+    """Return the seconds after which a service that is down in all runs recovers by itself in one of them."""
+    timelines = [run.replay.timeline() for run in runs]
+    down = [service for service in timelines[0].services if all(each.is_down(service) for each in timelines)]
+    if not down or any(map(_is_restless, runs)):
+        return []
+    recoveries = []
+    for run in runs:
+        later = run.fork()
+        _pause(later, _TIMER_SECONDS)
+        ends = [outage.end for outage in later.replay.timeline().select_outages(down)]
+        recoveries += [end - run.time for end in ends if end is not None and end > run.time]
+    return recoveries
 
 
 def _pause(run: Replay, seconds: float) -> None:
