@@ -30,7 +30,7 @@ from hasim.plotting._axes import (
     shorten_names,
     shorten_text,
 )
-from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, draw_marks, list_state_marks
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes, draw_marks, list_state_marks
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.replay import Replay
@@ -40,6 +40,7 @@ from hasim.views.timeline_series import ClientSeries, Outage, format_service
 
 PADDING_EM: Final = 0.3
 NAME_GAP_EM: Final = 0.5
+_FRAYED_EM: Final = 1.4
 MAX_NAME_EM: Final = 6.5
 SYMBOL_EM: Final = 1.1
 _MIN_BAR_EM, _SWATCH_EM, _KEY_GAP_EM = 0.15, 1.1, 0.8
@@ -116,6 +117,9 @@ class TimeChart:
     The data stop at x = `end`. `indent` is the space left of the Axes that the key may use.
     """
 
+    emphasizes_open_outages = False
+    """Whether an outage that has not ended gets a frayed end and its length so far."""
+
     def __init__(self, ax: Axes, timeline: Timeline, lang: str, end: float, indent: float = 0) -> None:
         self.ax = ax
         self.timeline = timeline
@@ -174,6 +178,28 @@ class TimeChart:
             return Box(rect._replace(height=rect.height / 2), blend(self.ax, error, 0.5), zorder=2.05), None
         return Box(rect, error, zorder=2.1), None
 
+    def _open_bar(
+        self, scene: Scene, outage: Outage, rect: Rect, words: list[str], color: str | None
+    ) -> tuple[list[str], Rect]:
+        """Fray the end of a bar, and add its length so far. Return the `words` that are left to add, and their room."""
+        frayed = min(_FRAYED_EM, rect.width / 4)
+        gaps = [rect._replace(x=rect.right - frayed * share, width=frayed / 7) for share in (0.95, 0.57, 0.22)]
+        scene.marks.append(Shapes(tuple(gaps), self.background, zorder=2.15, gid="open-end"))
+        rect = rect._replace(x=rect.x - frayed / 2, width=rect.width - frayed)
+
+        start, _ = outage.periods[0]
+        duration = format_duration(self.timeline.end - start, self.lang)
+        whole = translate(f"plot.so_far.{outage.state}", self.lang, duration=duration)
+        if self.label_bar(scene, rect, [whole], color, "status"):
+            return [], rect
+        # The symbol of a later step may be in the way, so try the first and the last column.
+        width = min(self.scale.unit, rect.width)
+        if rect.width > self.scale.unit:
+            first = rect._replace(x=rect.left + width / 2, width=width)
+            self.label_bar(scene, first, [translate("plot.so_far", self.lang, duration=duration)], color, "status")
+            width -= frayed + SYMBOL_EM
+        return words, rect._replace(x=rect.right - width / 2, width=width)
+
     def _classify_outage(self, outage: Outage) -> str:
         """Return the state of an outage, or "brief" on a long time axis, where seconds and hours look alike."""
         is_long = self.scale.right - self.scale.left > _LONG_HISTORY_SECONDS
@@ -218,6 +244,8 @@ class TimeChart:
         if outage.end == inf:
             words = [SERVICE_STATES[outage.state].format_word(self.lang), translate(f"plot.{outage.state}", self.lang)]
             words.sort(key=measure_label, reverse=True)
+            if self.emphasizes_open_outages:
+                words, rect = self._open_bar(scene, outage, rect, words, inside_color)
             self.label_bar(scene, rect, words, inside_color, "status")
             return
         text = format_duration(outage.seconds, self.lang)
