@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from typing import Any, Final, NamedTuple, TypeVar
 
 from hasim.core.cib.score import format_score
@@ -222,17 +223,25 @@ class ComparisonWriter:
         branches = branches or find_divergence(self._runs, builder.actions, members)
         findings = self._list_findings(branches) if branches else []
         findings += filter(None, [self._explain_downtime()])
+        ending = self._describe_endings(has_branches=bool(branches))
+        step = self._describe_first_step(branches) if findings else ""
+
+        def fits(version: Sequence[str]) -> bool:
+            return count_words(join_sentences([ending, *version], self._lang), self._lang) <= MAX_SUMMARY_WORDS
+
+        def rank(finding: _Finding) -> tuple[bool, bool, bool]:
+            # A shortened reason can lose the very clause that holds in only one run.
+            is_whole = fits([step, self._tell(finding, "", finding.reason.full)]) if finding.reason.full else False
+            is_about_change = self._is_about_change(finding.reason)
+            return is_about_change, bool(finding.reason.full), is_about_change and is_whole
+
         if quorum_advice:
             versions = [list(quorum_advice), [quorum_advice[0]]]
         elif findings:
-            # Take the first whose reason is about a changed setting, or else the first that has a reason.
-            finding = max(findings, key=lambda each: (self._is_about_change(each.reason), bool(each.reason.full)))
-            versions = self._list_wordings(self._describe_first_step(branches), finding)
+            versions = self._list_wordings(step, max(findings, key=rank))
         else:
             versions = [[self._explain_same_decisions()], []]
-        ending = self._describe_endings(has_branches=bool(branches))
-        texts = [join_sentences([ending, *version], self._lang) for version in versions]
-        return next((text for text in texts if count_words(text, self._lang) <= MAX_SUMMARY_WORDS), texts[-1])
+        return join_sentences([ending, *next(filter(fits, versions), versions[-1])], self._lang)
 
     # How each run ends
 
@@ -355,7 +364,9 @@ class ComparisonWriter:
             obstacle = reasons.explain_state(self._runs[side], self.primitive, lang)
             # Any other obstacle exists in both runs, but only here does it leave no node.
             is_shared = state == "stopped" and not self._is_about_change(obstacle)
-            event = self._translate("decision.nowhere", resource=self.primitive) if is_shared else ""
+            status = self._runs[side].view()
+            needs_node = not (status and status.resources.get(self.primitive))  # on-fail=ignore keeps it "Started".
+            event = self._translate("decision.nowhere", resource=self.primitive) if is_shared and needs_node else ""
             if obstacle.full:
                 findings.append(_Finding(side, event, obstacle))
 
@@ -378,15 +389,16 @@ class ComparisonWriter:
         options = " ".join(change.value if change.name == COMMAND else specs[change.name].option for change in changes)
         return any(setting and setting in options for setting in reason.settings)
 
+    def _tell(self, finding: _Finding, event: str, reason: str) -> str:
+        """Return a sentence about the run of a finding, with an event, a reason, or both."""
+        reason = self._continue_sentence(reason)
+        text = self._translate("why.event", event=event, reason=reason) if event and reason else reason
+        text = text or event + translate("sentence.end", self._lang)
+        return self._translate(f"why.{_RUN_NAMES[finding.side]}", text=text)
+
     def _list_wordings(self, step: str, finding: _Finding) -> list[list[str]]:
         """Return the ways to tell the first step and a finding, from long to short."""
-
-        def tell(event: str, reason: str) -> str:
-            reason = self._continue_sentence(reason)
-            text = self._translate("why.event", event=event, reason=reason) if event and reason else reason
-            text = text or event + translate("sentence.end", self._lang)
-            return self._translate(f"why.{_RUN_NAMES[finding.side]}", text=text)
-
+        tell = partial(self._tell, finding)
         event, (full, brief, _) = finding.event, finding.reason
         wordings = []
         for reason in filter(None, [full, brief]):

@@ -134,7 +134,11 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
             return text, reason
         case Fencing():
             text = translate("what_if.decision.fenced", lang, node=event.node)
-            return text, _explain_fencing(session, episode, event, lang)
+            reason = _explain_fencing(session, episode, event, lang)
+            is_race = any(setting.startswith("pcmk_delay") for setting in reason.settings if setting)
+            if is_race and read_setting(other.world, "fencing").get("") is False:  # The other run has no race to win.
+                reason = Reason(translate("what_if.why.must_fence", lang, node=event.node), "", ("stonith-enabled",))
+            return text, reason
 
     # The event is a failed start.
     failed_starts = [each for each in episode.select(OperationRecord) if each.operation == "start" and each.failed]

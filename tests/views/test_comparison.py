@@ -392,3 +392,23 @@ def test_run_that_is_still_down_has_its_obstacle_named_although_the_other_risks_
 
 def test_cluster_without_resources_has_no_ending() -> None:
     assert "In both runs" not in Cluster(["n1", "n2"]).what_if(fencing=True).explanation
+
+
+@pytest.mark.parametrize("fencing", [False, True])
+def test_fencing_and_not_its_race_or_quorum_explains_a_split_brain(fencing: bool) -> None:
+    cluster = Cluster(["node1", "node2"], fencing=fencing)
+    cluster.add_resource("files")
+    cluster.partition(["node1"], ["node2"])
+    cluster.wait(90)
+    cluster.heal()
+    explanation = cluster.what_if(fencing=not fencing).explanation
+    assert "fencing" in explanation
+    assert not re.search("two_node grants|pcmk_delay", explanation)
+
+
+def test_ignored_failure_is_not_blamed_on_the_nodes() -> None:
+    cluster = Cluster(["node1", "node2"], on_fail="ignore")
+    cluster.add_resource("cache")
+    cluster.kill("cache")
+    explanation = cluster.what_if(on_fail="restart").explanation
+    assert ("on-fail=ignore" in explanation, "no node" in explanation) == (True, False)
