@@ -132,6 +132,17 @@ def test_frozen_web_server_counts_as_outage() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("timeout", "is_killed"), [(20, False), (24, False), (30, True), (60, True)])
+def test_apache_agent_kills_a_frozen_server_if_its_timeout_allows(timeout: int, is_killed: bool) -> None:
+    """The results are those of the agent from resource-agents 4.12 with Apache 2.4."""
+    session = Session("tutorial")
+    session.run("node1", f"crm configure op_defaults timeout={timeout}s; pkill -STOP -x httpd")
+    session.settle()
+    assert session.view().failcounts["httpd"] == {"node1": 1 if is_killed else 1_000_000}
+    assert bool(list_frozen(session)) is not is_killed
+
+
+@pytest.mark.slow
 def test_backlog_can_be_pickled() -> None:
     session = Session("tutorial")
     session.run("node1", FREEZE("corosync") + "; pkill -9 httpd; sleep 20")

@@ -235,10 +235,14 @@ class Apache(ResourceAgent):
         ]
 
     def stop(self, call: AgentCall) -> ActionOutcome:
-        """Stop the server gracefully, then with SIGTERM, and finally terminate any orphaned workers."""
+        """Stop the server gracefully, then with SIGTERM, and finally kill the processes that remain.
+
+        A frozen server ends only with SIGKILL, about 13 seconds after half the timeout. The default timeout of 20
+        seconds expires before that.
+        """
         pid = self.find_pid(call.machine, call.identified_parameters)
-        if not pid:
-            return self._kill_orphans(call)
+        if not pid or call.phase in _NEXT_SIGNAL_STEP:
+            return self._kill_remaining(call)
         # `call.progress` collects the log messages of all phases.
         if not call.phase:
             kill(call.sim, call.node, pid, WINCH)
@@ -251,31 +255,34 @@ class Apache(ResourceAgent):
             return ActionPending("forced", RETRY_INTERVAL_MS, (*call.progress, f"INFO: Killing apache PID {pid}"))
         if call.elapsed < graceful_limit_ms + TERM_TIMEOUT_MS:
             return ActionPending("forced", RETRY_INTERVAL_MS, call.progress)
-        return ActionResult(ERROR, f"apache still running ({pid}). Killing pid failed.", log=call.progress or ())
+        return self._kill_remaining(call)
 
-    def _kill_orphans(self, call: AgentCall) -> ActionOutcome:
+    def _kill_remaining(self, call: AgentCall) -> ActionOutcome:
         """Send SIGTERM, SIGHUP and SIGKILL, one second apart, until no process with this configuration remains."""
-        orphans = self._find_orphans(call)
-        if not orphans:
+        remaining = self._find_processes(call)
+        if not remaining:
+            # The pid file can name a server that was started without the configuration file as an argument.
+            if pid := self.find_pid(call.machine, call.identified_parameters):
+                return ActionResult(ERROR, f"apache still running ({pid}). Killing pid failed.", log=call.progress)
             log = (*call.progress, "INFO: apache stopped.") if call.progress else ("INFO: apache is not running.",)
-            had_orphans = call.phase in _NEXT_ORPHAN_STEP
-            return ActionResult(OK, after=ORPHAN_CHECK_MS if had_orphans else NO_OP_STOP_MS, log=log)
-        phase, signal = _NEXT_ORPHAN_STEP.get(call.phase, ("terminated", TERM))
-        for orphan in orphans:
-            if orphan in call.machine.processes.by_pid:  # Killing a parent may already have terminated this process.
-                kill(call.sim, call.node, orphan, signal)
+            has_signaled = call.phase in _NEXT_SIGNAL_STEP
+            return ActionResult(OK, after=ORPHAN_CHECK_MS if has_signaled else NO_OP_STOP_MS, log=log)
+        phase, signal = _NEXT_SIGNAL_STEP.get(call.phase, ("terminated", TERM))
+        for pid in remaining:
+            if pid in call.machine.processes.by_pid:  # Killing a parent may already have terminated this process.
+                kill(call.sim, call.node, pid, signal)
         return ActionPending(phase, RETRY_INTERVAL_MS, call.progress)
 
-    def _find_orphans(self, call: AgentCall) -> list[int]:
-        """Return the process IDs of httpd processes with this configuration file that run without their parent."""
+    def _find_processes(self, call: AgentCall) -> list[int]:
+        """Return the IDs of the httpd processes whose command line has this configuration file."""
         path = self._get_config_path(call.machine, call.parameters)
         named = call.machine.processes.find_by_name(call.machine.os.apache.process)
         return [process.pid for process in named if path in process.command]
 
 
-_NEXT_ORPHAN_STEP: Mapping[str, tuple[str, int]] = {
+_NEXT_SIGNAL_STEP: Mapping[str, tuple[str, int]] = {
     "terminated": ("hung up", HUP),
     "hung up": ("killed", KILL),
     "killed": ("killed", KILL),
 }
-"""Maps each phase of orphan termination to the next phase and the signal to send."""
+"""Maps each phase of killing the remaining processes to the next phase and the signal to send."""
