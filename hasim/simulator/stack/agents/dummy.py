@@ -52,13 +52,17 @@ class Dummy(ResourceAgent):
     def _is_up(self, call: AgentCall) -> bool:
         return call.machine.find_file(self._get_state_path(call)) is not None
 
+    def _read_parameter(self, call: AgentCall, name: str) -> str:
+        """Return the value of a parameter, or "" if it is unset or this agent does not have it."""
+        return call.parameters.get(name, "") if name in self.parameters else ""
+
     def execute(self, call: AgentCall) -> ActionOutcome:
         """Run an action; with `op_sleep`, most actions first sleep for that many seconds.
 
         A file next to the state file marks the sleep. If the action is killed meanwhile, the file is left behind, and
         monitors interpret it as a concurrent action and fail until a stop removes the file.
         """
-        seconds = call.parameters.get("op_sleep", "0")
+        seconds = self._read_parameter(call, "op_sleep")
         if call.request.operation not in SLEEPING_ACTIONS or not is_number(seconds) or int(seconds) == 0:
             return super().execute(call)
         marker = f"{self._get_state_path(call)}.serialized"
@@ -97,7 +101,8 @@ class Dummy(ResourceAgent):
         """Create the state file. On the `fail_start_on` node, create the file but report a failure."""
         if not self._is_up(call):
             call.set_machine(call.machine.with_file(self._get_state_path(call), "", now=call.sim.now))
-        return ActionResult(ERROR if call.parameters.get("fail_start_on") == call.node else OK, after=DURATION_MS)
+        should_fail = self._read_parameter(call, "fail_start_on") == call.node
+        return ActionResult(ERROR if should_fail else OK, after=DURATION_MS)
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Remove the state file and any marker file left by an action that was killed while sleeping."""
@@ -124,7 +129,7 @@ class Dummy(ResourceAgent):
 
 @register_agent("ocf:heartbeat:Dummy")
 class HeartbeatDummy(Dummy):
-    """ocf:heartbeat:Dummy: the same as `ocf:pacemaker:Dummy`, but with its state file in a different location."""
+    """ocf:heartbeat:Dummy: a state file like `ocf:pacemaker:Dummy`, but without `op_sleep` and `fail_start_on`."""
 
     checks = "heartbeat:Dummy"
     directory = "/run/resource-agents"

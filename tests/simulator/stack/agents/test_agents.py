@@ -64,6 +64,13 @@ def test_stop_timeout_leaves_resource_running() -> None:
     assert find_running(world) == {"d": where}
 
 
+@pytest.mark.parametrize("parameter", ["op_sleep=30", "fail_start_on=node1"])
+def test_heartbeat_dummy_ignores_the_parameters_of_pacemaker_dummy(parameter: str) -> None:
+    world = after(servers(), commit(f"{BASE}primitive d ocf:heartbeat:Dummy params {parameter}"))
+    assert find_running(world) == {"d": ["node1"]}
+    assert not read_statuses(world)["node1"].failcounts
+
+
 def test_ipaddr2_without_ip_parameter_stays_stopped() -> None:
     """ERR_CONFIGURED is fatal: no other node is tried."""
     world = after(servers(), commit(f"{BASE}primitive v ocf:heartbeat:IPaddr2 op monitor interval=10s"))
