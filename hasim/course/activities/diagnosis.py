@@ -2,7 +2,8 @@
 
 `Session.diagnose` provides the causes, of which only those count that are absent both at the start of the task and
 after its sample solution. A command that is valid but has the wrong target leaves nothing to diagnose, so corrected
-versions of it are tried on a copy.
+versions of it are tried on a copy. It counts as a mistake only if a corrected version solves the whole task without new
+harm.
 """
 
 from __future__ import annotations
@@ -30,10 +31,10 @@ from hasim.explain.live.changing_commands import is_changing_command
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import format_list, join_sentences, split_sentences, translate
 from hasim.replay.log.inputs import RunAction
-from hasim.replay.sandbox import simulate
+from hasim.replay.sandbox import Sandbox, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session, SessionError
-from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, unpack_cached
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import World
 
@@ -63,6 +64,8 @@ class Clue(NamedTuple):
     text: str
     command: str = ""
     node: str = ""
+    is_proven: bool = False
+    """Whether correcting the cause has solved the task on a copy."""
 
     def describe(self, lang: str) -> str:
         """Return the cause, followed by where to see it."""
@@ -81,10 +84,14 @@ class AttemptDiagnoser:
         The attempt. Its history begins with the task.
     condition : dict
         The condition of the unmet goal.
-    is_improved : callable
-        Returns whether a corrected attempt meets that goal without giving up another one.
     solution : tuple of dict
         The inputs of the sample solution.
+    is_improved : callable
+        Returns whether a session meets that goal without giving up another one.
+    meets_goals : callable
+        Returns whether a session meets all the goals of the task.
+    has_new_harm : callable
+        Returns whether a corrected attempt does harm that `session` does not.
     lang, tools : str
         The language of the texts, and the cluster shell of the commands in them.
     """
@@ -93,14 +100,18 @@ class AttemptDiagnoser:
         self,
         session: Session,
         condition: Table,
-        is_improved: Callable[[Session], bool],
         solution: Inputs,
         *,
+        is_improved: Callable[[Session], bool],
+        meets_goals: Callable[[Session], bool],
+        has_new_harm: Callable[[Session], bool],
         lang: str,
         tools: str,
     ) -> None:
         self._session = session
         self._is_improved = is_improved
+        self._meets_goals = meets_goals
+        self._has_new_harm = has_new_harm
         self._solution = solution
         self._lang = lang
         self._goal_words = set(_list_words(condition))
@@ -113,11 +124,13 @@ class AttemptDiagnoser:
         return next(self._iter_clues(trial), None)
 
     def find_tested_clue(self) -> Clue | None:
-        """Return only a cause whose correction has met the goal on a copy, or None."""
+        """Return only a cause whose correction has been tested on a copy, or None."""
         return next(chain(self._iter_pending_changes(), self._iter_wrong_targets()), None)
 
     def is_expected(self, clue: Clue) -> bool:
         """Return whether a clue also appears while the sample solution is applied, so that it need not be a mistake."""
+        if clue.is_proven:
+            return False
         sample = self._rewind(0)
         with suppress(SessionError):  # An input does not fit the learner's cluster.
             for data in self._solution:
@@ -142,9 +155,8 @@ class AttemptDiagnoser:
         yield from self._find_missing_reload()
 
     def _iter_wrong_targets(self) -> Iterator[Clue]:
-        yield from self._find_misspelled_id()
-        yield from self._find_wrong_name()
-        yield from self._find_omitted_node()
+        for clue in chain(self._find_misspelled_id(), self._find_wrong_name(), self._find_omitted_node()):
+            yield clue._replace(is_proven=True)
 
     def _rewind(self, position: int) -> Session:
         earlier = self._session.fork()
@@ -260,7 +272,8 @@ class AttemptDiagnoser:
         if fault.key.startswith("hidden_cause.status."):  # Agents print neither the URL nor the response.
             return Clue(text, text)
         if fault.role is AGENT_ERROR and not _is_fence_device(world, finding.primitive):
-            return Clue(text, text, f"crm_resource --force-start -r {finding.primitive}", node)
+            command = f"crm_resource --force-start -r {finding.primitive}"
+            return Clue(text, text, command, node) if _fails_harmlessly(world, node, command) else Clue(text, text)
         if fault.role is HIDDEN_CAUSE:  # Neither the status nor the configuration shows it.
             return Clue(text, text)
         # "stranded" means that an address and its server run on different nodes, which the status shows.
@@ -320,7 +333,7 @@ class AttemptDiagnoser:
             lines = list_edits(action.typed or ())
             # Unlike at the prompt, crm commits the lines of a script by itself.
             script = "\n".join(["crm configure <<'EOF'", *lines, "EOF"])
-            if lines and self._would_meet_goal(self._session, [{"at": action.node, "run": script}]):
+            if lines and self._would_advance([{"at": action.node, "run": script}]):
                 text = translate("clue.uncommitted", self._lang, command=mask_text(lines[-1]))
                 yield Clue(text, text, self._show_config)
 
@@ -343,7 +356,7 @@ class AttemptDiagnoser:
                 is_pending[action.node] = options[-1] == "--permanent"
         nodes = [node for node in self._session.nodes if is_pending.get(node)]
         reloads = [{"at": node, "run": "firewall-cmd --reload"} for node in nodes]
-        if nodes and self._would_meet_goal(self._session, reloads):
+        if nodes and self._would_advance(reloads):
             text = translate("clue.not_reloaded", self._lang, nodes=format_list(nodes, self._lang))
             yield Clue(text, text, "firewall-cmd --list-all", nodes[0])
 
@@ -355,7 +368,7 @@ class AttemptDiagnoser:
         for name in sorted(created - self._goal_words):
             for wanted in get_close_matches(name, missing, n=1, cutoff=0.75):
                 inputs = [_rename(step.input.to_json(), {name: wanted}) for step in self._session.history]
-                if self._would_meet_goal(self._rewind(0), inputs):
+                if self._would_solve(self._rewind(0), inputs):
                     text = translate("clue.misspelled_id", self._lang, name=name, wanted=wanted)
                     yield Clue(text, text, self._show_config)
 
@@ -385,14 +398,14 @@ class AttemptDiagnoser:
         return changes[:MAX_COMMANDS]
 
     def _find_wrong_name(self) -> Iterator[Clue]:
-        """Yield a command with which the attempt meets the goal once two names of nodes or resources are exchanged."""
+        """Yield a command with which the attempt solves the task once two names of nodes or resources are swapped."""
         for index, action, pair in islice(self._iter_name_swaps(), MAX_TRIALS):
             inputs = list_inputs(self._session.history[index:])
             first, second = pair
             inputs[0] = _rename(inputs[0], {first: second, second: first})
             before = self._rewind(index)
             # If leaving the command out helps too, the other name has only made it harmless.
-            if self._would_meet_goal(before, inputs) and not self._would_meet_goal(before, inputs[1:]):
+            if self._would_solve(before, inputs) and not self._try_inputs(before, inputs[1:]):
                 yield self._describe_swap(action.line, pair)
 
     def _describe_swap(self, line: str, pair: tuple[str, str]) -> Clue:
@@ -429,31 +442,55 @@ class AttemptDiagnoser:
                     yield index, action, pair
 
     def _find_omitted_node(self) -> Iterator[Clue]:
-        """Yield the commands that meet the goal when they also run on another node.
+        """Yield the commands that solve the task when they also run on another node.
 
         For example, the learner has installed a package on node1, but not on node2.
         """
         already_run = {(action.node, action.line) for action in self._commands.values()}
         local = [action for _, action in reversed(self._list_changes()) if not _is_cluster_wide(action.line)]
         for node in self._session.nodes:
-            inputs = [{"at": node, "run": action.line} for action in local if (node, action.line) not in already_run]
-            if not inputs or not self._would_meet_goal(self._session, inputs):
+            omitted = [action for action in local if (node, action.line) not in already_run]
+            corrected = self._try_commands(omitted, node) if omitted else None
+            if corrected is None:
                 continue
             # One command is named if it is enough.
-            needed = inputs
-            for data in inputs:
-                if self._would_meet_goal(self._session, [data]):
-                    needed = [data]
+            for action in omitted:
+                if len(omitted) > 1 and (shorter := self._try_commands([action], node)):
+                    omitted = [action]
+                    corrected = shorter
                     break
-            command = mask_text("; ".join(data["run"] for data in needed))
+            # If repeating the commands where they ran helps too, as with ssh, the node is not what is missing.
+            if self._try_commands(omitted) or self._has_new_harm(corrected):
+                continue
+            command = mask_text("; ".join(action.line for action in omitted))
             text = translate("clue.omitted_node", self._lang, command=command, node=node)
             yield Clue(text, text)
 
-    def _would_meet_goal(self, start: Session, inputs: Sequence[Mapping[str, Any]]) -> bool:
-        """Return whether applying inputs to a copy of `start` meets the goal without giving up another one."""
+    def _try_commands(self, actions: Sequence[RunAction], node: str = "") -> Session | None:
+        """Repeat commands on `node`, or by default where they ran. See `_try_inputs` for the result."""
+        return self._try_inputs(self._session, [{"at": node or action.node, "run": action.line} for action in actions])
+
+    def _try_inputs(self, start: Session, inputs: Sequence[Mapping[str, Any]]) -> Session | None:
+        """Apply inputs to a copy of `start`. Return the copy if it then meets all the goals, or else None."""
         with suppress(SessionError):  # An input does not fit the changed cluster.
-            return self._is_improved(simulate(start, *inputs))
+            changed = simulate(start, *inputs)
+            if self._meets_goals(changed):
+                return changed
+        return None
+
+    def _would_advance(self, inputs: Sequence[Mapping[str, Any]]) -> bool:
+        """Return whether putting a pending change into effect meets the goal without giving up another one.
+
+        The change is not called a mistake, so it need not finish the task.
+        """
+        with suppress(SessionError):  # The node is off.
+            return self._is_improved(simulate(self._session, *inputs))
         return False
+
+    def _would_solve(self, start: Session, inputs: Sequence[Mapping[str, Any]]) -> bool:
+        """Return whether applying inputs to a copy of `start` meets all the goals without new harm."""
+        corrected = self._try_inputs(start, inputs)
+        return corrected is not None and not self._has_new_harm(corrected)
 
 
 def list_edits(replies: Iterable[object]) -> list[str]:
@@ -483,6 +520,15 @@ def _rename(data: dict[str, Any], names: Mapping[str, str]) -> dict[str, Any]:
     if "run" not in data:
         return data
     return data | {"run": _NAME.sub(lambda match: names.get(match[0], match[0]), data["run"])}
+
+
+def _fails_harmlessly(world: World, node: str, line: str) -> bool:
+    """Return whether a command fails on a copy, and so shows an error, without starting or stopping a resource."""
+    if node not in world.machines or not world.machines[node].on:
+        return False
+    sandbox = Sandbox(world)
+    result = sandbox.run(node, line)
+    return bool(result.exit) and find_running(sandbox.world) == find_running(world)
 
 
 def _choose_firewall_command(world: World, node: str) -> str:

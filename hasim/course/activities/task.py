@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Any, Final
 
+from hasim.core.cib import Unsupported
 from hasim.course.activities.incidents import Incident
 from hasim.course.activities.revisions import GOAL_TEXT_KEYS
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
@@ -320,7 +321,7 @@ class Task:
             if not self.has_solution:
                 return ExerciseResult(True, goals, warnings=(translate("warning.no_solution", lang),))
             # Harm fails graded work. In a step, it is only a warning.
-            if not self.is_step and (harm := self._find_first_harm(session)):
+            if not self.is_step and (harm := next(self._find_harm(session), None)):
                 goals = (*goals, (translate("harm.goal", lang), False))
                 return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
             return ExerciseResult(True, goals, warnings=self._list_warnings(session, lang, checkpoint))
@@ -373,28 +374,41 @@ class Task:
         return [goal for goal, (_, is_met) in zip(self.goals, outcomes, strict=False) if is_met == met]
 
     def _create_diagnoser(self, goal: Goal, result: ExerciseResult, session: Session, lang: str) -> AttemptDiagnoser:
-        """Create the diagnoser for an unmet goal. A correction must meet it, and keep the goals that `result` meets."""
+        """Create the diagnoser for an unmet goal."""
         from hasim.course.activities.diagnosis import AttemptDiagnoser  # Not needed for the first cluster view.
 
-        required = [goal, *self._select_goals(result.goals, met=True)]
-        start = fork_at_start(session)
-
-        def is_improved(corrected: Session) -> bool:
-            if not _meets_all(required, corrected):
-                return False
-            # Any harmless command restores a goal that was met at the start, so that alone proves nothing.
-            was_met_at_start = _meets_all([goal], start)
-            return not was_met_at_start or self._meets_goals(corrected)
-
+        met = self._select_goals(result.goals, met=True)
+        unmet = self._select_goals(result.goals, met=False)
         tools = self._choose_tools(session)
-        solution = self.list_solution(tools, session.nodes)
-        return AttemptDiagnoser(session, goal.condition, is_improved, solution, lang=lang, tools=tools)
+        # Most corrections miss an unmet goal, so testing those first saves the trials of the others.
+        return AttemptDiagnoser(
+            session,
+            goal.condition,
+            self.list_solution(tools, session.nodes),
+            is_improved=partial(_meets_all, [goal, *met]),
+            meets_goals=partial(_meets_all, [*unmet, *met]),
+            has_new_harm=partial(self._has_new_harm, session),
+            lang=lang,
+            tools=tools,
+        )
 
     def _choose_tools(self, session: Session) -> str:
         return session.replay.tools if session.replay.tools in TOOLS else self.text.tools
 
-    def _find_first_harm(self, session: Session) -> Harm | None:
-        """Return the first harm that a session has done in comparison with the solution, or None."""
+    def _has_new_harm(self, attempt: Session, corrected: Session) -> bool:
+        """Return whether a corrected version of an attempt does harm that the attempt does not."""
+        solution = self.list_solution(self._choose_tools(attempt), attempt.nodes)
+        if not solution or _follows_solution(corrected, solution):  # Harm is measured against the solution.
+            return False
+        try:
+            keys = [harm.key for harm in self._find_harm(corrected)]
+            known = [harm.key for harm in self._find_harm(attempt)] if keys else []
+        except (SessionError, Unsupported):  # The correction cannot be shown to be harmless.
+            return True
+        return any(key not in known for key in keys)
+
+    def _find_harm(self, session: Session) -> Iterator[Harm]:
+        """Return an iterator over the harm that a session has done in comparison with the solution."""
         from hasim.course.harm.rules import find_harm  # Not needed for the first cluster view.
         from hasim.course.harm.survey import Survey, apply_inputs
 
@@ -409,10 +423,10 @@ class Task:
                 surveys["healthy"] = Survey(session.replay.setup_steps[self.incident.history_index].world)
         attempt = Survey(apply_inputs(session.world))  # Without inputs, this only lets the cluster settle.
         removable = self.variant.get("removes", ())
-        found = find_harm(
-            surveys["start"], surveys["solved"], attempt, healthy=surveys.get("healthy"), removable=removable
+        healthy = surveys.get("healthy")
+        return find_harm(
+            surveys["start"], surveys["solved"], attempt, healthy=healthy, removable=removable, is_step=self.is_step
         )
-        return next(found, None)
 
     def _list_warnings(self, session: Session, lang: str, checkpoint: World | None) -> tuple[str, ...]:
         """Return the warnings for an attempt that meets the goals."""

@@ -5,6 +5,7 @@ Archived tasks refer to these names and arguments, so add a new check instead of
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Mapping
 from itertools import product
 from math import inf
@@ -284,6 +285,20 @@ def can_log_in(session: Session) -> bool:
     return False
 
 
+def has_simulated_after(session: Session, pattern: str) -> bool:
+    """Return whether a simulation has run since an input matched the regular expression `pattern`.
+
+    The simulation of a harmless change prints no trace of it, and the copy can be a file, a shadow, or crm's own.
+    """
+    has_matched = False
+    for step in session.history:
+        text = str(step.input.to_json())
+        has_matched = has_matched or bool(re.search(pattern, text))
+        if has_matched and "simulate" in text and not step.result.exit:
+            return True
+    return False
+
+
 def recovers_in_order(session: Session, first: str, then: str) -> bool:
     """Return whether a failure of `first` stops `then` before it and restarts `then` after it."""
     # An optional order also applies when both resources move, so `first` must recover in place.
@@ -363,6 +378,7 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "unequal-fencing-delays": has_unequal_fencing_delays,
     "long-fencing-delay": lambda session: any(find_long_fence_delay(session.world, node) for node in session.nodes),
     "recovers-in-order": recovers_in_order,
+    "simulated-after": has_simulated_after,
     "same-resources": has_same_resources,
     "unchanged": is_unchanged,
 }

@@ -148,6 +148,32 @@ def test_lookup_in_the_first_hint_shows_what_the_task_leaves_out(name: str, tool
     assert re.search(expected[name], attempt.session.run("node1", command).stdout)
 
 
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("name", "command"),
+    [
+        ("clones/reports", "crm configure colocation c -inf: reports vip"),  # The swap misses another goal.
+        ("clones/reports", "crm configure colocation c -inf: vip reports"),
+        ("failover/kill-node2", "ssh node2 pkill -9 httpd"),  # It has to be repeated, on whichever node.
+    ],
+)
+def test_command_is_not_blamed_unless_its_correction_solves_the_task(name: str, command: str) -> None:
+    result = attempt_task(name, command).check()
+    assert (result.done, result.is_diagnosed) == (False, False), result.hint
+
+
+@pytest.mark.parametrize(("option", "is_advised"), [("", True), ("--add-service=ftp", False)])
+def test_command_is_advised_for_another_node_only_if_it_does_no_harm_there(option: str, is_advised: bool) -> None:
+    command = f"firewall-cmd --permanent --add-service=high-availability {option}; firewall-cmd --reload"
+    assert ("but not on node2" in attempt_task("installation/firewall", command).check().hint) is is_advised
+
+
+def test_evidence_of_a_failed_stop_does_not_start_the_resource() -> None:
+    result = attempt_task("failures/timeout", "crm configure set slow.stop.timeout 15s", "crm resource cleanup").check()
+    assert not result.done
+    assert "--force-start" not in " ".join([result.hint, *result.next_hints])
+
+
 def test_uncommitted_change_is_named() -> None:
     typed = ["property stonith-enabled=false", "quit", "n"]
     result = attempt_task("installation/valid", {"at": "node1", "run": "crm configure", "typed": typed}).check()
@@ -222,7 +248,7 @@ def test_setting_that_the_task_requires_is_not_blamed() -> None:
 
 
 def test_opaque_goal_does_not_give_the_answer_away() -> None:
-    result = attempt_task("maintenance/dry-run", *list_solution("maintenance/dry-run")[:3]).check()
+    result = attempt_task("maintenance/dry-run", *list_solution("maintenance/dry-run")[:-1]).check()
     assert [met for _, met in result.goals] == [True, True, False]
     assert "constraint" not in result.hint
 

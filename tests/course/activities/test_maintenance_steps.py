@@ -12,6 +12,7 @@ SAVE = "cibadmin -Q > a.xml"
 CHANGE = "crm resource param httpd set statusurl http://192.168.0.203/server-status"
 PREFER = "crm configure location near web 150: node2"
 SIMULATE = "crm_simulate -Sx a.xml"
+EDIT_COPY = f"export CIB_file=a.xml; {CHANGE}; {PREFER}; unset CIB_file"
 ONLINE = "crm node online node1"
 RESUME = "crm configure property maintenance-mode=false"
 UNMANAGE = "crm resource unmanage httpd"
@@ -30,11 +31,17 @@ CASES = {
     "never-started": ("unmanage", [UNMANAGE, RESUME], False),
     "whole-group": ("unmanage", ["httpd -k start", RESUME, "crm resource unmanage web"], False),
     "started-by-hand": ("manage", ["httpd -k start", "crm resource cleanup httpd"], False),
-    "short-options": ("dry-run", [SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE, PREFER], True),
-    "shadow": ("dry-run", ["crm cib new a", f"CIB_shadow=a {CHANGE}", "CIB_shadow=a crm_simulate -LS", PREFER], True),
-    "both-applied": ("dry-run", [SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE, PREFER, CHANGE], False),
+    "short-options": ("dry-run", [SAVE, EDIT_COPY, SIMULATE, PREFER], True),
+    "one-simulated": ("dry-run", [SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE, PREFER], False),
+    "simulated-late": ("dry-run", [PREFER, SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE], True),
+    "shadow": (
+        "dry-run",
+        ["crm cib new a", f"CIB_shadow=a {CHANGE}", f"CIB_shadow=a {PREFER}", "CIB_shadow=a crm_simulate -LS", PREFER],
+        True,
+    ),
+    "both-applied": ("dry-run", [SAVE, EDIT_COPY, SIMULATE, PREFER, CHANGE], False),
     "unchanged-copy": ("dry-run", [SAVE, SIMULATE, PREFER], False),
-    "nothing-applied": ("dry-run", [SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE], False),
+    "nothing-applied": ("dry-run", [SAVE, EDIT_COPY, SIMULATE], False),
 }
 """The step, the commands, and whether they solve the step."""
 
