@@ -117,9 +117,9 @@ export function wrapSaves(context: NotebookPanel["context"], perform: (save: () 
 export const cancelSave = (): Promise<never> =>
   Promise.reject(Object.assign(new Error("Cancel"), { name: "ModalCancelError" }));
 
-/** Start or restart a notebook's kernel only if `canStart` agrees. Jupyter signals a new kernel only afterward. */
+/** Start a notebook's kernel only if `canStart` agrees. Jupyter signals a new kernel only afterward. */
 export function guardKernelStarts(session: NotebookPanel["sessionContext"], canStart: () => Promise<boolean>): void {
-  for (const name of ["changeKernel", "restartKernel", "startKernel"] as const) {
+  for (const name of ["changeKernel", "startKernel"] as const) {
     const start = session[name].bind(session);
     const guarded = async (options?: object) => ((await canStart()) ? start(options) : null);
     if (!Reflect.set(session, name, guarded)) reportMissing(`SessionContext.${name}`);
@@ -134,6 +134,16 @@ export function filterLoadedContent(
   const load = model.fromJSON.bind(model);
   const loadFiltered = (content: INotebookContent) => load(filter(content));
   if (!Reflect.set(model, "fromJSON", loadFiltered)) reportMissing("NotebookModel.fromJSON");
+}
+
+/** Call a function whenever a notebook's content has been loaded again. No signal tells that from an edit. */
+export function afterLoading(model: Pick<INotebookModel, "fromJSON">, callback: () => void): void {
+  const load = model.fromJSON.bind(model);
+  const loadAndCall = (content: INotebookContent) => {
+    load(content);
+    callback();
+  };
+  if (!Reflect.set(model, "fromJSON", loadAndCall)) reportMissing("NotebookModel.fromJSON");
 }
 
 /**
