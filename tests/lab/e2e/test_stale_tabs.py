@@ -99,7 +99,6 @@ def test_submissions_opened_in_turn_stay_apart(
             for tab in old_tabs:
                 use_old_tab(tab.page)
             if not word:
-                old_tabs[0].save_screenshot("stale")
                 old_tabs[1].page.evaluate(OPEN_AGAIN, LESSON)
                 old_tabs[1].page.wait_for_selector(f"{STALE}:visible")
                 with old_tabs[0].page.expect_navigation():
