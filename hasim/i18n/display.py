@@ -66,8 +66,12 @@ def format_downtime_parts(
     --------
     >>> [format_downtime_parts(*pair, "en") for pair in [(5, 0), (52, 52), (57, 52)]]
     ['down 5 s', 'on two nodes 52 s', '57 s: down 5 s, on two nodes 52 s']
+    >>> format_downtime_parts(11.42, 0.56, "en")
+    '11.4 s: down 10.8 s, on two nodes 0.6 s'
     """
     down = round(seconds - duplicated, 3)
+    if duplicated and down >= 0.1:  # The parts must add up to the total after rounding.
+        down = max(round(float(format_seconds(seconds)) - float(format_seconds(duplicated)), 1), 0.1)
     down_text = translate("duration.down", lang, duration=format_part(down, lang))
     if not duplicated:
         return down_text
