@@ -7,6 +7,7 @@ They stay in the configuration until they are cleared. Corresponds to `cli_resou
 from __future__ import annotations
 
 from collections.abc import Iterable
+from math import inf
 from typing import Final
 
 from hasim.core.cib import Cib, Element
@@ -15,6 +16,7 @@ from hasim.core.configuration import append, remove_constraints
 
 PREFERENCE_PREFIX: Final = "cli-prefer-"
 BAN_PREFIX: Final = "cli-ban-"
+_PROMOTED_ROLES: Final = ("Promoted", "Master")
 
 
 def format_preference_id(resource: str) -> str:
@@ -61,8 +63,12 @@ def is_clearable(constraint: Element) -> bool:
 
 def has_expired(constraint: Element, now: float) -> bool:
     """Return whether the lifetime of a move or ban ended before a time in epoch seconds."""
+    return any(end < now for end in _list_lifetime_ends(constraint))
+
+
+def _list_lifetime_ends(constraint: Element) -> list[float]:
     ends = [parse_date(element.get("end")) for element in constraint.walk() if element.tag == "date_expression"]
-    return any(end is not None and end.timestamp() < now for end in ends)
+    return [end.timestamp() for end in ends if end is not None]
 
 
 def add_move(cib: Cib, resource: str, node: str, away_from: Iterable[str] = (), role: str = "Started") -> Cib:
@@ -88,6 +94,30 @@ def read_destinations(cib: Cib) -> dict[str, str]:
         if resource and node and location.id == format_preference_id(resource):
             destinations[resource] = node
     return destinations
+
+
+def read_bans(cib: Cib) -> dict[str, dict[str, str]]:
+    """Return the ids of the -INFINITY location constraints that name a node, by resource and node."""
+    bans: dict[str, dict[str, str]] = {}
+    for location in cib.constraints.all("rsc_location"):
+        node = location.get("node")
+        resource = location.get("rsc")
+        is_ban = (location.get("score") or "").upper() == "-INFINITY"
+        if node and resource and is_ban and location.get("role") not in _PROMOTED_ROLES:
+            bans.setdefault(resource, {})[node] = location.id
+    return bans
+
+
+def read_ban_ends(cib: Cib) -> dict[tuple[str, str], float]:
+    """Return the epoch time at which the ban of each (resource, node) pair ends, which is inf without a lifetime."""
+    ends = {}
+    for location in cib.constraints.all("rsc_location"):
+        resource = location.get("rsc") or ""
+        prefix = format_ban_id(resource, "")
+        if location.id.startswith(prefix) and location.get("role") not in _PROMOTED_ROLES:
+            for end in _list_lifetime_ends(location):
+                ends[resource, location.id.removeprefix(prefix)] = end
+    return ends | {(resource, node): inf for resource, nodes in read_bans(cib).items() for node in nodes}
 
 
 def list_clearable(cib: Cib, resource: str) -> list[str]:

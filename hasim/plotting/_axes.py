@@ -295,7 +295,7 @@ def wrap_text(text: str, width: float, size: float, *, bold: bool = False) -> li
     single_spaced = " ".join(text.split())
     # Each word includes the punctuation and the space that follow it.
     for word in _WORD.findall(single_spaced):
-        fits_on_a_line = measure_text(word, size, bold=bold) <= width
+        fits_on_a_line = measure_text(word.rstrip(), size, bold=bold) <= width
         parts = [word] if fits_on_a_line else list(word)  # A word that is too long may break anywhere.
         for part in parts:
             if lines[-1] and measure_text(lines[-1] + part.rstrip(), size, bold=bold) > width:

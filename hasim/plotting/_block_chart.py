@@ -8,17 +8,20 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
+from functools import cached_property
+from itertools import pairwise
 from math import inf
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, TypeAlias
 
 from matplotlib.axes import Axes
 
 from hasim.core.cib import INFINITY
 from hasim.i18n import translate
-from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_names, wrap_text
-from hasim.plotting._block_selection import STRIP_EM, measure_blocks, measure_lane, select_blocks
+from hasim.i18n.display import format_duration
+from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_names, shorten_text, wrap_text
+from hasim.plotting._block_selection import ONE_LINE_EM, RowHeights, is_needed, select_blocks
 from hasim.plotting._lanes import LaneChart, LaneRow, format_current_count
-from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Scene, Shapes
 from hasim.plotting._time_chart import (
     MAX_NAME_EM,
     NAME_GAP_EM,
@@ -30,29 +33,31 @@ from hasim.plotting._time_chart import (
     shorten_node_names,
 )
 from hasim.replay.history.timeline import Timeline
-from hasim.replay.history.timeline_steps import TimelineStep
+from hasim.replay.history.timeline_steps import TimelineStep, list_boundaries
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import join_with_commas
 from hasim.views.timeline_blocks import Lane, ServiceBlock
 from hasim.views.timeline_columns import (
+    OTHER_SYMBOL,
     StepLabel,
     label_steps,
-    list_boundaries,
     measure_longest,
     sample_block,
     sample_outages,
 )
-from hasim.views.timeline_series import Outage
+from hasim.views.timeline_series import Outage, name_strip
 
 _MIN_COLUMN_EM, _MIN_WORD_COLUMN_EM, _MAX_WORD_EM, _WORD_GAP_EM = 1.2, 2.6, 10, 0.35
-_MAX_MEMBER_EM, _DURATION_EM = 4.5, 3.4
-_ROOMY_LANE_EM, _MAX_LANE_EM, _MAX_EXTRA_STRIP_EM, _GAP_EM = 3.2, 4.8, 0.6, 0.15
+_MAX_MEMBER_EM, _DURATION_EM, _MIN_OUTAGE_EM, _MIN_THIN_COLUMN_EM = 4.5, 3.4, 1, 2.4
+_STRIP_EM, _ROOMY_LANE_EM, _MAX_LANE_EM, _MAX_EXTRA_STRIP_EM, _GAP_EM = 1.45, 3.2, 4.8, 0.6, 0.15
 _FULL_OUTAGE_SECONDS: Final = 5
 """A shorter outage does not get the full width, even if it is the longest."""
 _MAX_LABEL_LINES: Final = 5
-_KEY_ORDER: Final = ("verb", "key", "downtime")
+_KEY_ORDER: Final = ("verb", "key")
 _MAX_KEY_ROWS: Final = 2
 """The key explains fail counts and thresholds only within this many rows."""
+_Bars: TypeAlias = tuple[ServiceBlock, list[Outage]]
+"""A block and its outages in the unit of the x axis."""
 
 
 class _BlockRows(NamedTuple):
@@ -77,21 +82,36 @@ def name_lanes(nodes: Sequence[str], blocks: Sequence[ServiceBlock]) -> dict[tup
 
 
 def _name_blocks(blocks: Sequence[ServiceBlock], lang: str) -> dict[str, str]:
-    if len(blocks) == 1:  # The title names it.
-        return {blocks[0].name: translate("plot.client", lang)}
-    return shorten_names([block.name for block in blocks], MAX_NAME_EM, SMALL_FONT_SCALE, bold=True)
+    """Return the name to the left of each strip."""
+    if len(blocks) == 1:
+        name = name_strip(blocks[0].client.service, lang)
+        name = blocks[0].name if name == blocks[0].service else name
+        return {blocks[0].name: shorten_text(name, MAX_NAME_EM, SMALL_FONT_SCALE)}
+    names = [block.name for block in blocks if block.has_strip]
+    return shorten_names(names, MAX_NAME_EM, SMALL_FONT_SCALE, bold=True)
 
 
 def measure_names(nodes: Sequence[str], blocks: Sequence[ServiceBlock], lang: str) -> float:
-    """Return the width of the names to the left of the blocks."""
+    """Return the width of the names to the left of the blocks, or of any one of them on a page of its own."""
     widths = [measure_label(name) for name in name_lanes(nodes, blocks).values()]
     widths += [measure_label(name, bold=len(blocks) > 1) for name in _name_blocks(blocks, lang).values()]
+    for block in blocks:
+        if block.has_strip:
+            widths += map(measure_label, _name_blocks([block], lang).values())
     return max([3, *widths]) + NAME_GAP_EM + 0.05
+
+
+def _format_last(seconds: float, lang: str) -> str:
+    return translate("plot.last", lang, duration=format_duration(seconds, lang))
 
 
 def measure_margin(blocks: Sequence[ServiceBlock], lang: str) -> float:
     """Return the width of the totals and the fail counts to the right of the blocks."""
-    widths = [measure_label(format_total(seconds, lang)) for block in blocks for seconds in block.downtime.values[-3:]]
+    widths = [measure_label(_format_last(10.5, lang))]
+    for block in blocks:
+        totals = block.downtime.values[-3:]
+        widths += [measure_label(format_total(seconds, lang)) for seconds in totals]
+        widths += [measure_label(_format_last(new - old, lang)) for old, new in pairwise(totals)]
     for lane in (lane for block in blocks for lane in block.lanes):
         text = "INFINITY" if max(lane.fail_count.values) >= INFINITY else format_current_count(lane, lang)
         widths.append(measure_label(text, bold=True))
@@ -101,24 +121,33 @@ def measure_margin(blocks: Sequence[ServiceBlock], lang: str) -> float:
 def measure_height(blocks: Sequence[ServiceBlock]) -> float:
     """Return a height at which the key and all lanes have ample room."""
     lane_count = sum(len(block.lanes) for block in blocks)
-    roomy = len(blocks) * (STRIP_EM + _MAX_EXTRA_STRIP_EM) + _ROOMY_LANE_EM * lane_count
-    return 3 * LINE_HEIGHT + min(roomy, measure_blocks(blocks) + 6)  # Many lanes are thinner than a few.
+    roomy = len(blocks) * (_STRIP_EM + _MAX_EXTRA_STRIP_EM) + _ROOMY_LANE_EM * lane_count
+    return 3 * LINE_HEIGHT + min(roomy, RowHeights().measure_blocks(blocks) + 6)  # Many lanes are thinner than a few.
 
 
-def label_columns(
-    steps: Sequence[TimelineStep], blocks: Sequence[ServiceBlock], nodes: Sequence[str], lang: str
-) -> list[StepLabel]:
-    """Return the label of each step. The resource of a single block goes without saying."""
-    block, *others = blocks
-    is_implied = not others and not block.shows_several_members
-    labels = label_steps(steps, lang, implied=(block.service, block.primitive) if is_implied else ())
-    names = shorten_node_names(nodes)
-    return [label._replace(details=tuple(names.get(text, text) for text in label.details)) for label in labels]
+def label_columns(steps: Sequence[TimelineStep], nodes: Sequence[str], lang: str) -> list[StepLabel]:
+    """Return the label of each step, with the names that the lanes have for the nodes."""
+    return label_steps(steps, lang, shorten_node_names(nodes))
 
 
-def measure_symbols(labels: Sequence[StepLabel]) -> float:
-    """Return the least width of a column."""
-    return max([_MIN_COLUMN_EM, *(measure_label(label.repeats) + 0.1 for label in labels)])
+def measure_column(labels: Sequence[StepLabel]) -> float:
+    """Return the least width of a column, in which each label has its symbol or else its verb."""
+    words = [word for label in labels if not label.symbol for word in label.verb.split()]
+    widths = [measure_label(word) + _WORD_GAP_EM + 0.01 for word in words]
+    return max([_MIN_COLUMN_EM, *widths, *(measure_label(label.repeats) + 0.1 for label in labels)])
+
+
+def count_fitting(sides: Sequence[Sequence[StepLabel]], width: float, start: float = 1) -> int:
+    """Return how many of the last columns fit into a width, after `start` columns for the state before them.
+
+    `sides` has the labels of each chart that shares the columns. The last column always counts.
+    """
+    column = 0.0
+    for count, labels in enumerate(reversed(list(zip(*sides, strict=True))), 1):
+        column = max(column, measure_column(labels))
+        if (count + start) * column > width:
+            return max(count - 1, 1)
+    return len(sides[0])
 
 
 def measure_words(labels: Sequence[StepLabel]) -> float:
@@ -126,19 +155,24 @@ def measure_words(labels: Sequence[StepLabel]) -> float:
     verbs = [word for label in labels for word in (*label.verb.split(), label.repeats)]
     parts = [part for label in labels for text in label.details for part in _split_at_hyphens(text)]
     details = [min(measure_label(part), _MAX_WORD_EM) for part in parts]
-    return max([_DURATION_EM + 1, *details, *map(measure_label, verbs)]) + 2 * _WORD_GAP_EM
+    return max([_DURATION_EM + _MIN_OUTAGE_EM, *details, *map(measure_label, verbs)]) + 2 * _WORD_GAP_EM
 
 
 def format_column(label: StepLabel, width: float, max_lines: int = _MAX_LABEL_LINES) -> list[str]:
     """Return the lines under a column: the verb or else its symbol, followed by the details that fit."""
-    lines = list(filter(None, [label.symbol, label.repeats]))
-    if width < _MIN_WORD_COLUMN_EM or not label.verb:
-        return lines
     room = width - _WORD_GAP_EM
-    words = wrap_text(f"{label.verb} {label.repeats}", room, SMALL_FONT_SCALE)
-    if len(words) <= max_lines and all(measure_label(word) <= room for word in label.verb.split()):
-        lines = words
+    lines = wrap_text(f"{label.verb} {label.repeats}", room, SMALL_FONT_SCALE)
+    is_too_wide = any(measure_label(word) > room for word in label.verb.split())
+    if label.symbol and (is_too_wide or width < _MIN_WORD_COLUMN_EM or len(lines) > max_lines):
+        lines = list(filter(None, [label.symbol, label.repeats]))
+    elif is_too_wide:  # The user has zoomed out or narrowed the Axes.
+        return [OTHER_SYMBOL]
+    if width < _MIN_WORD_COLUMN_EM:
+        return lines
     for text in label.details:
+        if lines[0] != label.symbol and measure_label(f"{lines[-1]} {text}") <= room - _WORD_GAP_EM:
+            lines[-1] += f" {text}"
+            continue
         parts = [""]
         for part in _split_at_hyphens(text):
             if parts[-1] and measure_label(parts[-1] + part) > room:
@@ -178,18 +212,21 @@ class BlockChart(LaneChart):
         self.steps = self.list_visible_steps() if steps is None else steps
         self.times = [step.time for step in self.steps]
         self.boundaries = list_boundaries(self.steps)
-        self.labels = label_columns(self.steps, blocks, timeline.nodes, lang)
+        self.labels = label_columns(self.steps, timeline.nodes, lang)
         self.all_blocks = self.blocks = tuple(blocks)
         self.selected = selected
         self.has_counts = any(block.needs_fail_counts for block in blocks)
         self.longest_outage = max(measure_longest(self._list_outages(block), self.boundaries) for block in blocks)
         self.highest_counts = {block.service: _find_highest_count(block) for block in blocks}
         self.rows: list[_BlockRows] = []
+        self.heights = RowHeights()
         self.label_lines = _MAX_LABEL_LINES if not ax.axison else 0
         """The most lines under a column, or 0 if the Axes has tick labels instead."""
         self._names = _name_blocks(blocks, lang)
         self._lane_names = name_lanes(timeline.nodes, blocks)
         self._full_scale = self.scale
+        self._column_lines: dict[int, dict[int, list[str]]] = {}
+        self._sampled: dict[tuple[ServiceBlock, int], ServiceBlock] = {}
         self._block_marks: dict[object, list[Mark]] = {}
 
     @property
@@ -200,27 +237,58 @@ class BlockChart(LaneChart):
     def _list_outages(self, block: ServiceBlock) -> list[Outage]:
         return block.client.split_outages(self.timeline.start)
 
-    def convert(self, block: ServiceBlock, count: int | None = None) -> tuple[ServiceBlock, list[Outage]]:
+    def convert(self, block: ServiceBlock, count: int | None = None) -> _Bars:
         """Return a block and its outages in the unit of the x axis, when `count` steps have begun."""
         outages = self._list_outages(block)
         if not self.has_columns:
             return block, outages
         # The longest outage leaves room for its length, if a column is wide enough for that.
         share = 1 - _DURATION_EM / self.scale.unit
-        share = min(share, 0.8) if share > 0.3 else 0.75
+        share = min(share, 0.8) if self.scale.unit >= _DURATION_EM + _MIN_OUTAGE_EM else 0.75
         times = self.boundaries[:count]
-        return sample_block(block, times), sample_outages(
-            outages, times, share / max(self.longest_outage, _FULL_OUTAGE_SECONDS)
-        )
+        columns_per_second = share / max(self.longest_outage, _FULL_OUTAGE_SECONDS)
+        left = clamp(self.scale.left, -0.5, 0)
+        if (block, len(times)) not in self._sampled:
+            self._sampled[block, len(times)] = sample_block(block, times)
+        return self._sampled[block, len(times)], sample_outages(outages, times, columns_per_second, left)
+
+    def _add_strip(self, scene: Scene, past: ServiceBlock, bars: _Bars, top: float, bottom: float) -> str:
+        """Add the strip of a block, and return a label for the margin if the length of its last outage has no room."""
+        shown, outages = bars
+        has_length = self.has_columns and bool(outages)
+        if has_length and outages[-1].end == inf:
+            ((start, _),) = outages[-1].periods
+            # An open outage has a length only at the present.
+            has_length = start < self.timeline.end and self.timeline.end in past.downtime.times
+            if has_length:
+                outages = [*outages[:-1], outages[-1]._replace(periods=((start, self.timeline.end),))]
+        unlabeled = self.add_strip(scene, shown.client, outages, top, bottom)
+        if not has_length or outages[-1] not in unlabeled:
+            return ""
+        start, end = outages[-1].periods[-1]
+        is_total = format_total(end - start, self.lang) == format_total(past.downtime.current, self.lang)
+        return "" if is_total else _format_last(end - start, self.lang)
 
     # The key and the rows
 
     def format_columns(self) -> dict[int, list[str]]:
         """Return the lines under each visible column that has a step."""
-        left, right, _, _ = self.scale
-        visible = {x: label for x, label in enumerate(self.labels, 1) if left <= x <= right and label.verb}
         max_lines = self.label_lines or _MAX_LABEL_LINES
-        return {x: format_column(label, self.scale.unit, max_lines) for x, label in visible.items()}
+        if max_lines not in self._column_lines:  # Fitting the rows asks many times.
+            left, right, _, _ = self.scale
+            visible = {x: label for x, label in enumerate(self.labels, 1) if left <= x <= right and label.verb}
+            lines = {label: format_column(label, self.scale.unit, max_lines) for label in set(visible.values())}
+            self._column_lines[max_lines] = {x: lines[label] for x, label in visible.items()}
+        return self._column_lines[max_lines]
+
+    def _format_last_step(self) -> list[str]:
+        """Return the words of the last step for the margin, if its column has only its symbol."""
+        own_lines = self.format_columns().get(len(self.labels))
+        if not own_lines or own_lines[0] != self.labels[-1].symbol:
+            return []
+        label = self.labels[-1]
+        lines = format_column(label, self.width - self.margin_x + _WORD_GAP_EM, min(self.label_lines, 3))
+        return [] if lines[0] == label.symbol else lines
 
     def _list_symbol_key(self) -> list[KeyEntry]:
         """Return an entry for each symbol that has no word under it, with the lengths of the waits."""
@@ -229,9 +297,9 @@ class BlockChart(LaneChart):
         lengths: dict[str, list[str]] = {}
         for x, lines in self.format_columns().items():
             label = self.labels[x - 1]
-            hidden = [text for text in label.details if self.steps[x - 1].seconds and text not in lines]
-            if lines[0] == label.symbol or hidden:
-                lengths.setdefault(f"{label.symbol} {label.verb}", []).extend(hidden)
+            hidden = [text for text in label.details if self.steps[x - 1].seconds and text not in " ".join(lines)]
+            if lines[0] in (label.symbol, OTHER_SYMBOL) or hidden:
+                lengths.setdefault(f"{label.symbol or OTHER_SYMBOL} {label.verb}", []).extend(hidden)
         texts = [f"{verb} {join_with_commas(details, self.lang)}".strip() for verb, details in lengths.items()]
         return [KeyEntry(text, color=self.palette.text, gid="verb") for text in texts]
 
@@ -254,31 +322,61 @@ class BlockChart(LaneChart):
         entries = self._list_symbol_key()
         lanes: list[Lane] = []
         counted: list[Lane] = []
+        outages: list[Outage] = []
         for original in self.blocks:
-            block, outages = self.convert(original)
-            totals = original.downtime.current, original.duplicated.current
-            service = block.name if len(self.all_blocks) > 1 else block.client.service  # As the strip is named.
-            entries += self.list_outage_key(service, outages, *totals)
+            block, bars = self.convert(original)
+            outages += bars
             lanes += block.lanes
             counted += filter(self._shows_count, original.lanes)
+        is_named = len(self.all_blocks) > 1
+        duplicated = {block.name if is_named else "": block.duplicated.current for block in self.blocks}
+        entries += self.list_outage_key(outages, duplicated)
         return entries + self.list_lane_key(lanes), self.list_count_key(counted)
 
+    @cached_property
+    def _tall_strips(self) -> set[str]:
+        """The services whose last outage has its length in the margin."""
+        return {
+            each.service
+            for each in self.all_blocks
+            if self._add_strip(Scene(self.width, 2), each, self.convert(each), 0, 2)
+        }
+
     def fit(self, height: float) -> None:
-        """Keep the blocks and lanes that fit into a height with the labels, whose details give way first."""
-        while self.label_lines > 1 and measure_blocks(self.all_blocks) + self.measure_labels() > height:
+        """Keep the blocks and lanes that fit into a height. The details of labels and the lanes' heights give way."""
+        self.heights = RowHeights(tall_strips=self._tall_strips)
+
+        def is_crowded() -> bool:
+            return self.heights.measure_blocks(self.all_blocks) + self.measure_labels() > height
+
+        while self.label_lines > 2 and is_crowded():
             self.label_lines -= 1
-        height -= self.measure_labels()
-        marked = {lane for step in self.steps for lane in self._find_lanes(step, self.all_blocks)}
-        self.blocks = select_blocks(self.all_blocks, height, self.selected, marked)
+        if is_crowded() and (self.scale.unit >= _MIN_THIN_COLUMN_EM or not self.has_columns):
+            self.heights = self.heights._replace(count_lane=ONE_LINE_EM)
+        if self.label_lines > 1 and is_crowded():
+            self.label_lines = 1
+        room = height - self.measure_labels()
+        self.blocks = select_blocks(self.all_blocks, self.heights, room, self.selected, self._concerned_lanes)
+
+    @cached_property
+    def _concerned_lanes(self) -> set[Lane]:
+        return {lane for step in self.steps for lane in self._find_lanes(step, self.all_blocks)}
+
+    @property
+    def hides_events(self) -> bool:
+        """Whether a lane that something happened to does not fit."""
+        shown = {(lane.resource, lane.node) for block in self.blocks for lane in block.lanes}
+        lanes = ((block, lane) for block in self.all_blocks for lane in block.lanes)
+        omitted = ((block, lane) for block, lane in lanes if (lane.resource, lane.node) not in shown)
+        return any(is_needed(block, lane, self._concerned_lanes) for block, lane in omitted)
 
     def _find_lanes(self, step: TimelineStep, blocks: Sequence[ServiceBlock]) -> list[Lane]:
         """Return the first lane of each node that a step concerned. More symbols would look like more actions."""
         by_block = [block.find_lanes(step, self.timeline.resources) for block in blocks]
         return list({lane.node: lane for lanes in reversed(by_block) for lane in lanes}.values())
 
-    def arrange(self, height: float, links: Sequence[KeyEntry] = (), *, legend: bool = True) -> list[Mark]:
-        """Fit the key and the blocks into a height, and return the marks of the key, which begins with `links`."""
-        key = fit_charts([self], links, height, legend=legend)
+    def arrange(self, height: float, key: Sequence[Sequence[KeyEntry]]) -> list[Mark]:
+        """Place the blocks below the key from `fit_charts`, and return the marks of the key."""
         top = len(key) * LINE_HEIGHT
         self.place_rows(top, self.measure_stretch(height - top))
         return self.list_key_marks(key, top=0)
@@ -289,23 +387,27 @@ class BlockChart(LaneChart):
         height -= self.measure_labels()
         stretch = min(height / max(len(lanes), 1), _MAX_LANE_EM if self.label_lines else inf)
         while stretch > 1:
-            strips = len(self.blocks) * _measure_strip(stretch)
-            if strips + sum(max(stretch, measure_lane(lane)) for lane in lanes) <= height:
+            strips = sum(self._measure_strip(block, stretch) for block in self.blocks)
+            if strips + sum(max(stretch, self.heights.measure_lane(lane)) for lane in lanes) <= height:
                 break
             stretch -= 0.05
         return stretch
 
+    def _measure_strip(self, block: ServiceBlock, stretch: float) -> float:
+        roomy = clamp(stretch, ONE_LINE_EM, _STRIP_EM) + clamp(stretch - 2, 0, 2) * _MAX_EXTRA_STRIP_EM / 1.2
+        return max(roomy, self.heights.measure_strip(block))
+
     def place_rows(self, top: float, stretch: float) -> None:
         """Set the `rows` from `top` downward, and their `bottom`. `stretch` is the least height of a lane."""
-        gap = clamp(_GAP_EM * (stretch - 1.3), 0.1, 0.35)
+        gap = clamp(_GAP_EM * (stretch - 1.5), 0.1, 0.35)
         self.rows = []
         for block in self.blocks:
             strip_top = top + gap
-            top += _measure_strip(stretch)
+            top += self._measure_strip(block, stretch)
             strip_bottom = top - gap
             lanes = []
             for lane in block.lanes:
-                height = max(stretch, measure_lane(lane))
+                height = max(stretch, self.heights.measure_lane(lane))
                 lanes.append(LaneRow(top, top + height - gap))
                 top += height
             self.rows.append(_BlockRows(strip_top, strip_bottom, tuple(lanes)))
@@ -341,57 +443,58 @@ class BlockChart(LaneChart):
         """Return the marks of a block, of which only `past` has happened, in `count` steps."""
         scene = Scene(self.width, self.height)
         shown, outages = self.convert(past, count)
+        self._add_heading(scene, past, rows, (shown, outages))
         symbols = list(self._list_symbols(block, rows))
         discs = tuple(Rect(label.x, label.y, SYMBOL_EM - 0.05, SYMBOL_EM - 0.05) for label in symbols)
         if symbols:
             scene.marks += [Shapes(discs, self.background, self.palette.border, is_round=True, zorder=2.5), *symbols]
-        for disc in discs:
-            scene.reserve(disc._replace(height=0.4))  # In a thin lane, a fail count comes close above it.
-
-        y = (rows.top + rows.bottom) / 2
-        is_named = len(self.all_blocks) > 1
-        gid = f"select:{block.name}" if is_named else "name"
-        scene.marks.append(Label(-NAME_GAP_EM, y, self._names[block.name], align="right", bold=is_named, gid=gid))
-        if block.service in self.timeline.services or not is_named:
-            self.add_strip(scene, shown.client, outages, rows.top, rows.bottom)
-            total = format_total(past.downtime.current, self.lang)
-            scene.marks += self.list_margin_label(y, total, self.palette.error, "total")
-        else:  # It has no clients.
-            scene.marks.append(Rule((0, y), (self.scale.locate(inf), y), self.palette.border, gid="separator"))
 
         for final, lane, row in zip(block.lanes, shown.lanes, rows.lanes, strict=True):
+            words = Scene(self.width, self.height)  # Each lane has its own space, and its numbers come first.
             y = (row.top + row.bottom) / 2
             name = self._lane_names[lane.resource, lane.node]
             scene.marks.append(Label(-NAME_GAP_EM, y, name, align="right", gid="name"))
             self.add_lane(scene, lane, row)
             if self._shows_count(final):
                 self.add_counts(scene, lane, row, self.highest_counts[block.service])
+                self.add_numbers(words, lane, row, may_omit=not self.has_columns)
                 color = self.palette.error if lane.is_at_threshold() else None
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 text = format_current_count(lane, self.lang)
                 scene.marks += self.list_margin_label(y, text, color, gid, bold=bool(lane.fail_count.current))
-        for symbol in symbols:  # Unlike a fail count, the name of a state can move out of the way.
-            scene.reserve(symbol.rect)
-        for lane, row in zip(shown.lanes, rows.lanes, strict=True):
-            self.add_states(scene, lane, row)
+            for symbol in symbols:
+                words.reserve(symbol.rect)
+            self.add_states(words, lane, row)
+            scene.marks += words.marks
         return scene.marks
 
+    def _add_heading(self, scene: Scene, past: ServiceBlock, rows: _BlockRows, bars: _Bars) -> None:
+        """Add the name of a block, and its strip with the downtime if it has one."""
+        y = (rows.top + rows.bottom) / 2
+        is_named = len(self.all_blocks) > 1
+        gid = f"select:{past.name}" if is_named else "name"
+        if past.name not in self._names:  # It has no clients, so its name can take the place of the strip.
+            name = shorten_text(past.name, self.width, SMALL_FONT_SCALE, bold=True)
+            scene.marks.append(Label(-self.indent, y, name, align="left", bold=True, gid=gid))
+            return
+        scene.marks.append(Label(-NAME_GAP_EM, y, self._names[past.name], align="right", bold=is_named, gid=gid))
+        last = self._add_strip(scene, past, bars, rows.top, rows.bottom)
+        if last and past.service in self.heights.tall_strips:
+            scene.marks += self.list_margin_label(y - 0.52, last, self.palette.error, "last")
+            y += 0.52
+        total = format_total(past.downtime.current, self.lang)
+        scene.marks += self.list_margin_label(y, total, self.palette.error, "total")
+
     def _list_symbols(self, block: ServiceBlock, rows: _BlockRows) -> Iterator[Label]:
-        """Yield the symbol of each step in the lanes that it concerned, or else in the strip of its service."""
+        """Yield the symbol of each step in the lanes that it concerned."""
         scale = self._full_scale
         for number, (step, label) in enumerate(zip(self.steps, self.labels, strict=True), 1):
-            if not self.has_columns or not scale.left <= number <= scale.right:
+            if not self.has_columns or step.is_quiet or not scale.left <= number <= scale.right:
                 continue
-            ys = [
-                row.symbol_y
-                for lane, row in zip(block.lanes, rows.lanes, strict=True)
-                if lane in self._marked[number - 1]
-            ]
-            if not ys and any(map(block.includes, step.targets)):
-                ys = [(rows.top + rows.bottom) / 2]
-            x = scale.locate(number - 0.5) + SYMBOL_EM / 2 + 0.05
-            for y in ys:
-                yield Label(x, y, label.symbol, gid=f"symbol:{number}")
+            for lane, row in zip(block.lanes, rows.lanes, strict=True):
+                if lane in self._marked[number - 1]:
+                    x = scale.locate(number - 0.5) + SYMBOL_EM / 2 + 0.05
+                    yield Label(x, row.symbol_y, label.symbol or OTHER_SYMBOL, gid=f"symbol:{number}")
 
     def list_column_marks(self) -> list[Mark]:
         """Return the gaps between the columns, and their labels if the Axes has no ticks."""
@@ -405,13 +508,16 @@ class BlockChart(LaneChart):
             for index, line in enumerate(lines):
                 y = self.bottom + 0.1 + (index + 0.5) * LINE_HEIGHT
                 marks.append(Label(self.scale.locate(number), y, line, gid=f"column:{number}"))
+        for index, line in enumerate(self._format_last_step()):
+            y = self.bottom + 0.1 + (index + 0.5) * LINE_HEIGHT
+            marks.append(Label(self.margin_x, y, line, align="left", gid="last-step"))
         return marks
 
     def measure_labels(self) -> float:
         """Return the height of the labels under the columns."""
         if not self.label_lines:
             return 0
-        return max(map(len, self.format_columns().values()), default=1) * LINE_HEIGHT + 0.1
+        return max(1, *map(len, [*self.format_columns().values(), self._format_last_step()])) * LINE_HEIGHT + 0.1
 
     def list_cursor(self, time: float) -> list[Mark]:
         """Return a frame around the column of a moment before the last step."""
@@ -444,17 +550,13 @@ def fit_charts(
     full = charts[0].wrap_key([*notes, *omissions, *_sort_key(needed + helpful)])
     room = (height - len(full) * LINE_HEIGHT) / len(charts)
     has_room = len(full) <= _MAX_KEY_ROWS and all(
-        measure_blocks(chart.blocks) + chart.measure_labels() <= room for chart in charts
+        chart.heights.measure_blocks(chart.blocks) + chart.measure_labels() <= room for chart in charts
     )
     return full if has_room or len(full) == len(short) else short
 
 
 def _sort_key(entries: list[KeyEntry]) -> list[KeyEntry]:
     return sorted(entries, key=lambda entry: _KEY_ORDER.index(entry.gid))
-
-
-def _measure_strip(stretch: float) -> float:
-    return STRIP_EM + clamp(stretch - 2, 0, 2) * _MAX_EXTRA_STRIP_EM / 1.2
 
 
 def _find_highest_count(block: ServiceBlock) -> int:

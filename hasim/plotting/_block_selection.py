@@ -4,62 +4,96 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from math import inf
-from typing import Final
+from typing import NamedTuple
 
 from hasim.views.timeline_blocks import Lane, ServiceBlock
 
-STRIP_EM: Final = 1.45
-"""The least height of a strip, with the gaps above and below it."""
-_COUNT_LANE_EM, _PLAIN_LANE_EM = 1.9, 1.2
-_MIN_STRIP_SHARE: Final = 0.5
+ONE_LINE_EM, _TWO_LINES_EM = 1.1, 2.05
 
 
-def measure_lane(lane: Lane) -> float:
-    """Return the least height of a lane, which needs a second line only for fail counts."""
-    return _COUNT_LANE_EM if lane.has_failed else _PLAIN_LANE_EM
+class RowHeights(NamedTuple):
+    """The least heights of the rows, with the gaps between them.
 
+    Attributes
+    ----------
+    count_lane : float
+        The height of a lane that has fail counts. They stand above the symbols, or beside them in a single line.
+    tall_strips : collection of str
+        The services whose margin has a second line, for the length of their last outage.
+    """
 
-def measure_blocks(blocks: Sequence[ServiceBlock]) -> float:
-    """Return the least height of some blocks."""
-    return sum(STRIP_EM + sum(map(measure_lane, block.lanes)) for block in blocks)
+    count_lane: float = _TWO_LINES_EM
+    tall_strips: Collection[str] = ()
+
+    def measure_strip(self, block: ServiceBlock) -> float:
+        """Return the least height of a block's strip."""
+        return 2 * ONE_LINE_EM if block.service in self.tall_strips else ONE_LINE_EM
+
+    def measure_lane(self, lane: Lane) -> float:
+        """Return the least height of a lane."""
+        return self.count_lane if lane.has_failed else ONE_LINE_EM
+
+    def measure_blocks(self, blocks: Sequence[ServiceBlock]) -> float:
+        """Return the least height of some blocks."""
+        return sum(self.measure_strip(block) + sum(map(self.measure_lane, block.lanes)) for block in blocks)
 
 
 def select_blocks(
-    blocks: Sequence[ServiceBlock], height: float, selected: str, marked: Collection[Lane]
+    blocks: Sequence[ServiceBlock], heights: RowHeights, room: float, selected: str, marked: Collection[Lane]
 ) -> tuple[ServiceBlock, ...]:
-    """Return what fits into `height`: the strips first, then the `marked` lanes, which have symbols, then the others.
+    """Return what fits into the height `room`. The services and nodes that nothing happened to are the first to go.
 
-    The block of the `selected` resource goes before the other blocks.
+    `marked` are the lanes that have symbols. The block of the `selected` resource goes before similar blocks.
     """
-    if measure_blocks(blocks) <= height:
+    if heights.measure_blocks(blocks) <= room:
         return tuple(blocks)
-    # The strips leave room for the marked lanes, unless those would take most of it.
-    strips_height = max(height - sum(map(measure_lane, marked)), _MIN_STRIP_SHARE * height)
     ranked = sorted(blocks, key=lambda block: _rank_block(block, selected, marked), reverse=True)
-    del ranked[max(1, int(strips_height / STRIP_EM)) :]
-    room = height - len(ranked) * STRIP_EM
+    lanes = [(block, lane) for block in ranked for lane in _sort_lanes(block, marked)]
+    # A service is misread without a node that it ran on, so each block is completed before the next begins.
+    lanes.sort(key=lambda pair: not is_needed(pair[0], pair[1], marked))
+    kept: dict[str, list[Lane]] = {}
+    for block, lane in lanes:
+        height = heights.measure_lane(lane) + (0 if block.service in kept else heights.measure_strip(block))
+        if height <= room or not kept:
+            kept.setdefault(block.service, []).append(lane)
+            room -= height
+    for block in ranked:
+        if block.service not in kept and (heights.measure_strip(block) <= room or not kept):
+            kept[block.service] = []
+            room -= heights.measure_strip(block)
+    shown = [block for block in blocks if block.service in kept]
+    return tuple(
+        block._replace(lanes=tuple(lane for lane in block.lanes if lane in kept[block.service])) for block in shown
+    )
+
+
+def is_needed(block: ServiceBlock, lane: Lane, marked: Collection[Lane]) -> bool:
+    """Return whether anything happened to a service, and it ran or failed on a node or anything happened there."""
+    has_changed = bool(lane.state.times or lane.is_banned.times)
+    is_used = any(lane.role.values) or lane.has_failed or has_changed or lane in marked
+    return is_used and _is_eventful(block, marked)
+
+
+def _is_eventful(block: ServiceBlock, marked: Collection[Lane]) -> bool:
+    """Return whether a service was down, failed, moved, or was acted on."""
+    was_down = "down" in block.client.status.values
+    return was_down or any(lane.has_failed or lane.role.times or lane in marked for lane in block.lanes)
+
+
+def _sort_lanes(block: ServiceBlock, marked: Collection[Lane]) -> list[Lane]:
+    """Return the lanes of a block, beginning with the most important."""
 
     def rank(lane: Lane) -> tuple[float, ...]:
-        """Return a sort key that is larger for a more important lane."""
         is_host = lane.is_exclusive and bool(lane.role.current)
         last_change = max(lane.list_changes(), default=-inf)
-        return lane.is_at_threshold(), lane in marked, lane.has_failed, is_host, bool(lane.role.times), last_change
+        return is_host, lane.is_at_threshold(), lane.has_failed, lane in marked, bool(lane.role.times), last_change
 
-    kept: set[Lane] = set()
-    for lane in sorted((lane for block in ranked for lane in block.lanes), key=rank, reverse=True):
-        if measure_lane(lane) <= room or not kept:
-            kept.add(lane)
-            room -= measure_lane(lane)
-    shown = [block for block in blocks if block in ranked]
-    return tuple(block._replace(lanes=tuple(lane for lane in block.lanes if lane in kept)) for block in shown)
+    return sorted(block.lanes, key=rank, reverse=True)
 
 
 def _rank_block(block: ServiceBlock, selected: str, marked: Collection[Lane]) -> tuple[float, ...]:
     """Return a sort key that is larger for a more important block."""
-    is_at_threshold = any(lane.is_at_threshold() for lane in block.lanes)
-    is_down = block.client.status.current == "down"
-    has_fail_count = any(lane.fail_count.current for lane in block.lanes)
-    is_marked = any(lane in marked for lane in block.lanes)
-    last_change = max(block.list_changes(), default=-inf)
     was_down = "down" in block.client.status.values  # A failed fence device must not displace an outage.
-    return block.includes(selected), was_down, is_at_threshold, is_down, is_marked, has_fail_count, last_change
+    is_at_threshold = any(lane.is_at_threshold() for lane in block.lanes)
+    last_change = max(block.list_changes(), default=-inf)
+    return _is_eventful(block, marked), block.includes(selected), was_down, is_at_threshold, last_change

@@ -15,10 +15,12 @@ from hasim.plotting._axes import blend, clamp, mix_colors
 from hasim.plotting._marks import Box, Label, Rect, Rule, Scene, list_state_marks
 from hasim.plotting._time_chart import PADDING_EM, SWATCH, SYMBOL_EM, KeyEntry, TimeChart, measure_label
 from hasim.views.labels import format_fail_count
-from hasim.views.states import NODE_STATES, RESOURCE_STATES, StateStyle
+from hasim.views.states import RESOURCE_STATES, StateStyle
 from hasim.views.timeline_blocks import Lane
+from hasim.views.timeline_series import LANE_STATES
 
-_TWO_LINES_EM: Final = 1.7
+_TWO_LINES_EM: Final = 1.85
+_BAN_STYLE: Final = StateStyle("plot.banned", "error", "solid")
 
 
 class LaneRow(NamedTuple):
@@ -26,6 +28,11 @@ class LaneRow(NamedTuple):
 
     top: float
     bottom: float
+
+    @property
+    def has_two_lines(self) -> bool:
+        """Whether labels fit above the symbols."""
+        return self.bottom - self.top >= _TWO_LINES_EM
 
     @property
     def bar_height(self) -> float:
@@ -44,8 +51,8 @@ class LaneRow(NamedTuple):
 
     @property
     def label_y(self) -> float:
-        """The middle of the labels above the symbols."""
-        return max(self.symbol_y - 1.15, self.top + 0.32)
+        """The middle of the labels above the symbols, or beside them in a thin lane."""
+        return max(self.symbol_y - 1.15, self.top + 0.45) if self.has_two_lines else self.symbol_y
 
     def locate(self, count: int, highest: int) -> float:
         """Return the height of a fail count, if `highest` fills the lane."""
@@ -78,6 +85,10 @@ class LaneChart(TimeChart):
         fill = self.pale_fills["muted" if style.tone == "error" else style.tone]
         return Box(rect, fill, style.get_color(self.palette), zorder=1.3)
 
+    def _create_ban_box(self, rect: Rect) -> Box:
+        """Return the hollow bar that takes the place of a banned resource's bar."""
+        return Box(rect, self.background, self.palette.error, zorder=1.9)
+
     def _get_count_fill(self, *, is_at_threshold: bool) -> str:
         if is_at_threshold:
             return mix_colors(self.palette.error, self.background, 0.27)
@@ -95,8 +106,12 @@ class LaneChart(TimeChart):
                 style = RESOURCE_STATES[role]
                 boxes = self._list_role_boxes(SWATCH._replace(height=0.5), role)
                 entries.append(KeyEntry(style.format_word(self.lang), boxes, style))
+        bans = (period for lane in lanes for period in lane.is_banned.list_periods() if period.value)
+        if any(self.scale.overlaps(start, end) for start, end, _ in bans):
+            box = self._create_ban_box(SWATCH._replace(height=0.5))
+            entries.append(KeyEntry(_BAN_STYLE.format_word(self.lang), (box,), _BAN_STYLE))
         words_by_look: dict[StateStyle, list[str]] = {}
-        for state, style in NODE_STATES.items():
+        for state, style in LANE_STATES.items():
             if state in visible and state != "online":
                 words_by_look.setdefault(style._replace(message=""), []).append(style.format_word(self.lang))
         for style, words in words_by_look.items():
@@ -118,10 +133,15 @@ class LaneChart(TimeChart):
         return entries
 
     def add_lane(self, scene: Scene, lane: Lane, row: LaneRow) -> None:
-        """Add the background of a lane, and a bar for each period in which the resource had a role on the node."""
+        """Add the background of a lane, and a bar for each period in which the resource had a role or a ban there."""
         background = self.locate_bar(-inf, inf, *row)
         if background:
             scene.marks.append(Box(background, blend(self.ax, self.palette.muted, 0.07), zorder=1, gid="lane"))
+        for start, end, is_banned in lane.is_banned.list_periods():
+            rect = self.locate_bar(start, end, row.floor, row.floor + row.bar_height)
+            if is_banned and rect:
+                box = self._create_ban_box(rect)._replace(gid=f"ban:{lane.resource}@{lane.node}")
+                scene.marks += list_state_marks(box, _BAN_STYLE)
         for start, end, role in lane.role.list_periods():
             rect = self.locate_bar(start, end, row.floor, row.floor + row.bar_height)
             if role and rect:
@@ -131,7 +151,7 @@ class LaneChart(TimeChart):
                 scene.marks += [*list_state_marks(bar, RESOURCE_STATES[role]), *stripes]
 
     def add_counts(self, scene: Scene, lane: Lane, row: LaneRow, highest: int) -> None:
-        """Add the thresholds, and the fail counts with a number where each begins. `highest` fills the lane."""
+        """Add the thresholds and the bars of the fail counts. `highest` fills the lane."""
         for start, end, threshold in lane.threshold.list_periods():
             if threshold and self.scale.overlaps(start, end):
                 y = row.locate(threshold, highest)
@@ -147,33 +167,61 @@ class LaneChart(TimeChart):
                 fill = self._get_count_fill(is_at_threshold=lane.is_at_threshold(start))
                 scene.marks.append(Box(rect, fill, zorder=1.6, gid=f"failcount:{lane.node}"))
 
-        for start, end, count in reversed(lane.fail_count.list_periods()):
-            if self.scale.overlaps(start, end) and (count or start > self.scale.left):
-                text = "∞" if count >= INFINITY else str(count)
-                x = self.scale.locate(start) + max(SYMBOL_EM, measure_label(text, bold=True)) / 2 + 0.05
-                scene.place([Label(x, row.label_y, text, bold=True, gid=f"count:{lane.node}")])
+    def add_numbers(self, scene: Scene, lane: Lane, row: LaneRow, *, may_omit: bool) -> None:
+        """Write each fail count where it begins. With `may_omit`, of numbers that overlap only the last is written."""
+        labels: list[Label] = []
+        free_x = 0.0
+        for start, end, count in lane.fail_count.list_periods():
+            if not self.scale.overlaps(start, end) or (not count and start <= self.scale.left):
+                continue
+            text = "∞" if count >= INFINITY else str(count)
+            width = measure_label(text, bold=True)
+            left = self.scale.locate(start)
+            room = self.scale.locate(end) - left
+            if row.has_two_lines:
+                left += max(0, min(SYMBOL_EM + 0.1, room) - width) / 2
+            else:
+                left += clamp(room - width - 0.1, 0.1, SYMBOL_EM + PADDING_EM) if may_omit else SYMBOL_EM + PADDING_EM
+            left = left if may_omit else max(left, free_x)
+            labels.append(Label(left + width / 2, row.label_y, text, bold=True, gid=f"count:{lane.node}"))
+            free_x = left + width
+        for label in reversed(labels):
+            if not may_omit or scene.is_free(label):
+                scene.add(label)
+                if not row.has_two_lines:  # The number interrupts the bar of the resource.
+                    rect = label.rect._replace(height=0.9)
+                    scene.marks.append(Box(rect, self.background, rounding=0.2, zorder=2.4, gid="count-background"))
 
     def add_states(self, scene: Scene, lane: Lane, row: LaneRow) -> None:
-        """Add a box for each state of the node other than online, with its word where there is room."""
+        """Add a box for each state of the node other than online, and the words of states and bans that fit."""
         for start, end, state in lane.state.list_periods():
             rect = self.locate_bar(start, end, *row)
             # A node that is back says so, because the last word in its lane would otherwise be a past state.
             is_back = state == "online" and start > self.scale.left and end == inf
             if rect is None or (state == "online" and not is_back):
                 continue
-            style = NODE_STATES[state]
+            style = LANE_STATES[state]
             if not is_back:
                 prefix = "current-" if end == inf else ""
                 box = self._create_state_box(rect, style)._replace(gid=f"{prefix}state:{lane.node}={state}")
                 scene.marks += list_state_marks(box, style)
 
-            # In a thin lane, the word takes the place of the resource's bar.
-            has_two_lines = row.bottom - row.top >= _TWO_LINES_EM
-            has_bar = any(role and since < end and until > start for since, until, role in lane.role.list_periods())
-            word = style.format_word(self.lang)
-            if (has_two_lines or not has_bar) and measure_label(word) + 2 * PADDING_EM <= rect.width:
-                y = row.label_y + 0.1 if has_two_lines else row.symbol_y
-                color = self.palette.muted if is_back else None
-                after_symbol = min(rect.left + SYMBOL_EM + PADDING_EM, rect.right - PADDING_EM - measure_label(word))
-                places = [(after_symbol, "left"), (rect.right - PADDING_EM, "right")]
-                scene.place(Label(x, y, word, color, align, gid="state") for x, align in places)
+            color = self.palette.muted if is_back else None
+            self._add_word(
+                scene, lane, row, (start, end), Label(0, 0, style.format_word(self.lang), color, gid="state")
+            )
+        for start, end, is_banned in lane.is_banned.list_periods():
+            if is_banned and row.has_two_lines:
+                word = Label(0, 0, _BAN_STYLE.format_word(self.lang), self.palette.error, gid="banned")
+                self._add_word(scene, lane, row, (start, end), word)
+
+    def _add_word(self, scene: Scene, lane: Lane, row: LaneRow, period: tuple[float, float], word: Label) -> None:
+        """Write a word at either end of a period, if there is room. In a thin lane, it takes the place of a bar."""
+        start, end = period
+        bars = [*lane.role.list_periods(), *lane.is_banned.list_periods()]
+        has_bar = any(value and since < end and until > start for since, until, value in bars)
+        left = self.scale.locate(start) + PADDING_EM
+        last_left = self.scale.locate(end) - PADDING_EM - measure_label(word.text)
+        if (row.has_two_lines or not has_bar) and left <= last_left:
+            y = row.label_y + (0.1 if row.has_two_lines else 0)
+            scene.place(word._replace(x=x, y=y, align="left") for x in (min(left + SYMBOL_EM, last_left), last_left))

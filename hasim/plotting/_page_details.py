@@ -14,7 +14,7 @@ from hasim.replay.history.outage_phases import PHASES
 from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.views.labels import join_with_commas
-from hasim.views.timeline_columns import label_steps
+from hasim.views.timeline_columns import describe_step
 from hasim.views.timeline_series import ClientSeries, Outage, format_reason
 
 
@@ -23,12 +23,12 @@ def describe_page(chart: BlockChart, moments: Sequence[int], end: float) -> Time
     timeline = chart.timeline
     columns = []
     ends = [*chart.boundaries[1:], end]
-    for index, label in enumerate(label_steps(chart.steps, chart.lang)):
+    for index, step in enumerate(chart.steps):
         clock = to_local_time(timeline.origin + chart.times[index], timeline.timezone)
         time = f"{clock:%H:%M:%S}" if timeline.end < UNIT_SECONDS["days"] else f"{clock:%m-%d %H:%M}"
         area = _locate(chart, index + 0.5, index + 1.5, chart.rows[0].top, chart.bottom + chart.measure_labels())
         last_ms = None if ends[index] == inf else ceil(round(1000 * ends[index], 3)) - 1
-        columns.append(ColumnDetails(area=area, text=f"{time} {label}", last_ms=last_ms))
+        columns.append(ColumnDetails(area=area, text=f"{time} {describe_step(step, chart.lang)}", last_ms=last_ms))
 
     outages = []
     for block, rows in zip(chart.blocks, chart.rows, strict=True):

@@ -15,6 +15,7 @@ from matplotlib.ticker import MaxNLocator
 from hasim.i18n import translate
 from hasim.i18n.display import UNIT_SECONDS, choose_time_unit
 from hasim.plotting._axes import (
+    clamp,
     get_font_size,
     get_size,
     get_size_in_ems,
@@ -27,10 +28,16 @@ _MIN_SECONDS: Final = 20
 _LEAD_FRACTION: Final = 0.03
 
 
-def set_column_limits(ax: Axes, first: int, last: int, width: float, margin: float) -> None:
-    """Show some columns, followed by `margin` ems for labels, on an Axes that is `width` ems wide."""
-    left = first - 0.5
-    ax.set_xlim(left, left + (last + 1 - first) / max(0.5, 1 - margin / width))
+def set_column_limits(ax: Axes, first: int, last: int, width: float, margin: float, column: float = 0) -> None:
+    """Show some columns, followed by `margin` ems for labels, on an Axes that is `width` ems wide.
+
+    The first column gives up to half of its width if the others would otherwise be narrower than `column` ems.
+    """
+    span: float = last + 1 - first
+    if column:
+        span = clamp((width - margin) / column, span - 0.5, span)
+    left = last + 0.5 - span
+    ax.set_xlim(left, left + span / max(0.5, 1 - margin / width))
 
 
 def set_time_axis(ax: Axes, timeline: Timeline, lang: str, margin: float) -> float:

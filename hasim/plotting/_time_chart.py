@@ -6,7 +6,7 @@ Lengths are multiples of the font size, and y points down. The names of the rows
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from math import inf
 from typing import Final, NamedTuple
 
@@ -17,7 +17,7 @@ from matplotlib.transforms import Affine2D
 
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES, translate
-from hasim.i18n.display import format_downtime_parts, format_duration
+from hasim.i18n.display import format_duration
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
@@ -34,9 +34,10 @@ from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Sce
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.replay import Replay
+from hasim.views.labels import join_with_commas
 from hasim.views.states import SERVICE_STATES, StateStyle
-from hasim.views.timeline_columns import label_steps
-from hasim.views.timeline_series import ClientSeries, Outage, format_service
+from hasim.views.timeline_columns import OTHER_SYMBOL, label_steps
+from hasim.views.timeline_series import ClientSeries, Outage
 
 PADDING_EM: Final = 0.3
 NAME_GAP_EM: Final = 0.5
@@ -182,8 +183,9 @@ class TimeChart:
 
     def add_strip(
         self, scene: Scene, client: ClientSeries, outages: Sequence[Outage], top: float, bottom: float
-    ) -> None:
-        """Add the status of a service, with a bar for each outage and its length where there is room."""
+    ) -> list[Outage]:
+        """Add the status of a service, with a bar for each outage. Return those whose length has no room."""
+        words = []
         for start, end, status in client.status.list_periods():
             rect = self.locate_bar(start, end, top, bottom)
             tone = "ok" if status == "down" else SERVICE_STATES[status or "none"].tone
@@ -191,15 +193,17 @@ class TimeChart:
                 prefix = "current-client" if end == inf else "client"
                 scene.marks.append(Box(rect, self.pale_fills[tone], gid=f"{prefix}:{status}"))
             if rect and tone == "muted":
-                word = SERVICE_STATES[status or "none"].format_word(self.lang)
-                self.label_bar(scene, rect, [word], self.palette.muted, "status")
+                words.append((rect, SERVICE_STATES[status or "none"].format_word(self.lang)))
 
-        free_until = self.scale.locate(inf)
+        bars = []
+        unlabeled = []
+        free_until = self.margin_x - PADDING_EM
         sliver_end = 0.0
         for previous, outage in reversed(list(zip([None, *outages], outages, strict=False))):
             rect = self.locate_bar(outage.start, outage.end, top, bottom)
             if rect is None:
                 continue
+            bars.append(rect)
             state = self._classify_outage(outage)
             box, style = self._create_outage_box(rect, state)
             box = box._replace(gid=f"outage:{outage.state}")
@@ -208,48 +212,65 @@ class TimeChart:
             if previous and previous.end >= outage.start and outage.seconds < min(previous.seconds, _SLIVER_SECONDS):
                 sliver_end = max(sliver_end, rect.right)
             elif state != "brief":
-                self._label_outage(scene, outage, rect, (max(rect.right, sliver_end), free_until))
+                if not self._label_outage(scene, outage, rect, (max(rect.right, sliver_end), free_until)):
+                    unlabeled.append(outage)
                 free_until = rect.left
                 sliver_end = 0
 
-    def _label_outage(self, scene: Scene, outage: Outage, rect: Rect, free: tuple[float, float]) -> None:
-        """Write the length of an outage into its bar or the `free` range after it, or the state of an open one."""
+        for rect in bars:
+            scene.reserve(rect)
+        for rect, word in words:
+            self.label_bar(scene, rect, [word], self.palette.muted, "status")
+        return unlabeled
+
+    def _label_outage(self, scene: Scene, outage: Outage, rect: Rect, free: tuple[float, float]) -> bool:
+        """Write the length of an outage into its bar or the `free` range after it, and return whether it fits.
+
+        An open outage gets its state, which has precedence over its length so far.
+        """
         inside_color = self.background if outage.state == "down" else None
         if outage.end == inf:
             words = [SERVICE_STATES[outage.state].format_word(self.lang), translate(f"plot.{outage.state}", self.lang)]
             words.sort(key=measure_label, reverse=True)
+            if outage.seconds < inf:
+                so_far = format_duration(outage.seconds, self.lang)
+                text = translate(f"plot.so_far.{outage.state}", self.lang, duration=so_far)
+                if self.label_bar(scene, rect, [text], inside_color, "status"):
+                    return True
             self.label_bar(scene, rect, words, inside_color, "status")
-            return
+            return False
         text = format_duration(outage.seconds, self.lang)
         if len(outage.periods) > 1:
             text = format_total(outage.seconds, self.lang)
-        if not self.label_bar(scene, rect, [text], inside_color, "duration"):
-            left, right = free
-            label = Label(left + 0.15, rect.y, text, self.palette.error, "left", gid="duration")
-            if label.rect.right <= right + 0.1:
-                scene.place([label])
+        if self.label_bar(scene, rect, [text], inside_color, "duration"):
+            return True
+        left, right = free
+        label = Label(left + 0.15, rect.y, text, self.palette.error, "left", gid="duration")
+        return label.rect.right <= right + 0.1 and scene.place([label])
 
-    def list_outage_key(
-        self, service: str, outages: Sequence[Outage], total: float, duplicated: float
-    ) -> list[KeyEntry]:
-        """Return an entry for each kind of visible outage, and the parts of a `total` with `duplicated` seconds."""
-        visible = [outage for outage in outages if self.scale.overlaps(outage.start, outage.end)]
+    def list_outage_key(self, outages: Sequence[Outage], duplicated: Mapping[str, float]) -> list[KeyEntry]:
+        """Return an entry for each kind of visible outage.
+
+        `duplicated` has the seconds of each total in which a service ran on two nodes. A single one needs no name.
+        """
+        states = {self._classify_outage(each) for each in outages if self.scale.overlaps(each.start, each.end)}
+        texts = {state: translate(f"plot.{state}", self.lang) for state in sorted(states, reverse=True)}
+        parts = [f"{name} {format_duration(each, self.lang)}".strip() for name, each in duplicated.items() if each]
+        if parts:
+            texts["conflict"] = translate("plot.conflict_total", self.lang, parts=join_with_commas(parts, self.lang))
         entries = []
-        for state in sorted({self._classify_outage(outage) for outage in visible}, reverse=True):
+        for state, text in texts.items():
             box, style = self._create_outage_box(SWATCH, state)
-            entries.append(KeyEntry(translate(f"plot.{state}", self.lang), (box,), style))
-        is_evident = total == duplicated and any(outage.state == "conflict" for outage in visible)
-        if duplicated and not is_evident:
-            parts = format_downtime_parts(total, duplicated, self.lang)
-            entries.append(KeyEntry(f"{format_service(service, self.lang)} {parts}", gid="downtime"))
+            entries.append(KeyEntry(text, (box,), style))
         return entries
 
     # The steps on a time axis
 
     def list_visible_steps(self) -> list[TimelineStep]:
-        """Return the steps within the limits of a time axis. The axis itself shows the waits."""
+        """Return the steps within the limits of a time axis. It has no need for waits and quiet commands."""
         left, right, _, _ = self.scale
-        return [step for step in self.timeline.steps if left <= step.time <= right and step.verb != "wait"]
+        steps = [step for step in self.timeline.steps if left <= step.time <= right and step.verb != "wait"]
+        return [step for step in steps if not step.is_quiet]
 
     def list_symbol_rows(self, steps: Sequence[TimelineStep]) -> list[list[Label]]:
         """Return rows of symbols at y = 0, in which each step takes the first row with room. The key counts all."""
@@ -259,7 +280,7 @@ class TimeChart:
             row = next((row for row in rows if x - row[-1].x >= SYMBOL_EM), None)
             if row is None:
                 rows.append(row := [])
-            row.append(Label(x, 0, label.symbol, gid="symbol"))
+            row.append(Label(x, 0, label.symbol or OTHER_SYMBOL, gid="symbol"))
         # Symbols for only some of the steps would suggest that there were no others.
         return rows if len(rows) <= _MAX_SYMBOL_ROWS else []
 
@@ -274,9 +295,12 @@ class TimeChart:
             scene.marks += [label._replace(y=bottom + PADDING_EM + (index + 0.5) * LINE_HEIGHT) for label in row]
 
     def count_symbols(self, steps: Sequence[TimelineStep]) -> list[KeyEntry]:
-        """Return an entry for each verb, with its symbol and how often it occurs."""
-        counts = Counter(f"{label.symbol} {label.verb}" for label in label_steps(steps, self.lang))
-        return [KeyEntry(f"{text} ×{count}" if count > 1 else text, gid="verb") for text, count in counts.items()]
+        """Return an entry for each symbol, with its verbs and how often they occur."""
+        counts = Counter((label.symbol or OTHER_SYMBOL, label.verb) for label in label_steps(steps, self.lang))
+        verbs: dict[str, list[str]] = {}
+        for (symbol, verb), count in counts.items():
+            verbs.setdefault(symbol, []).append(f"{verb} ×{count}" if count > 1 else verb)
+        return [KeyEntry(f"{each} {join_with_commas(verbs[each], self.lang)}", gid="verb") for each in verbs]
 
     # The key
 

@@ -178,10 +178,10 @@ class PlotAccessor:
         A step is an action, a wait, or something that the cluster did by itself, such as an expiry. Its column shows
         the state in which it ended. A block has a strip that shows when the service was down, and a lane for each of
         its nodes. A lane shows whether the resource ran on that node, its fail count there against the migration
-        threshold, the state of the node, and the symbols of the steps that concerned it.
+        threshold, its bans, the state of the node, and the symbols of the steps that concerned it.
 
-        A new figure grows until every step has its words and every lane fits. A smaller Axes has symbols and a key.
-        Notes count the steps, services, lanes and fail counts that still do not fit.
+        A new figure grows until every step has its words and every lane fits. A smaller Axes has symbols for the
+        most common actions. Notes count the steps, services, lanes and fail counts that still do not fit.
 
         Parameters
         ----------
@@ -197,7 +197,8 @@ class PlotAccessor:
         Returns
         -------
         matplotlib.axes.Axes
-            Column n is centered on x = n, and column 0 is the start. Five or more identical steps share a column.
+            Column n is centered on x = n, and column 0 is the start. Five or more identical steps share a column,
+            and so do consecutive commands that neither act on the cluster nor change anything in the plot.
             On a time axis, x is in simulated seconds, even if the ticks show minutes, hours, or days.
             The y axis has no scale; `Session.failcounts` returns the numbers.
             The plot replaces its artists when the Axes is resized or zoomed, which discards changes made to them.

@@ -15,11 +15,11 @@ from matplotlib.figure import Figure
 from hasim.plotting._axes import create_figure, get_font_size, resolve_figsize, select_fonts, wrap_text
 from hasim.plotting._block_chart import (
     BlockChart,
+    count_fitting,
     fit_charts,
     label_columns,
     measure_margin,
     measure_names,
-    measure_symbols,
     measure_words,
 )
 from hasim.plotting._marks import LINE_HEIGHT, Label, Mark
@@ -166,13 +166,13 @@ def _create_charts(
     pairs = zip(timelines, blocks_by_side, strict=True)
     indent = max(measure_names(timeline.nodes, blocks, lang) for timeline, blocks in pairs)
     margin = max(measure_margin(blocks, lang) for blocks in blocks_by_side)
-    labels = label_columns([*sides[0], *sides[1]], blocks_by_side[0], timelines[0].nodes, lang)
+    labels = [label_columns(steps, timelines[0].nodes, lang) for steps in sides]
     count = len(sides[0])
     if width is None:
-        needed = (count + 1) * measure_words(labels) + indent + margin + 2 * _MARGIN_EM
+        needed = (count + 1) * max(map(measure_words, labels)) + indent + margin + 2 * _MARGIN_EM
         width = min(max(needed, _DEFAULT_WIDTH_EM), _MAX_WIDTH_EM)
     axes_width = width - 2 * _MARGIN_EM - indent
-    first = max(0, count - max(1, int((axes_width - margin) / measure_symbols(labels)) - 1))
+    first = count - count_fitting(labels, axes_width - margin)
 
     figure.set_figwidth(width * get_font_size() / 72)
     ax = figure.add_axes(((_MARGIN_EM + indent) / width, 0, axes_width / width, 1))

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from itertools import count
 from math import inf
 from typing import Final, NamedTuple
 
@@ -16,6 +18,7 @@ from hasim.i18n import translate
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     check_axes,
+    clamp,
     create_axes,
     finish_axes,
     get_font_size,
@@ -26,12 +29,14 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._block_chart import (
     BlockChart,
+    count_fitting,
+    fit_charts,
     format_column,
     label_columns,
+    measure_column,
     measure_height,
     measure_margin,
     measure_names,
-    measure_symbols,
     measure_words,
 )
 from hasim.plotting._marks import LINE_HEIGHT, Mark, Scene
@@ -43,11 +48,14 @@ from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
+from hasim.views.cluster import ClusterView
 from hasim.views.timeline_blocks import ServiceBlock, build_blocks
-from hasim.views.timeline_columns import StepLabel, merge_repeats
+from hasim.views.timeline_columns import OTHER_SYMBOL, StepLabel, merge_repeats
 from hasim.views.timeline_series import Moment
 
 MAX_PAGE_STEPS: Final = 20
+MAX_KEY_LINES: Final = 3
+_MIN_PAGE_STEPS: Final = 3
 _MAX_DEFAULT_STEPS: Final = 40
 """A longer history gets a time axis by default."""
 _MAX_WIDTH_EM, _TIME_WIDTH_EM = 400, 38
@@ -78,7 +86,7 @@ def plan_layout(timeline: Timeline, lang: str, resources: Sequence[str] | None =
     height = measure_height(blocks)
     if x == "time" or (x is None and len(steps) > _MAX_DEFAULT_STEPS):
         return Layout(blocks, None, indent, _TIME_WIDTH_EM, height + 2 * LINE_HEIGHT, footer=3.4)
-    labels = label_columns(steps, blocks, timeline.nodes, lang)
+    labels = label_columns(steps, timeline.nodes, lang)
     column = measure_words(labels)
     width = (len(steps) + 1) * column + measure_margin(blocks, lang)
     line_count = max((len(format_column(label, column)) for label in labels), default=0)
@@ -116,7 +124,7 @@ def plot_failcounts(
     else:
         # The layout engine has not yet widened the Axes of a new figure.
         width = layout.width if ax is None else get_size_in_ems(axes)[0]
-        _set_step_axis(axes, label_columns(steps, blocks, timeline.nodes, lang), width, margin)
+        _set_step_axis(axes, label_columns(steps, timeline.nodes, lang), width, margin)
 
     def draw_chart() -> list[Artist]:
         chart = BlockChart(axes, timeline, lang, blocks, steps, end=end, indent=indent)
@@ -124,8 +132,8 @@ def plot_failcounts(
         if steps is None:
             return chart.draw([_list_time_marks(chart, legend=legend)])
         earlier = [step for number, step in enumerate(steps, 1) if number < chart.scale.left]
-        key = chart.arrange(chart.height, count_hidden_steps(earlier, "earlier", lang), legend=legend)
-        return chart.draw([key + chart.list_marks() + chart.list_column_marks()])
+        key = fit_charts([chart], count_hidden_steps(earlier, "earlier", lang), chart.height, legend=legend)
+        return chart.draw([chart.arrange(chart.height, key) + chart.list_marks() + chart.list_column_marks()])
 
     axes.add_artist(ChartUpdater(axes, draw_chart))
     return _add_title(axes, _name_subject(blocks), describe_failcounts(timeline, lang, blocks), lang, indent)
@@ -133,8 +141,7 @@ def plot_failcounts(
 
 def _set_step_axis(ax: Axes, labels: Sequence[StepLabel], width: float, margin: float) -> None:
     """Give each column a tick, whose label has as many words as the current width allows."""
-    capacity = max(1, int((width - margin) / measure_symbols(labels)) - 1)
-    set_column_limits(ax, max(0, len(labels) - capacity), len(labels), width, margin)
+    set_column_limits(ax, len(labels) - count_fitting([labels], width - margin), len(labels), width, margin)
 
     def format_tick(x: float, _: object) -> str:
         left, right = ax.get_xlim()
@@ -146,7 +153,7 @@ def _set_step_axis(ax: Axes, labels: Sequence[StepLabel], width: float, margin: 
     ax.xaxis.set_major_formatter(format_tick)
     ax.tick_params("x", length=0, labelsize=SMALL_FONT_SCALE * get_font_size())
     # Any label may later become a symbol, so each needs the fonts of all.
-    sample = "".join(f"{label.symbol}{label}" for label in labels)
+    sample = "".join(f"{label.symbol or OTHER_SYMBOL}{label}" for label in labels)
     texts = [tick.label1 for tick in ax.xaxis.get_major_ticks()]
     select_fonts(texts, sample)
     left, right = ax.get_xlim()
@@ -159,7 +166,8 @@ def _set_step_axis(ax: Axes, labels: Sequence[StepLabel], width: float, margin: 
 def _list_time_marks(chart: BlockChart, *, legend: bool) -> list[Mark]:
     """Return the marks of a chart over time, with the symbols of the steps below the blocks."""
     symbol_rows = chart.list_symbol_rows(chart.steps)
-    key = chart.arrange(chart.height - len(symbol_rows) * LINE_HEIGHT - PADDING_EM, legend=legend)
+    height = chart.height - len(symbol_rows) * LINE_HEIGHT - PADDING_EM
+    key = chart.arrange(height, fit_charts([chart], [], height, legend=legend))
     scene = Scene(chart.width, chart.height)
     chart.add_symbol_rows(scene, chart.steps, symbol_rows, chart.rows[0].top, chart.bottom)
     return key + chart.list_marks() + scene.marks
@@ -167,8 +175,8 @@ def _list_time_marks(chart: BlockChart, *, legend: bool) -> list[Mark]:
 
 def count_hidden_steps(steps: Sequence[TimelineStep], direction: str, lang: str) -> list[KeyEntry]:
     """Return the note that counts some "earlier" or "later" steps, if there are any."""
-    count = sum(step.repeats for step in steps)
-    return [KeyEntry(translate(f"plot.page.{direction}", lang, count=count), gid=direction)] if count else []
+    total = sum(step.repeats for step in steps)
+    return [KeyEntry(translate(f"plot.page.{direction}", lang, count=total), gid=direction)] if total else []
 
 
 def _read_since(session: Replay, start: float) -> Timeline:
@@ -205,50 +213,117 @@ def plot_recent_failcounts(
     ax.set_axis_off()
     recent = _read_since(session, inf)
     (steps,) = merge_repeats(recent.steps)
-    width, _ = get_size_in_ems(ax)
-    margin = measure_margin(blocks, lang)
-    column = measure_symbols(label_columns(steps[-MAX_PAGE_STEPS:], blocks, recent.nodes, lang))
-    capacity = min(max(1, int((width - margin) / column) - 1), MAX_PAGE_STEPS)
-    last_page = max(len(steps) - 1, 0) // capacity
-
-    changes = sorted({time for block in blocks for time in block.list_changes()})
-    times = [min(moment.locate(changes, recent.actions), recent.end) for moment in moments] or [recent.end]
-    indexes_by_page: dict[int, list[int]] = {}
-    for index, time in enumerate(times):
-        later_count = len(steps) - bisect_right(steps, time, key=lambda step: step.time)
-        number = later_count // capacity if page is None else page
-        indexes_by_page.setdefault(min(number, last_page), []).append(index)
+    times = _locate_moments(moments, blocks, recent)
+    begun_counts = [bisect_right(steps, time, key=lambda step: step.time) for time in times]
 
     marks: list[list[Mark]] = [[] for _ in times]
-    pages = []
-    for number, indexes in sorted(indexes_by_page.items(), reverse=True):
-        stop = len(steps) - number * capacity
-        first = max(0, stop - capacity)
+    pages: list[TimelinePage] = []
+    remaining = list(range(len(times)))
+    for current in _Pager(session, steps, ax, lang, indent, selected, has_links=bool(moments)).iter_pages(blocks):
+        chart = current.chart
+        indexes = remaining  # The earliest page takes all that are left.
+        if current.first and page is None:
+            indexes = [index for index in remaining if begun_counts[index] > current.first]
+        elif current.first and current.number != page:
+            continue
+        if not indexes:
+            continue
+        shared = chart.arrange(chart.height, current.key) + chart.list_column_marks()
+        for index in indexes:
+            marks[index] = shared + current.list_marks(times[index], moments[index].view if moments else None)
+        if not pages:
+            latest = chart
+        pages.insert(0, describe_page(chart, indexes, current.end))
+        remaining = [index for index in remaining if index not in indexes]
+        if not remaining:
+            break
+
+    ax.set_xlim(latest.scale.left, latest.scale.right)
+    latest.draw(marks)
+    alt_text = describe_failcounts(latest.timeline, lang, latest.all_blocks, latest.steps)
+    _add_title(ax, _name_subject(latest.all_blocks), alt_text, lang, indent, controls, has_counts=latest.has_counts)
+    return pages
+
+
+def _locate_moments(moments: Sequence[Moment], blocks: Sequence[ServiceBlock], timeline: Timeline) -> list[float]:
+    """Return the seconds of each moment, or only those of the present if there are none."""
+    changes = sorted({time for block in blocks for time in block.list_changes()})
+    return [min(moment.locate(changes, timeline.actions), timeline.end) for moment in moments] or [timeline.end]
+
+
+class _Page(NamedTuple):
+    """The chart and the key of the steps from the index `first`, which last from `start` to `end` seconds."""
+
+    number: int
+    first: int
+    start: float
+    end: float
+    chart: BlockChart
+    key: list[list[KeyEntry]]
+
+    def list_marks(self, time: float, view: ClusterView | None) -> list[Mark]:
+        """Return the blocks and the cursor at a time, or at the nearest edge of the page."""
+        nearest = clamp(time, self.start - _MILLISECOND / 2, self.end)
+        return self.chart.list_marks(nearest, view if nearest == time else None) + self.chart.list_cursor(nearest)
+
+
+@dataclass(frozen=True, slots=True)
+class _Pager:
+    """The division of the steps into pages, each with as many steps as its labels and its key have room for."""
+
+    session: Replay
+    steps: Sequence[TimelineStep]
+    ax: Axes
+    lang: str
+    indent: float
+    selected: str
+    has_links: bool
+
+    def iter_pages(self, blocks: Sequence[ServiceBlock]) -> Iterator[_Page]:
+        """Yield the pages from the present backward. `blocks` are those of the last steps."""
+        margin = measure_margin(blocks, self.lang)
+        room = get_size_in_ems(self.ax)[0] - margin
+        stop = len(self.steps)
+        for number in count():
+            candidates = self.steps[max(0, stop - MAX_PAGE_STEPS) : stop]
+            labels = label_columns(candidates, tuple(self.session.world.machines), self.lang)
+            page = self._fit_page(number, count_fitting([labels], room, start=0.5), stop, margin)
+            yield page
+            stop = page.first
+            if not stop:
+                return
+
+    def _fit_page(self, number: int, length: int, stop: int, margin: float) -> _Page:
+        """Return the page of at most `length` steps before `stop`. Fewer steps need fewer rows and a shorter key."""
+        crowded = None
+        while True:
+            page = self._create_page(number, stop - length, stop, margin)
+            if len(page.key) <= MAX_KEY_LINES or length <= 1:
+                if not page.chart.hides_events:
+                    return page
+                crowded = crowded or page
+                if length <= _MIN_PAGE_STEPS:  # Nothing was gained by leaving out steps.
+                    return crowded
+            length = length * 2 // 3
+
+    def _create_page(self, number: int, first: int, stop: int, margin: float) -> _Page:
+        steps, lang = self.steps, self.lang
         start = steps[first].time if first else -inf
         end = steps[stop].time - _MILLISECOND / 2 if number else inf
-        timeline = _read_since(session, start)
-        if number:
-            blocks = build_blocks(timeline, selected=selected, since=start, until=end)
-        elif len(indexes_by_page) > 1:
-            blocks = build_recent_blocks(session, selected)
+        timeline = _read_since(self.session, start)
+        blocks = build_blocks(timeline, selected=self.selected, since=start, until=end)
         shown = [block.crop(start, end) for block in blocks]
-        set_column_limits(ax, 0, stop - first, width, measure_margin(blocks, lang))
-        chart = BlockChart(ax, timeline, lang, shown, steps[first:stop], indent=indent, selected=selected)
+        column = measure_column(label_columns(steps[first:stop], timeline.nodes, lang))
+        margin = max(margin, measure_margin(shown, lang))
+        set_column_limits(self.ax, 0, stop - first, get_size_in_ems(self.ax)[0], margin, column)
+        chart = BlockChart(
+            self.ax, timeline, lang, shown, steps[first:stop], indent=self.indent, selected=self.selected
+        )
 
         links = count_hidden_steps(steps[:first], "earlier", lang) + count_hidden_steps(steps[stop:], "later", lang)
-        if moments:
+        if self.has_links:
             links = [_create_link(link, number, chart.palette.accent) for link in links]
-        shared = chart.arrange(chart.height, links) + chart.list_column_marks()
-        for index in indexes:
-            time = min(max(times[index], start - _MILLISECOND / 2), end)
-            view = moments[index].view if moments and time == times[index] else None
-            marks[index] = shared + chart.list_marks(time, view) + chart.list_cursor(time)
-        pages.append(describe_page(chart, indexes, end))
-
-    chart.draw(marks)
-    alt_text = describe_failcounts(timeline, lang, shown, steps[first:stop])
-    _add_title(ax, _name_subject(blocks), alt_text, lang, indent, controls, has_counts=chart.has_counts)
-    return pages
+        return _Page(number, first, start, end, chart, fit_charts([chart], links, chart.height))
 
 
 def _create_link(note: KeyEntry, page: int, color: str) -> KeyEntry:

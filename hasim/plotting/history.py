@@ -42,6 +42,7 @@ from hasim.views.timeline_series import (
     build_client_series,
     build_placement_series,
     is_exclusive,
+    name_strip,
 )
 
 _MIN_ROW_EM, _STRIP_EM, _MAX_NAME_EM, _MIN_MARGIN_EM, _MAX_MARGIN_EM = 1.3, 1.5, 9, 6, 12
@@ -99,13 +100,14 @@ class _HistoryChart(TimeChart):
         downtime, duplicated = (series.current for series in accumulate_downtime(self.timeline, client))
         entries = self.count_symbols(steps)
         if has_strip:
-            entries += self.list_outage_key(client.service, outages, downtime, duplicated)
+            entries += self.list_outage_key(outages, {"": duplicated})
         key = self.wrap_key(entries) if legend and spare_height > 2 else []
         scene.marks += self.list_key_marks(key, top=0)
         top = rows_top = len(key) * LINE_HEIGHT + 0.2
         if has_strip:
             y = top + _STRIP_EM / 2
-            scene.marks.append(Label(-NAME_GAP_EM, y, translate("plot.client", self.lang), align="right", gid="name"))
+            name = shorten_text(name_strip(client.service, self.lang), _MAX_NAME_EM, SMALL_FONT_SCALE)
+            scene.marks.append(Label(-NAME_GAP_EM, y, name, align="right", gid="name"))
             self.add_strip(scene, client, outages, top, top + _STRIP_EM)
             total = format_total(downtime, self.lang)
             scene.marks += self.list_margin_label(y, total, self.palette.error, "total")

@@ -12,10 +12,11 @@ from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
 from hasim.views.labels import format_fail_count, join_with_commas
-from hasim.views.states import NODE_STATES, RESOURCE_STATES
+from hasim.views.states import RESOURCE_STATES
 from hasim.views.timeline_blocks import Lane, ServiceBlock, build_blocks
 from hasim.views.timeline_columns import label_steps, merge_repeats
 from hasim.views.timeline_series import (
+    LANE_STATES,
     ClientSeries,
     PlacementSegment,
     StepSeries,
@@ -164,11 +165,14 @@ def _describe_lanes(block: ServiceBlock, placement: StepSeries[PlacementSegment]
     # The lanes with failures come first, so that they survive the truncation.
     lanes = sorted(block.lanes, key=lambda lane: not lane.has_failed)
     yield from _truncate([_describe_counts(lane, lang) for lane in lanes], lang)
+    banned = [lane.node for lane in own_lanes if lane.is_banned.current]
+    if banned:
+        yield translate("plot.alt.banned", lang, resource=block.primitive, nodes=format_list(banned, lang))
     yield format_threshold(own_lanes[0].threshold.current, lang)
 
 
 def _describe_states(lane: Lane, lang: str) -> str:
-    states = [NODE_STATES[state].format_word(lang) for state in lane.state.values]
+    states = [LANE_STATES[state].format_word(lang) for state in lane.state.values]
     return f"{lane.node}: {_join_steps(states)}"
 
 

@@ -10,6 +10,7 @@ from typing import Final, TypeAlias, TypeVar
 
 from hasim.core.cib import Cib
 from hasim.core.cib.timestamp import read_timestamp
+from hasim.core.moves import read_bans
 from hasim.core.node import NodeKind
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
@@ -32,7 +33,7 @@ from hasim.views.cluster import (
     ResourceView,
 )
 from hasim.views.mechanisms import collect_mechanisms
-from hasim.views.resource_hierarchy import list_primitives, read_bans
+from hasim.views.resource_hierarchy import list_primitives
 from hasim.views.session_protocol import SchedulerInput, SessionLike, find_scheduler_input, get_world
 
 _NODE_KINDS = {NodeKind.CLUSTER: "", NodeKind.REMOTE: "remote", NodeKind.GUEST: "guest"}

@@ -1,4 +1,4 @@
-"""Read the resource hierarchy and the explicit bans from a CIB."""
+"""Read the resource hierarchy from a CIB."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -7,7 +7,7 @@ from typing import Final
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.remote import is_connection
 from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
-from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE, PROMOTED_ROLES
+from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 
 CONTAINERS: Final = ("group", "clone", "master", "bundle")
 
@@ -67,16 +67,3 @@ def _walk(container: Element, parents: tuple[Element, ...]) -> Iterator[Configur
             yield ConfiguredPrimitive(child, parents)
         elif child.tag in CONTAINERS:
             yield from _walk(child, (*parents, child))
-
-
-def read_bans(cib: Cib) -> dict[str, dict[str, str]]:
-    """Return the ids of the -INFINITY location constraints that name a node, by resource and node."""
-    bans: dict[str, dict[str, str]] = {}
-    for location in cib.constraints.all("rsc_location"):
-        node = location.get("node")
-        resource = location.get("rsc")
-        is_ban = (location.get("score") or "").upper() == "-INFINITY"
-        only_prevents_promotion = location.get("role") in PROMOTED_ROLES
-        if node and resource and is_ban and not only_prevents_promotion:
-            bans.setdefault(resource, {})[node] = location.id
-    return bans

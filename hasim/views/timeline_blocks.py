@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE
-from hasim.replay.history.timeline import WEBSITE, Timeline
+from hasim.replay.history.timeline import WEBSITE, BanInterval, PlacementInterval, Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.log.verbs import get_verb_specs
 from hasim.views.cluster import ClusterView, ResourceView
@@ -26,6 +26,7 @@ from hasim.views.timeline_series import (
     list_by_importance,
 )
 
+_MILLISECOND, _COMMAND_SECONDS = 0.001, 1
 _BLANK: Final = StepSeries.from_changes("", [])
 
 
@@ -42,6 +43,7 @@ class Lane(NamedTuple):
     role: StepSeries[str]
     fail_count: StepSeries[int]
     threshold: StepSeries[int]
+    is_banned: StepSeries[bool]
     state: StepSeries[str]
     expiries: tuple[float, ...]
 
@@ -56,7 +58,8 @@ class Lane(NamedTuple):
 
     def list_changes(self) -> list[float]:
         """Return the times at which anything in the lane changes, in no particular order."""
-        return [*self.role.times, *self.fail_count.times, *self.threshold.times, *self.state.times]
+        series = self.role, self.fail_count, self.threshold, self.is_banned, self.state
+        return [time for each in series for time in each.times]
 
     def crop(self, start: float, end: float) -> Lane:
         """Return the history from `start` as it was known at `end`."""
@@ -64,6 +67,7 @@ class Lane(NamedTuple):
             role=self.role.crop(start, end),
             fail_count=self.fail_count.crop(start, end),
             threshold=self.threshold.crop(start, end),
+            is_banned=self.is_banned.crop(start, end),
             state=self.state.crop(start, end),
             expiries=tuple(time for time in self.expiries if start <= time <= end),
         )
@@ -118,6 +122,11 @@ class ServiceBlock(NamedTuple):
         return self.members[0] if len(self.members) == 1 else self.service
 
     @property
+    def has_strip(self) -> bool:
+        """Whether the block has a status to show. Among several blocks, a resource without clients has none."""
+        return self.client.status is not _BLANK
+
+    @property
     def shows_several_members(self) -> bool:
         """Whether any lane belongs to a member other than `primitive`."""
         return any(lane.resource != self.primitive for lane in self.lanes)
@@ -147,11 +156,24 @@ class ServiceBlock(NamedTuple):
         if named and not any(map(self.includes, named)):
             return []
         lanes = []
-        for node in step.nodes:
+        for node in step.nodes or (self._find_changed_nodes(step) if named else ()):
             on_node = [lane for lane in self.lanes if lane.node == node]
             on_node.sort(key=lambda lane: (lane.resource not in named, lane.resource != self.primitive))
             lanes += on_node[:1]
         return lanes
+
+    def _find_changed_nodes(self, step: TimelineStep) -> list[str]:
+        """Return the nodes of a step that names none: where it lifts a ban, or where the service stops or starts."""
+        if step.verb not in ("unmove", "stop", "start"):
+            return []
+        before = step.time - _MILLISECOND / 2
+        after = step.time + _COMMAND_SECONDS
+        banned = [lane.node for lane in self.lanes if lane.is_banned.get(before) and not lane.is_banned.get(after)]
+        if banned and step.verb == "unmove":
+            return banned
+        hosts = [lane.node for lane in self.lanes if lane.role.get(before)]
+        starts = sorted((time, lane.node) for lane in self.lanes for time in lane.role.times if time > before)
+        return hosts or [node for _, node in starts[:1]]
 
     def crop(self, start: float, end: float) -> ServiceBlock:
         """Return the history from `start` as it was known at `end`."""
@@ -220,19 +242,19 @@ def build_blocks(
     """Return the blocks of some resources in the order of the configuration, with those that have clients first.
 
     `resources` defaults to `list_affected_services`. A single block has a lane for every node, and several have lanes
-    where they ran, failed or were acted on between `since` and `until` seconds. The lanes of a group show the
-    `selected` member, or else the one that stopped most often.
+    where they ran, failed, were banned or were acted on between `since` and `until` seconds. The lanes of a group show
+    the `selected` member, or else the one that stopped most often.
     """
     resources = resources or list_affected_services(timeline, selected, since, until)
     members = _group_by_service(timeline, resources)
     failures = _find_failures(timeline, since, until)
     ranking = _rank_primitives(timeline, {name for name, _ in failures}, selected, since)
     states = {node: build_states(timeline, node) for node in timeline.nodes}
-    placed = {(row.resource, row.node) for row in timeline.placement if timeline.resolve_end(row.end) >= since}
-    ran_or_failed = placed | failures
+    rows: list[PlacementInterval | BanInterval] = [*timeline.placement, *timeline.bans]
+    used = failures | {(row.resource, row.node) for row in rows if timeline.resolve_end(row.end) >= since}
     is_single = len(members) == 1
     steps = _select_steps(timeline, since, until)
-    unplaced = _find_unplaced_nodes(timeline, steps, members, ran_or_failed)
+    unplaced = _find_unplaced_nodes(timeline, steps, members, used)
 
     blocks = []
     # The first two lists only set the order.
@@ -247,7 +269,7 @@ def build_blocks(
         for node, state in states.items():
             # The other members have a lane only where they failed.
             names = [name for name in others if (name, node) in failures]
-            if is_single or node in concerned or (primitive, node) in ran_or_failed:
+            if is_single or node in concerned or (primitive, node) in used:
                 names.append(primitive)
             lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
 
@@ -322,6 +344,7 @@ def _rank_primitives(timeline: Timeline, failed: Collection[str], selected: str,
 def _build_lane(timeline: Timeline, resource: str, node: str, state: StepSeries[str]) -> Lane:
     """Return the history of a primitive on a node. `state` is the history of the node itself."""
     thresholds = [(row.threshold, row.start, row.end) for row in timeline.thresholds if row.resource == resource]
+    bans = [(True, row.start, row.end) for row in timeline.bans if (row.resource, row.node) == (resource, node)]
     counts = [row for row in timeline.fail_counts if row.resource == resource and row.node == node]
     initial_count = next((row.fail_count for row in counts if row.cause == "initial"), 0)
     return Lane(
@@ -331,6 +354,7 @@ def _build_lane(timeline: Timeline, resource: str, node: str, state: StepSeries[
         role=build_roles(timeline, resource, node),
         fail_count=StepSeries.from_changes(initial_count, [(row.time, row.fail_count) for row in counts]),
         threshold=StepSeries.from_intervals(thresholds, timeline.start, default=0),
+        is_banned=StepSeries.from_intervals(bans, timeline.start, default=False),
         state=state,
         expiries=tuple(row.time for row in counts if row.cause == "expired"),
     )

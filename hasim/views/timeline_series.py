@@ -16,8 +16,11 @@ from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE
 from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import ClusterView
+from hasim.views.states import NODE_STATES, StateStyle
 
-LOST_STATES: Final = ("off", "offline", "fenced", "inquorate", "split")
+LANE_STATES: Final = {**NODE_STATES, "unfenced": StateStyle("plot.unfenced", "error", "solid")}
+"""The states of a node in the timeline."""
+LOST_STATES: Final = ("off", "offline", "unfenced", "fenced", "inquorate", "split")
 """The states of a node that is down or cut off."""
 _TRANSIENT_SECONDS: Final = 1.5
 """A node passes through shorter states whenever it joins the cluster or is reset."""
@@ -332,9 +335,13 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
 
 
 def build_states(timeline: Timeline, node: str) -> StepSeries[str]:
-    """Return the states of a node: those of `NodeStateReader.read`, or "fenced" until it rejoins the cluster."""
+    """Return the states of a node: those of `NodeStateReader.read`, or "fenced" until it rejoins the cluster.
+
+    A lost node is "unfenced" from the first failure to fence it.
+    """
     rows = [(row.state, row.start, row.end) for row in timeline.node_states if row.node == node]
     fence_times = [event.time for event in timeline.fencings if event.node == node]
+    failure_times = [event.time for event in timeline.failed_fencings if event.node == node]
     action_times = {action.time for action in timeline.actions}
     changes: list[tuple[float, str]] = []
     recorded = StepSeries.from_intervals(rows, timeline.start, default="off")
@@ -342,6 +349,10 @@ def build_states(timeline: Timeline, node: str) -> StepSeries[str]:
     for period in recorded.list_periods():
         new_changes = _list_state_changes(period, shown_state, fence_times, action_times)
         if new_changes:
+            until = next((time for time, state in new_changes if state == "fenced"), period.end)
+            failures = [time for time in failure_times if period.start < time < until]
+            if failures and period.value in LOST_STATES:
+                new_changes = sorted([*new_changes, (failures[0], "unfenced")], key=itemgetter(0))
             changes += new_changes
             _, shown_state = changes[-1]
     _, initial = changes[0]
@@ -431,6 +442,11 @@ def format_reason(reason: str, lang: str) -> str:
 def format_service(service: str, lang: str) -> str:
     """Return the name of a service."""
     return translate("plot.service.website", lang) if service == WEBSITE else service
+
+
+def name_strip(service: str, lang: str) -> str:
+    """Return the name of a service's strip. Only the website has a client in the diagram."""
+    return translate("plot.client", lang) if service == WEBSITE else service
 
 
 def format_threshold(threshold: int, lang: str) -> str:

@@ -117,7 +117,7 @@ def test_unknown_verb_raises(initial: Cluster) -> None:
 def test_symbols_tell_the_verbs_of_the_history_apart() -> None:
     """The history calls the three omitted verbs "kill", "freeze", and "power-off" or "power-on"."""
     omitted = ("kill_corosync", "freeze_sbd", "power")
-    symbols = [verb.symbol for name, verb in get_verb_specs().items() if name not in omitted]
+    symbols = [verb.symbol for name, verb in get_verb_specs().items() if verb.symbol and name not in omitted]
     assert len(set(symbols)) == len(symbols)
     font = font_manager.get_font(font_manager.findfont("DejaVu Sans"))
     assert [symbol for symbol in symbols if not font.get_char_index(ord(symbol))] == []

@@ -13,7 +13,8 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from matplotlib.text import Text
 
-from hasim.views.states import NODE_STATES, RESOURCE_STATES
+from hasim.views.states import RESOURCE_STATES
+from hasim.views.timeline_series import LANE_STATES
 
 TOLERANCE_PX = 3
 """The allowed overlap between text boxes, in pixels. The boxes include some space around the glyphs."""
@@ -67,16 +68,19 @@ def read_columns(ax: Axes) -> list[list[str]]:
 
 
 def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
-    """Yield what the Board's timeline draws without a word in its key."""
+    """Yield what the Board's timeline draws without a word in its key, and whether the key is too long."""
     key = [text.get_text() for text in ax.texts if text.get_gid() in ("key", "verb")]
     shapes = {str(patch.get_gid()).removeprefix("current-") for patch in ax.patches}
-    for kind, styles in (("state", NODE_STATES), ("role", RESOURCE_STATES)):
+    for kind, styles in (("state", LANE_STATES), ("role", RESOURCE_STATES)):
         for value in {gid.partition("=")[2] for gid in shapes if gid.startswith(f"{kind}:")}:
             if styles[value].format_word(lang) not in " ".join(key):
                 yield f"the {kind} {value} has no label"
     for first_line, *_ in read_columns(ax):
         if len(first_line) == 1 and not any(entry.startswith(f"{first_line} ") for entry in key):
             yield f"the symbol {first_line} has no word"
+    lines = {text.get_position()[1] for text in ax.texts if text.get_gid() in ("key", "verb", "omitted", "earlier")}
+    if len(lines) > 3:
+        yield f"the key has {len(lines)} lines"
     gids = {text.get_gid() for text in ax.texts}
     if "duration" in gids and "total" not in gids:
         yield "the outages have no total"

@@ -1,6 +1,8 @@
 """The timeline has a column for each step, which shows the state in which that step ended."""
 
 import re
+from itertools import pairwise
+from math import inf
 from random import Random
 from typing import NamedTuple
 
@@ -8,9 +10,14 @@ import pytest
 from matplotlib.axes import Axes
 
 from hasim import Cluster, Session
+from hasim.course import load_task
+from hasim.i18n import translate
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
+from hasim.replay.history.timeline_steps import list_boundaries
 from hasim.replay.log.verbs import format_verb
+from hasim.views.timeline_blocks import build_blocks
+from hasim.views.timeline_columns import HANDOVER_SECONDS, merge_repeats, sample_block
 from tests.plotting.inspection import find_defects, find_omissions, read_columns
 from tests.plotting.test_time_plots import plot_board, read_extents, read_labels
 from tests.support.input_strategies import start_session
@@ -70,7 +77,7 @@ def test_each_column_has_the_words_and_the_result_of_its_action(seed: int) -> No
         assert find_defects(ax.figure) == []
         if any("×" in tick for tick in ticks):
             return  # A long run shares a column.
-        assert [tick.split() for tick in ticks] == [[word for word in each.words if word != name] for each in outcomes]
+        assert [re.sub(" (on|to) ", " ", tick).split() for tick in ticks] == [each.words for each in outcomes]
         numbers = [text for text in ax.texts if text.get_gid().startswith("count:")]
         for node in cluster.nodes:
             written = [text for text in numbers if text.get_gid() == f"count:{node}"]
@@ -91,10 +98,11 @@ def test_board_shows_each_action_in_the_lane_of_its_node(seed: int) -> None:
     ax = plot_board(cluster)
     lanes = {text.get_position()[1]: text.get_text() for text in ax.texts if text.get_gid() == "name"}
     steps = cluster.replay.timeline().steps
-    if len(read_columns(ax)) < len(outcomes):
-        assert any("×" in "".join(lines) for lines in read_columns(ax))
-        return
-    for x, (outcome, step) in enumerate(zip(outcomes, steps, strict=True), 1):
+    if any("×" in "".join(lines) for lines in read_columns(ax)):
+        return  # A long run shares a column.
+    first = len(outcomes) - len(read_columns(ax))
+    assert bool(first) == bool(read_labels(ax, "earlier"))
+    for x, (outcome, step) in enumerate(zip(outcomes[first:], steps[first:], strict=True), 1):
         heights = [text.get_position()[1] for text in ax.texts if text.get_gid() == f"symbol:{x}"]
         nearest = {lanes[min(lanes, key=lambda y: abs(y - height + 0.3))] for height in heights if step.nodes}
         assert nearest == set(cluster.nodes).intersection(outcome.words)
@@ -125,12 +133,15 @@ def test_pages_have_every_step_once_and_count_the_others(lang: str) -> None:
     ("line", "ticks"),
     [
         ("crm_mon -1; cat /etc/hosts", []),
-        ("for i in 1 2 3; do pkill -9 httpd; sleep 15; done", ["kill node1"] * 3),
+        ("for i in 1 2 3; do pkill -9 httpd; sleep 15; done", ["kill httpd on node1"] * 3),
         ("crm node standby node2; sleep 20; crm node online node2", ["standby node2", "online node2"]),
-        ("crm node standby node2; pkill -9 httpd", ["standby node2", "kill node1"]),
-        ("pkill -9 httpd && sleep 15 && crm resource cleanup httpd", ["kill node1", "cleanup node1"]),
+        ("crm node standby node2; pkill -9 httpd", ["standby node2", "kill httpd on node1"]),
+        ("pkill -9 httpd && sleep 15 && crm resource cleanup httpd", ["kill httpd on node1", "cleanup httpd on node1"]),
         ("pcs node standby --all", ["standby node1 node2"]),
-        ("crm resource move web node1", ["move (not possible) node1"]),
+        ("crm resource move web node1", ["move (not possible) web to node1"]),
+        ("cp /etc/hosts /root/hosts", ["cp on node1"]),
+        ("cp /etc/hosts /root/hosts; mkdir /root/old; crm node standby node2", ["2 commands", "standby node2"]),
+        ("mkdir /root/old; systemctl stop pacemaker", ["mkdir on node1", "systemctl stop on node1"]),
         ("sleep 20; sleep 70", ["wait 90 s"]),
     ],
 )
@@ -158,7 +169,7 @@ def test_long_run_shares_a_column_with_the_sum_of_its_outages() -> None:
     cluster.fault("crash-loop", resource="web", node="a")
     cluster.wait(300)
     ax = cluster.plot.failcounts()
-    assert read_ticks(ax) == ["crash loop a", "crash ×8 a", "wait 228.2 s"]
+    assert read_ticks(ax) == ["crash loop web on a", "crash ×8 web on a", "wait 228.2 s"]
     assert read_labels(ax, "count:a") == ["8"]
     assert read_labels(ax, "duration") == [f"total {cluster.downtime()['seconds'].sum():.1f} s"]
 
@@ -193,3 +204,143 @@ def test_small_axes_has_symbols_and_a_long_history_has_a_time_axis() -> None:
     assert set(read_labels(small, "verb")) == {"‖ standby", "▷ online"}
     with pytest.raises(ValueError, match="time"):
         cluster.plot(x="seconds")
+
+
+def play_reboots(seed: int) -> Cluster:
+    """Return a cluster whose services fail back, after reboots and other actions that may not have ended."""
+    rng = Random(seed)
+    nodes = ["ash", "elm", "fir"][: rng.randint(2, 3)]
+    cluster = Cluster(nodes, migration_threshold=rng.randint(1, 2), failure_timeout=rng.choice([0, 40]))
+    for name in ["web", "db"][: rng.randint(1, 2)]:
+        cluster.add_resource(name, preferred_node=rng.choice(nodes), start_time=rng.choice([0, 15]))
+    for kind in rng.choices(["reboot", "kill", "standby", "wait"], [4, 2, 1, 1], k=rng.randint(2, 6)):
+        node = rng.choice(nodes)
+        if kind == "reboot":
+            cluster.run(node, "reboot")
+        elif kind == "kill" and cluster.running()["web"]:
+            cluster.kill("web", cluster.running()["web"][0], settle=False)
+        elif kind == "standby":
+            cluster.run(node, f"crm node standby {node}; sleep 20; crm node online {node}")
+        else:
+            cluster.wait(100)
+        if rng.random() < 0.8:
+            cluster.settle()
+    return cluster
+
+
+@pytest.mark.exhaustive(sample=4)
+@pytest.mark.parametrize("seed", range(100))
+def test_column_has_a_bar_for_each_node_on_which_the_service_ran(seed: int) -> None:
+    cluster = play_reboots(seed)
+    timeline = cluster.replay.timeline()
+    (steps,) = merge_repeats(timeline.steps)
+    times = list_boundaries(steps)
+    for block in build_blocks(timeline):
+        lanes = sample_block(block, times).lanes
+        rows = [row for row in timeline.placement if row.resource == block.primitive]
+        runs = [(row.node, row.start if row.start > timeline.start else -inf, row.end or inf) for row in rows]
+        for x, (start, end) in enumerate(pairwise([*times, inf]), 1):
+            during = [(node, since, until) for node, since, until in runs if since < end and until >= start]
+            is_handed_over = [
+                since < start and until < end and until <= start + HANDOVER_SECONDS for _, since, until in during
+            ]
+            expected = {node for (node, _, _), is_aside in zip(during, is_handed_over, strict=True) if not is_aside}
+            bars = [(lane.node, *period) for lane in lanes for period in lane.role.list_periods()]
+            assert {node for node, left, right, role in bars if role and left < x + 0.5 and right > x - 0.5} == expected
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_typing_shares_a_column_that_lists_its_commands(lang: str) -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    for line in ("cp /etc/hosts /root/a", "cp /etc/hosts /root/b", "crm_mon -1", "mkdir /root/old"):
+        session.run("node1", line)
+    session.kill("httpd")
+    with open_figure() as figure:
+        (page,) = plot_recent(session, figure, (640 / CSS_DPI, 245 / CSS_DPI), lang)
+    _, typing, _ = (column["text"] for column in page["columns"])
+    assert translate("plot.commands", lang, count=3) in typing
+    assert re.search("cp .*×2.*mkdir", typing)
+
+
+def test_step_without_a_symbol_keeps_its_word_or_is_counted() -> None:
+    session = Session("tutorial")
+    session.configure(stickiness=100)
+    for _ in range(4):
+        session.kill("httpd")
+        session.cleanup("httpd")
+    ax = plot_board(session)
+    assert (read_labels(ax, "earlier"), len(read_columns(ax))) == (["1 earlier step"], 8)
+    assert " ".join(read_labels(ax, "last-step")) == "cleanup httpd on node1"
+    assert read_labels(ax, "last") == [f"last {session.downtime()['seconds'].iloc[-1]:.1f} s"]
+    session.configure(stickiness=200)
+    assert read_columns(plot_board(session))[-1][0] == "configure"
+
+
+@pytest.mark.parametrize("height", [1.3, 1.6, 1.8])
+def test_low_timeline_has_every_fail_count(height: float) -> None:
+    session = Session("tutorial")
+    for _ in range(5):
+        session.kill("httpd")
+    ax = session.plot.failcounts(figsize=(8.5, height))
+    assert find_defects(ax.figure) == []
+    assert [read_labels(ax, f"count:{node}") for node in session.nodes] == [["1", "2", "3"], ["1", "2"]]
+
+
+def test_ban_is_drawn_until_it_is_cleared() -> None:
+    session = Session("tutorial")
+    session.move("web", "node2", force=True)
+    session.kill("httpd")
+    assert "httpd is banned from node1" in session.plot.failcounts().get_label()
+    session.unmove("web")
+    assert read_extents(session.plot.failcounts(), "ban:httpd@node1") == [pytest.approx([0.5, 2.5], abs=0.01)]
+
+
+def test_ban_ends_with_its_lifetime() -> None:
+    session = Session("tutorial")
+    start = session.time
+    session.run("node1", "crm_resource --ban --resource web --node node1 --lifetime PT2M")
+    session.wait(300)
+    assert read_extents(session.plot.failcounts(x="time"), "ban:httpd@node1") == [
+        pytest.approx([start, start + 120], abs=1.5)
+    ]
+
+
+def test_failed_fencing_is_not_shown_as_fenced_once_it_is_confirmed() -> None:
+    session = start_session("fenced 2.1")
+    session.fault("host-down", host="192.168.0.250")
+    session.fault("power-off", node="node1")
+    session.wait(600)
+    session.run("node2", "stonith_admin --confirm node1")
+    session.settle()
+    ax = session.plot.failcounts(resource="one")
+    x = read_ticks(ax).index("confirm fenced node1") + 1
+    assert covers(ax, "state:node1=unfenced", x - 0.6)
+    assert [covers(ax, "state:node1=fenced", x + offset) for offset in (-0.6, -0.4)] == [False, True]
+
+
+def test_reset_after_a_killed_daemon_is_in_the_column_of_the_kill() -> None:
+    session = Session("tutorial", dialect="1.1")
+    session.run("node2", "echo PCMK_fail_fast=yes >> /etc/sysconfig/pacemaker; systemctl restart pacemaker")
+    session.settle()
+    session.standby("node1")
+    session.run("node2", "pkill -9 crmd")
+    session.settle()
+    ax = session.plot.failcounts()
+    x = len(read_ticks(ax))
+    assert [covers(ax, "state:node2=offline", x + offset) for offset in (-0.6, -0.4)] == [False, True]
+
+
+def test_only_the_website_is_named_client() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm -w configure primitive job ocf:pacemaker:Dummy")
+    for resource, name in (("httpd", "Client"), ("job", "job")):
+        assert name in read_labels(session.plot.failcounts(resource=resource), "name")
+    assert "Client" not in read_labels(session.plot.failcounts(resource="job"), "name")
+
+
+def test_outage_before_the_first_step_is_no_wider_than_that_of_a_step() -> None:
+    session = load_task("failover/bring-back").session
+    session.kill("httpd")
+    earlier, own = (end - start for start, end in read_extents(plot_board(session), "outage:down"))
+    assert earlier <= own

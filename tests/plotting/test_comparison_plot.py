@@ -106,7 +106,7 @@ def test_step_of_only_one_session_has_a_column_in_both() -> None:
     cluster.wait(100)
     cluster.standby("b")
     (ax,) = cluster.what_if(failure_timeout=30).plot().axes
-    labels = [(text.get_text(), text.get_gid()) for text in ax.texts if text.get_gid().startswith("column:")]
+    labels = [(text.get_text().split()[0], text.get_gid()) for text in ax.texts if text.get_gid().startswith("column:")]
     assert [gid for word, gid in labels if word == "expired"] == ["column:3"]
     assert [gid for word, gid in labels if word == "standby"] == ["column:5"] * 2
 

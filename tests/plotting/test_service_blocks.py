@@ -41,7 +41,11 @@ def read_strips(ax: Axes) -> dict[str, str]:
     """Return the label of each named strip, from top to bottom."""
     labels = {text.get_position()[1]: text.get_text() for text in ax.texts if text.get_gid() == "total"}
     names = [text for text in ax.texts if text.get_gid().startswith("select:")]
-    return {name.get_text(): labels.get(name.get_position()[1], "") for name in names}
+    # A total is half a line lower if the length of the last outage stands above it.
+    return {
+        name.get_text(): "".join(text for y, text in labels.items() if abs(y - name.get_position()[1]) < 0.6)
+        for name in names
+    }
 
 
 def count_omitted(ax: Axes, subject: str) -> int:
@@ -92,7 +96,7 @@ def test_random_story_is_shown_or_counted_as_omitted(seed: int) -> None:
         shown = read_lanes(ax, "count")
         assert shown.items() <= counts.items()
         assert len(shown) + count_omitted(ax, "fail counts") >= len(counts)
-        if len(totals) > 1:
+        if len(totals) > 1 and (ax is small or not read_labels(ax, "earlier")):  # A page has only its own services.
             strips = read_strips(ax)
             assert len(totals.keys() - strips.keys()) <= count_omitted(ax, "services")
             assert all(strips[name].endswith(totals[name]) for name in strips.keys() & totals.keys())
@@ -147,7 +151,7 @@ def test_wait_and_expiry_have_their_own_columns(cluster: Cluster) -> None:
     cluster.kill("web")
     cluster.wait(90)
     ax = plot_board(cluster)
-    assert [lines[0] for lines in read_columns(ax)] == ["kill", "wait", "expired", "wait"]
+    assert [lines[0].split()[0] for lines in read_columns(ax)] == ["kill", "wait", "expired", "wait"]
     assert read_labels(ax, "count:a") == ["1", "0"]
     assert "1 → 0 (expired)" in ax.get_label()
 
@@ -159,8 +163,18 @@ def test_comparison_has_same_blocks_and_columns_despite_overridden_action(cluste
     cluster.move("web", "c")
     (ax,) = cluster.what_if(stickiness=0).plot().axes
     assert [text.get_text() for text in ax.texts if text.get_gid().startswith("select:")] == ["web", "db"] * 2
-    upper, lower = (text.get_position()[0] for text in ax.texts if text.get_text() == "move")
+    upper, lower = (text.get_position()[0] for text in ax.texts if text.get_text().startswith("move"))
     assert upper == pytest.approx(lower)
+
+
+@pytest.mark.slow
+def test_service_that_nothing_happened_to_is_omitted_before_a_node_that_took_over(cluster: Cluster) -> None:
+    cluster.kill("web")
+    cluster.kill("web")
+    ax = plot_board(cluster, 100, selected="db")
+    assert read_labels(ax, "omitted") != []
+    assert read_lanes(ax, "count") == {"web@a": "2"}
+    assert list(read_lanes(ax, "role")) == [f"web@{cluster.running()['web'][0]}"]
 
 
 def test_default_resource_is_the_one_that_changed_last(cluster: Cluster) -> None:

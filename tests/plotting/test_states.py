@@ -8,7 +8,7 @@ from matplotlib.axes import Axes
 from matplotlib.colors import to_hex
 
 from hasim import Session, plot_placement
-from hasim.i18n.display import format_downtime_parts, format_duration
+from hasim.i18n.display import format_duration
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
 from hasim.views.palette import DARK, LIGHT, Palette
@@ -145,7 +145,8 @@ def test_split_brain_is_downtime() -> None:
     assert session.downtime()["reason"].tolist() == ["multiple active"]
     assert session.availability() < 1
     _, timeline = plot_board(session)
-    assert read_labels(timeline, "status") == read_labels(session.plot.history(), "status") == ["on two nodes"]
+    for ax in (timeline, session.plot.history()):
+        assert [text.endswith("on two nodes") for text in read_labels(ax, "status")] == [True]
     assert "web: conflict, active on several nodes" in timeline.get_label()
 
 
@@ -162,8 +163,7 @@ def test_total_names_a_split_brain_on_an_earlier_page(later_kills: int) -> None:
         session.cleanup("web")
     downtime = session.replay.timeline().measure_downtime(["web"])
     _, timeline = plot_board(session)
-    parts = format_downtime_parts(downtime.seconds, downtime.split_brain, "en")
-    assert read_labels(timeline, "downtime") == [f"web {parts}"]
+    assert f"on two nodes: {format_duration(downtime.split_brain, 'en')} of total" in read_labels(timeline, "key")
 
 
 def test_split_brain_is_told_apart_from_an_outage() -> None:
@@ -181,7 +181,7 @@ def test_split_brain_is_told_apart_from_an_outage() -> None:
     assert format_duration(summary["duplicated"], "en") in read_labels(timeline, "duration")
     total = session.downtime()["seconds"].sum()
     assert read_labels(timeline, "total") == [f"total {format_duration(total, 'en')}"]
-    assert read_labels(timeline, "downtime") == [f"web {format_downtime_parts(total, summary['duplicated'], 'en')}"]
+    assert f"on two nodes: {format_duration(summary['duplicated'], 'en')} of total" in read_labels(timeline, "key")
 
 
 @pytest.mark.parametrize("line", ["crm -F node fence node2", "pcs stonith fence node2", "stonith_admin -B node2"])

@@ -16,6 +16,7 @@ from operator import is_
 from typing import Final, NamedTuple
 
 from hasim.core.cib import Cib, Element
+from hasim.core.moves import read_ban_ends
 from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
 from hasim.core.scheduler.working_set import WorkingSet
@@ -65,7 +66,8 @@ class SampledConfiguration:
     have clients, and `disabled` lists the services whose target role is Stopped. `website` is the service that
     contains the website's server, and `website_services` also has those of its address and any other servers.
     `members` lists the primitives of each resource. `website_address` is the primitive of the website's address, if
-    that is certain. `fence_devices` are the primitives of the class stonith.
+    that is certain. `fence_devices` are the primitives of the class stonith. `bans` has the epoch time at which the
+    ban of each (resource, node) pair ends.
     """
 
     primitives: tuple[str, ...] = ()
@@ -80,6 +82,7 @@ class SampledConfiguration:
     members: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     website_address: str = ""
     fence_devices: frozenset[str] = frozenset()
+    bans: Mapping[tuple[str, str], float] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -447,6 +450,7 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
         promotable=frozenset(promotable),
         thresholds=read_thresholds(cib, now, world.timezone),
         members=members_by_id,
+        bans=read_ban_ends(cib),
     )
     return _add_website(catalog, cib)
 

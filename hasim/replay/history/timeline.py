@@ -48,6 +48,15 @@ class ThresholdInterval(NamedTuple):
     end: float | None
 
 
+class BanInterval(NamedTuple):
+    """A period in which a location constraint banned a primitive from a node."""
+
+    resource: str
+    node: str
+    start: float
+    end: float | None
+
+
 class OutageInterval(NamedTuple):
     """A period in which a resource was unavailable, with the initial reason."""
 
@@ -89,7 +98,7 @@ class NodeStateInterval(NamedTuple):
 
 
 class FenceEvent(NamedTuple):
-    """The confirmation that a node was fenced."""
+    """The confirmation that a node was fenced, or the report that it could not be."""
 
     time: float
     node: str
@@ -123,7 +132,7 @@ class Timeline:
         The resources that may run on several nodes at once.
     main_resource : str
         The resource that `service_spans` describes, or `WEBSITE`.
-    placement, fail_counts, thresholds, outages, actions, node_states, fencings : tuple
+    placement, fail_counts, thresholds, bans, outages, actions, node_states, fencings, failed_fencings : tuple
         The rows, ordered by time.
     steps : tuple of TimelineStep
         All steps of the session, even if the rows cover only a recent part.
@@ -163,11 +172,13 @@ class Timeline:
     placement: tuple[PlacementInterval, ...] = ()
     fail_counts: tuple[FailCountChange, ...] = ()
     thresholds: tuple[ThresholdInterval, ...] = ()
+    bans: tuple[BanInterval, ...] = ()
     outages: tuple[OutageInterval, ...] = ()
     actions: tuple[HistoryAction, ...] = ()
     steps: tuple[TimelineStep, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
+    failed_fencings: tuple[FenceEvent, ...] = ()
     episodes: tuple[Episode, ...] = field(default=(), compare=False)
     initial_placement: frozenset[tuple[str, str]] = frozenset()
     workers: tuple[PlacementInterval, ...] = ()

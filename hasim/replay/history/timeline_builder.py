@@ -13,6 +13,7 @@ from hasim.replay.history.record_fields import strip_instance_number
 from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, SampledConfiguration, StateSample, StateSampler
 from hasim.replay.history.timeline import (
     WEBSITE,
+    BanInterval,
     FailCountChange,
     FenceEvent,
     NodeStateInterval,
@@ -27,7 +28,7 @@ from hasim.replay.history.timeline_steps import TimelineStep, join_steps, list_u
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.http_client import OK
-from hasim.simulator.stack.status.records import FailCountRecord, FenceSuccessRecord
+from hasim.simulator.stack.status.records import FailCountRecord, FenceFailureRecord, FenceSuccessRecord
 from hasim.simulator.stack.status.service_availability import Service, ServicePartKind
 
 Key = TypeVar("Key")
@@ -43,6 +44,9 @@ class _StepTrace(NamedTuple):
     started: frozenset[str]
     fail_counts: Sequence[FailCountChange] = ()
     fencings: Sequence[FenceEvent] = ()
+    failed_fencings: Sequence[FenceEvent] = ()
+    changes: Sequence[float] = ()
+    """The times at which anything changed that the timeline draws."""
     earlier_downtime: Mapping[str, float] = {}
     """The seconds for which each resource was down before the first sample."""
     earlier_duplicated: Mapping[str, float] = {}
@@ -92,13 +96,15 @@ class TimelineBuilder:
         # A trace holds the sampled states of one step.
         traces = self._update_traces(world, setup, history, first)
         user_steps = [step for trace in traces for step in trace.user_steps]
+        changes = [time for trace in traces for time in trace.changes]
         if actions is not None:
             traces = traces[_find_recent_start(traces, actions) :]
 
         # The episodes (disturbances and the cluster's reactions) exclude the setup, and are never cut.
         after_setup = setup[-1].world if setup else world
         episodes = list_episodes(after_setup, history[first:])
-        timeline = replace(_assemble(traces, last_world), episodes=episodes, steps=join_steps(user_steps, episodes))
+        joined = join_steps(user_steps, episodes, changes)
+        timeline = replace(_assemble(traces, last_world), episodes=episodes, steps=joined)
         self._timelines_by_action_count[actions] = last_world, timeline
         return timeline
 
@@ -139,7 +145,11 @@ class TimelineBuilder:
             return trace
         action = describe_action(before, history, positions, self._sampler)
         user_steps = list_user_steps(before, history[positions.start : positions.stop], action, self._sampler)
-        if user_steps and trace.samples[0] == previous.samples[-1]:
+        # No sample shows a confirmed fencing, and a killed daemon can reset its node just after the command.
+        time = before.time / 1000
+        confirms_fencing = any(event.time == time for event in trace.fencings)
+        is_sudden = confirms_fencing or (action is not None and action.is_kill and time not in previous.changes)
+        if user_steps and trace.samples[0] == previous.samples[-1] and not is_sudden:
             user_steps[0] = user_steps[0]._replace(is_immediate=False)
         return trace._replace(action=action, user_steps=user_steps, described=last_step)
 
@@ -161,9 +171,23 @@ class TimelineBuilder:
                     duplicated[name] = duplicated.get(name, 0) + seconds
 
         fail_counts = list(_diff_fail_counts(previous.samples[-1], samples, step))
-        successes = (record for record in step.records if isinstance(record, FenceSuccessRecord))
-        fencings = [FenceEvent(record.time / 1000, record.target) for record in successes]
-        return _StepTrace(step, samples, started, fail_counts, fencings, downtime, duplicated)
+        fencings = _list_fence_events(step, FenceSuccessRecord)
+        failures = _list_fence_events(step, FenceFailureRecord)
+        pairs = pairwise([previous.samples[-1], *samples])
+        changes = [new.time for old, new in pairs if _read_drawn(old) != _read_drawn(new)]
+        changes = sorted([*changes, *(event.time for event in fencings)])
+        return _StepTrace(step, samples, started, fail_counts, fencings, failures, changes, downtime, duplicated)
+
+
+def _list_fence_events(step: Step, kind: type[FenceSuccessRecord | FenceFailureRecord]) -> list[FenceEvent]:
+    return [FenceEvent(record.time / 1000, record.target) for record in step.records if isinstance(record, kind)]
+
+
+def _read_drawn(sample: StateSample) -> tuple[object, ...]:
+    """Return the parts of a sample that the timeline draws."""
+    outages = _list_outages(sample).keys()
+    limits = sample.catalog.thresholds, sample.catalog.bans
+    return sample.roles, sample.workers, sample.fail_counts, sample.node_states, outages, limits
 
 
 def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
@@ -245,12 +269,14 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         workers=_find_workers(samples),
         fail_counts=_list_fail_counts(first, traces),
         thresholds=_find_rows(ThresholdInterval, thresholds),
+        bans=_find_bans(samples, world),
         outages=_find_rows(OutageInterval, _keep_first_reasons(samples)),
         outage_reasons=_find_rows(OutageInterval, _read_reasons(samples)),
         responses=_find_rows(ResponseInterval, responses),
         actions=tuple(trace.action for trace in traces[1:] if trace.action),
         node_states=_find_rows(NodeStateInterval, node_states),
         fencings=tuple(chain.from_iterable(trace.fencings for trace in traces)),
+        failed_fencings=tuple(chain.from_iterable(trace.failed_fencings for trace in traces)),
         main_resource=WEBSITE if has_website or not ranked else ranked[0],
         spans={name: find_service_spans(samples, name, world.time) for name in (WEBSITE, *ranked)},
         configuration=latest,
@@ -260,6 +286,28 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         origin=world.start,
         timezone=world.timezone,
     )
+
+
+def _find_bans(samples: Sequence[StateSample], world: World) -> tuple[BanInterval, ...]:
+    """Return the bans of each primitive, except of fence devices, which are routinely banned from their targets."""
+    states = []
+    for _, same in groupby(samples, key=lambda sample: id(sample.catalog)):
+        sample = next(same)
+        catalog = sample.catalog
+        ends: dict[tuple[str, str], float] = {}
+        for (resource, node), end in catalog.bans.items():
+            for name in catalog.members.get(resource, ()):
+                if name not in catalog.fence_devices:
+                    ends[name, node] = max(end, ends.get((name, node), end))
+        states.append((sample.time, ends))
+
+    rows = []
+    for (name, node), epoch_end, start, removal in find_intervals(states):
+        expiry = epoch_end - world.start
+        has_expired = expiry < (world.time / 1000 if removal is None else removal)
+        if expiry > start:
+            rows.append(BanInterval(name, node, start, expiry if has_expired else removal))
+    return tuple(rows)
 
 
 def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], list[SampledConfiguration]]:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import pairwise, zip_longest
+from itertools import accumulate, pairwise, zip_longest
 from math import inf
 from operator import attrgetter
 from typing import Final, NamedTuple
@@ -14,12 +15,13 @@ from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import NEXT_EVENT_KEY, SKIPPED_KEY, WaitAction
 from hasim.replay.log.partitions import read_sides
 from hasim.replay.log.steps import Step
-from hasim.replay.log.verbs import get_actions
+from hasim.replay.log.verbs import get_actions, get_verb_specs
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.records import FailCountRecord
 
 _PAUSE_SECONDS: Final = 2
 """A pause of this length makes a repeated command a new step."""
+_EPSILON_SECONDS: Final = 1e-6
 _VERBS_BY_TRIGGER: Final = {
     "expired": "expired",
     LIFETIME_END: "expired",
@@ -43,9 +45,13 @@ class TimelineStep(NamedTuple):
     seconds : float
         The length of a wait.
     repeats : int
-        The number of identical steps that it stands for.
+        The number of steps that it stands for.
     is_immediate : bool
         Whether it changed the cluster at `time`. Otherwise, any change at that time belongs to the step before it.
+    is_quiet : bool
+        Whether it is a command that is no action on the cluster, and during which nothing changed in the timeline.
+    commands : tuple of TimelineStep
+        The quiet steps that it stands for, if its verb is "commands".
     """
 
     time: float
@@ -56,6 +62,8 @@ class TimelineStep(NamedTuple):
     is_skipped: bool = False
     repeats: int = 1
     is_immediate: bool = True
+    is_quiet: bool = False
+    commands: tuple[TimelineStep, ...] = ()
 
 
 def list_user_steps(
@@ -149,8 +157,13 @@ def _list_cluster_steps(episode: Episode) -> Iterator[TimelineStep]:
         yield TimelineStep(episode.start / 1000, "reaction")
 
 
-def join_steps(user_steps: Iterable[TimelineStep], episodes: Iterable[Episode]) -> tuple[TimelineStep, ...]:
-    """Return the steps of the user and of the cluster in order of time. Consecutive waits become one."""
+def join_steps(
+    user_steps: Iterable[TimelineStep], episodes: Iterable[Episode], changes: Sequence[float]
+) -> tuple[TimelineStep, ...]:
+    """Return the steps of the user and of the cluster in order of time. Consecutive waits become one.
+
+    `changes` are the sorted times at which the timeline changes.
+    """
     # An episode can repeat the trigger of an earlier one.
     cluster_steps = dict.fromkeys(step for episode in episodes for step in _list_cluster_steps(episode))
     joined: list[TimelineStep] = []
@@ -159,7 +172,21 @@ def join_steps(user_steps: Iterable[TimelineStep], episodes: Iterable[Episode]) 
             joined[-1] = joined[-1]._replace(seconds=round(joined[-1].seconds + step.seconds, 3))
         else:
             joined.append(step)
+
+    actions = get_verb_specs().keys() - {"edit"}
+    commands = [index for index, step in enumerate(joined) if step.verb not in actions]
+    boundaries = [*list_boundaries(joined), inf] if commands else []
+    for index in commands:
+        if bisect_left(changes, boundaries[index]) == bisect_left(changes, boundaries[index + 1]):
+            joined[index] = joined[index]._replace(is_quiet=True)
     return tuple(joined)
+
+
+def list_boundaries(steps: Sequence[TimelineStep]) -> list[float]:
+    """Return the time from which changes belong to each step."""
+    times = [step.time if step.is_immediate else step.time + 2 * _EPSILON_SECONDS for step in steps]
+    # Of simultaneous steps, the last one with an immediate effect takes the changes.
+    return list(accumulate(reversed(times), min))[::-1]
 
 
 def _split_waits(steps: Sequence[TimelineStep]) -> Iterator[TimelineStep]:

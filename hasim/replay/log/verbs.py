@@ -26,7 +26,7 @@ class VerbSpec:
     name : str
         The name of the method, of the key in an input such as ``{"move": "web", "node": "b"}``, and in the history.
     symbol : str
-        The character that stands for the verb in a plot.
+        The character that stands for the verb in a narrow column of the timeline. Without one, the word is written.
     target : {"resource", "node", ""}
         What an action names first. A row without a target only labels the history, and has no input or menu item.
     required, optional : tuple of str
@@ -53,7 +53,7 @@ class VerbSpec:
     """
 
     name: str
-    symbol: str
+    symbol: str = ""
     target: Literal["resource", "node", ""] = ""
     required: tuple[str, ...] = ()
     optional: tuple[str, ...] = ()

@@ -112,12 +112,12 @@ def test_column_shows_its_step_and_paging_leaves_the_diagram(lab_page: Any) -> N
     assert page.get_attribute("[data-hasim-stage]", "data-hasim-time") == present
 
     page.locator(".hasim-column").first.hover()
-    lab_page.wait_for_text(".hasim-column-tip", "kill web a")
+    lab_page.wait_for_text(".hasim-column-tip", "kill web on a")
     page.locator(".hasim-column").first.click()
     lab_page.wait_for_text(".hasim-headline", "web restarted")
     page.wait_for_selector(".hasim-plot[aria-busy=false] [data-gid=cursor]:visible")
     page.mouse.move(0, 0)
     page.keyboard.press("ArrowRight")
-    lab_page.wait_for_text(".hasim-column-tip", "cleanup web a")
+    lab_page.wait_for_text(".hasim-column-tip", "cleanup web on a")
     page.keyboard.press("End")
     page.wait_for_selector(f"[data-hasim-stage][data-hasim-time='{present}']")
