@@ -14,6 +14,7 @@ from matplotlib.figure import Figure
 from matplotlib.text import Text
 
 from hasim.views.states import RESOURCE_STATES
+from hasim.views.timeline_columns import OTHER_SYMBOL
 from hasim.views.timeline_series import LANE_STATES
 
 TOLERANCE_PX = 3
@@ -76,7 +77,8 @@ def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
             if styles[value].format_word(lang) not in " ".join(key):
                 yield f"the {kind} {value} has no label"
     for first_line, *_ in read_columns(ax):
-        if len(first_line) == 1 and not any(entry.startswith(f"{first_line} ") for entry in key):
+        is_symbol = len(first_line) == 1 and not first_line.isdigit()  # "6 commands" can take two lines.
+        if first_line == OTHER_SYMBOL or (is_symbol and not any(entry.startswith(f"{first_line} ") for entry in key)):
             yield f"the symbol {first_line} has no word"
     lines = {text.get_position()[1] for text in ax.texts if text.get_gid() in ("key", "verb", "omitted", "earlier")}
     if len(lines) > 3:
