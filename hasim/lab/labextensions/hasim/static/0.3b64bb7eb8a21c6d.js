@@ -820,7 +820,7 @@
 .hasim-plot-image [data-gid^="page:"] text { text-decoration: underline; }
 .hasim-column, .hasim-outage { position: absolute; padding: 0; border: 0; background: none; cursor: pointer; }
 .hasim-column:hover { background: color-mix(in srgb, var(--hasim-accent) 14%, transparent); }
-.hasim-column-tip { position: absolute; z-index: 1; padding: 1px .5em; border-radius: 4px; font-size: 12px; white-space: nowrap;
+.hasim-column-tip { position: absolute; z-index: 1; padding: 1px .5em; border-radius: 4px; font-size: 12px;
   color: var(--hasim-background); background: var(--hasim-text); pointer-events: none; }
 .hasim-plots :focus-visible { outline: 2px solid var(--hasim-accent); outline-offset: -1px; }
 
