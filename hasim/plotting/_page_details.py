@@ -9,7 +9,7 @@ from hasim.explain.live.triggers import describe_triggers
 from hasim.i18n import translate
 from hasim.i18n.display import UNIT_SECONDS, format_duration, format_seconds
 from hasim.plotting._block_chart import BlockChart
-from hasim.plotting.rendering import Area, ColumnDetails, OutageDetails, PhaseDetails, TimelinePage
+from hasim.plotting.timeline_page import Area, ColumnDetails, OutageDetails, PhaseDetails, TimelinePage
 from hasim.replay.history.outage_phases import PHASES
 from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.simulator.linux.time_formats import to_local_time

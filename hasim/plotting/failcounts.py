@@ -43,7 +43,7 @@ from hasim.plotting._marks import LINE_HEIGHT, Mark, Scene
 from hasim.plotting._page_details import describe_page
 from hasim.plotting._time_axis import ChartUpdater, set_column_limits, set_time_axis
 from hasim.plotting._time_chart import PADDING_EM, KeyEntry, resolve_source
-from hasim.plotting.rendering import TimelinePage
+from hasim.plotting.timeline_page import TimelinePage
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.replay import Replay

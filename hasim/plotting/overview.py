@@ -18,7 +18,7 @@ from hasim.plotting._axes import DescribedFigure, clamp, convert_bounds, create_
 from hasim.plotting._block_chart import measure_height, measure_names
 from hasim.plotting.failcounts import build_recent_blocks, plan_layout, plot_failcounts, plot_recent_failcounts
 from hasim.plotting.placement import measure_graph, plot_placement
-from hasim.plotting.rendering import TimelinePage
+from hasim.plotting.timeline_page import TimelinePage
 from hasim.replay.replay import Replay
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.timeline_series import Moment

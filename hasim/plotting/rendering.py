@@ -14,8 +14,9 @@ from functools import partial
 from html import escape
 from importlib import import_module
 from threading import RLock
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypedDict
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from hasim.plotting.timeline_page import TimelinePage
 from hasim.views.palette import LIGHT, Palette
 
 if TYPE_CHECKING:
@@ -33,52 +34,6 @@ CELL_WIDTH_PIXELS: Final = 520
 _MAX_PIXELS: Final = 4000
 _LAST_FIGURE: Final[dict[object, Figure]] = {}
 """The figure of `render_moments`, which is reused because creating Axes and ticks takes a third of the time."""
-
-
-class PhaseDetails(TypedDict):
-    """A phase of an outage. `phase` is its untranslated name."""
-
-    phase: str
-    seconds: float
-    label: str
-    duration: str
-    meaning: str
-
-
-class Area(TypedDict):
-    """The edges of a rectangle, as fractions of the image from the top left."""
-
-    left: float
-    right: float
-    top: float
-    bottom: float
-
-
-class OutageDetails(TypedDict):
-    """An outage that began at `start` seconds."""
-
-    start: float
-    area: Area
-    title: str
-    trigger: str
-    responses: str
-    phases: list[PhaseDetails]
-
-
-class ColumnDetails(TypedDict):
-    """The time and the words of a step, and its last simulated millisecond, or None if it lasts until now."""
-
-    area: Area
-    text: str
-    last_ms: int | None
-
-
-class TimelinePage(TypedDict):
-    """The steps that the timeline shows at some moments, which are given by their indexes."""
-
-    moments: list[int]
-    columns: list[ColumnDetails]
-    outages: list[OutageDetails]
 
 
 class RenderedPlot(NamedTuple):

@@ -16,7 +16,8 @@ from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import ObservingView
 from hasim.lab.widgets.cluster_view import ClusterAnimator
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
-from hasim.plotting.rendering import RENDER_LOCK, TimelinePage, render_moments
+from hasim.plotting.rendering import RENDER_LOCK, render_moments
+from hasim.plotting.timeline_page import TimelinePage
 from hasim.views.palette import DARK, LIGHT
 
 
