@@ -119,7 +119,7 @@ class TimeChart:
     """
 
     emphasizes_open_outages = False
-    """Whether an outage that has not ended gets a frayed end and its length so far."""
+    """Whether an outage that has not ended gets a frayed end."""
 
     def __init__(self, ax: Axes, timeline: Timeline, lang: str, end: float, indent: float = 0) -> None:
         self.ax = ax
@@ -179,27 +179,12 @@ class TimeChart:
             return Box(rect._replace(height=rect.height / 2), blend(self.ax, error, 0.5), zorder=2.05), None
         return Box(rect, error, zorder=2.1), None
 
-    def _open_bar(
-        self, scene: Scene, outage: Outage, rect: Rect, words: list[str], color: str | None
-    ) -> tuple[list[str], Rect]:
-        """Fray the end of a bar, and add its length so far. Return the `words` that are left to add, and their room."""
+    def _fray_bar(self, scene: Scene, rect: Rect) -> Rect:
+        """Fray the end of a bar, and return the part that remains for its label."""
         frayed = min(_FRAYED_EM, rect.width / 4)
         gaps = [rect._replace(x=rect.right - frayed * share, width=frayed / 7) for share in (0.95, 0.57, 0.22)]
         scene.marks.append(Shapes(tuple(gaps), self.background, zorder=2.15, gid="open-end"))
-        rect = rect._replace(x=rect.x - frayed / 2, width=rect.width - frayed)
-
-        start, _ = outage.periods[0]
-        duration = format_duration(self.timeline.end - start, self.lang)
-        whole = translate(f"plot.so_far.{outage.state}", self.lang, duration=duration)
-        if self.label_bar(scene, rect, [whole], color, "status"):
-            return [], rect
-        # The symbol of a later step may be in the way, so try the first and the last column.
-        width = min(self.scale.unit, rect.width)
-        if rect.width > self.scale.unit:
-            first = rect._replace(x=rect.left + width / 2, width=width)
-            self.label_bar(scene, first, [translate("plot.so_far", self.lang, duration=duration)], color, "status")
-            width -= frayed + SYMBOL_EM
-        return words, rect._replace(x=rect.right - width / 2, width=width)
+        return rect._replace(x=rect.x - frayed / 2, width=rect.width - frayed)
 
     def _classify_outage(self, outage: Outage) -> str:
         """Return the state of an outage, or "brief" on a long time axis, where seconds and hours look alike."""
@@ -259,10 +244,8 @@ class TimeChart:
             words = [SERVICE_STATES[outage.state].format_word(self.lang), translate(f"plot.{outage.state}", self.lang)]
             words.sort(key=measure_label, reverse=True)
             if self.emphasizes_open_outages:
-                words, rect = self._open_bar(scene, outage, rect, words, inside_color)
-                if not words:
-                    return True
-            elif outage.seconds < inf:
+                rect = self._fray_bar(scene, rect)
+            if outage.seconds < inf:
                 so_far = format_duration(outage.seconds, self.lang)
                 text = translate(f"plot.so_far.{outage.state}", self.lang, duration=so_far)
                 if self.label_bar(scene, rect, [text], inside_color, "status"):

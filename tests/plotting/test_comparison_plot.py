@@ -131,6 +131,6 @@ def test_outage_that_has_not_ended_is_open_and_has_its_length_so_far() -> None:
     assert [patch.get_gid() for patch in ax.patches].count("open-end") == 1
 
 
-def test_open_outage_is_labeled_on_both_sides_of_an_impossible_action() -> None:
+def test_open_outage_is_labeled_across_an_impossible_action() -> None:
     (ax,) = kill_httpd(3).what_if(migration_threshold=1).plot().axes
-    assert {"81 s so far", "still down"} <= {text.get_text() for text in ax.texts}
+    assert "81 s so far, still down" in {text.get_text() for text in ax.texts}
