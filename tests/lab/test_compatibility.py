@@ -183,6 +183,7 @@ def test_lesson_1_works_in_oldest_declared_jupyter(page: Any, tmp_path: Path) ->
 def test_nothing_from_a_stranger_runs_in_the_oldest_declared_versions(page: Any, tmp_path: Path) -> None:
     oldest = ("matplotlib==3.9.0", "jupyter-server==2.14.0", "nbformat==5.10.2")
     python = create_environment(tmp_path / "venv", ROOT, *OLD_KERNEL, *OLD_JUPYTERLAB, *oldest)
+    page = page.context.new_page()  # This JupyterLab's own cell toolbar raises errors when cells are replaced.
     work = tmp_path / "work"
     for name in untrusted.FOLDERS:
         write_folder(work / name, name)
