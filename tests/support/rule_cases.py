@@ -106,10 +106,14 @@ def _parse_statement(line: str) -> Element:
 def _build_node_state(node: str, facts: str, configuration: Element) -> Element:
     membership = _MEMBERSHIPS["online"]
     attributes = {}
+    capacity = {}
     histories = ""
     for fact in facts.split(", "):
         if fact in _MEMBERSHIPS:
             membership = _MEMBERSHIPS[fact]
+        elif fact.startswith("capacity "):
+            name, value = fact.removeprefix("capacity ").split("=")
+            capacity[name] = value
         elif "=" in fact:
             name, value = fact.split("=")
             attributes[name] = NOW - int(value.removeprefix("now-")) if value.startswith("now-") else value
@@ -121,9 +125,12 @@ def _build_node_state(node: str, facts: str, configuration: Element) -> Element:
             if "migrate_from" not in fact:
                 events.insert(0, first)
             histories += history(resource, *_format_operations(resource, events, node), agent=agent)
+    transient = nvset("instance_attributes", f"status-{node}", attributes)
+    if capacity:
+        transient += nvset("utilization", f"status-{node}-capacity", capacity)
     return parse_xml(
         f'<node_state id="{node}" uname="{node}" {membership}><transient_attributes id="{node}">'
-        f"{nvset('instance_attributes', f'status-{node}', attributes)}</transient_attributes>"
+        f"{transient}</transient_attributes>"
         f'<lrm id="{node}"><lrm_resources>{histories}</lrm_resources></lrm></node_state>'
     )
 

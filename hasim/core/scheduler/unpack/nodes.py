@@ -30,14 +30,13 @@ def unpack_nodes(cluster: WorkingSet) -> None:
         node.default_entry.add(score, cluster.cause(CauseKind.NODE, score) if score else None)
         cluster.add_node(node)
         read_attributes(cluster, node, element, "instance_attributes")
-        if element.first("utilization") is not None:
-            _read_capacity(cluster, node, element)
     cluster.sort_nodes()
 
 
 def read_attributes(cluster: WorkingSet, node: Node, parent: Element, tag: str, *, transient: bool = False) -> None:
-    """Read the attribute sets of `parent` into the node's attributes. Transient values override permanent values.
+    """Read the attributes and the capacity of a node from `parent`.
 
+    A transient attribute overrides a permanent one, but a transient capacity applies only if there is no permanent one.
     Rules in these sets are evaluated with the node attributes that were read before.
     """
     node.is_dc = bool(cluster.dc_uuid) and node.id == cluster.dc_uuid
@@ -52,6 +51,8 @@ def read_attributes(cluster: WorkingSet, node: Node, parent: Element, tag: str, 
         for name, value in values.items():
             node.attributes.setdefault(name, value)
     _set_site_name(cluster.options.values, node)
+    if parent.first("utilization") is not None:
+        _read_capacity(cluster, node, parent)
 
 
 def _set_site_name(options: Mapping[str, str], node: Node) -> None:
@@ -67,4 +68,4 @@ def _set_site_name(options: Mapping[str, str], node: Node) -> None:
 def _read_capacity(cluster: WorkingSet, node: Node, element: Element) -> None:
     context = cluster.rules.for_node(node.attributes)
     for name, value in unpack_nvpairs(element, "utilization", context).items():
-        node.capacity[name] = parse_integer(value) or 0
+        node.capacity.setdefault(name, parse_integer(value) or 0)
