@@ -71,7 +71,9 @@ def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
     """
     templates = {template.id: template for template in cluster.cib.resources.all("template")}
     cluster.templates = {name: [] for name in templates}
-    cluster.unfencing_used = _uses_unfencing(cluster.cib.resources) or _uses_unfencing(cluster.cib.rsc_defaults)
+    # A cluster that never fences a node never unfences one either.
+    wants_unfencing = _uses_unfencing(cluster.cib.resources) or _uses_unfencing(cluster.cib.rsc_defaults)
+    cluster.unfencing_used = wants_unfencing and cluster.options.fencing_enabled
     builder = ResourceBuilder(cluster, templates)
     implied = add_remote_nodes(cluster)
     for element in (*cluster.cib.resources.all(*RESOURCE_TAGS), *implied):
