@@ -11,7 +11,7 @@ from hasim.core.cib.duration import parse_duration, to_seconds
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import NodeKind
 from hasim.core.properties import get_property
-from hasim.core.resource import Primitive
+from hasim.core.resource import Clone, Primitive
 from hasim.core.roles import Requires, Role
 from hasim.core.scheduler.actions.action import connect, make_key
 from hasim.core.scheduler.actions.flags import (
@@ -133,8 +133,19 @@ def _order_starts(leaf: Primitive, node: Node, fence: Action) -> None:
             connect(fence, action, ORDERED)
         elif action.needs is Requires.QUORUM and action.task == "start":
             # Even without requires=fencing, wait if the resource is allowed there and was never probed there.
-            if node in leaf.scores and node not in leaf.known_on:
+            if node in leaf.scores and not _is_known_on(leaf, node):
                 connect(fence, action, ORDERED | UNRUNNABLE_FIRST_BLOCKS)
+
+
+def _is_known_on(leaf: Primitive, node: Node) -> bool:
+    """Return whether a resource's state on a node is known. Any instance of an anonymous clone answers for all.
+
+    This does not extend to a cloned group, of which only some members may have been probed.
+    """
+    if node in leaf.known_on:
+        return True
+    clone = leaf.parent
+    return isinstance(clone, Clone) and not clone.unique and node in clone.known_on
 
 
 def _order_stops_after_fencing(plan: ActionPlan, leaf: Primitive, node: Node, fence: Action) -> None:
