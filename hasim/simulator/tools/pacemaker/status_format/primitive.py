@@ -78,7 +78,8 @@ def find_failed_probe(resource: Resource, cluster: WorkingSet, node: Node | None
     name = top.children[0].configured_id if isinstance(top, Clone) and top.children else resource.id
     for failure in cluster.failures:
         on_node = get_recorded_value(failure, "on_node")
-        ours = is_masked_probe(failure.operation) and failure.operation.operation_key == f"{name}_monitor_0"
+        key = failure.operation.operation_key or failure.operation.id  # Old entries have the key as their ID.
+        ours = is_masked_probe(failure.operation) and key == f"{name}_monitor_0"
         if ours and on_node is not None and (node is None or on_node.lower() == node.name.lower()):
             return failure.operation.rc
     return None
