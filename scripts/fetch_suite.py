@@ -1,6 +1,6 @@
 """Download Pacemaker's scheduler regression suite at a pinned commit.
 
-    python -m scripts.fetch_suite          # the cases listed in tests/data/conformance.json
+    python -m scripts.fetch_suite          # the cases that the tests require (tests/data/conformance.json)
     python -m scripts.fetch_suite --all    # every case
 
 The files keep Pacemaker's license and are written to the reference folder (see CONTRIBUTING.md).
@@ -19,10 +19,8 @@ from urllib.request import urlopen
 
 from scripts import RECORDINGS, ROOT
 
-COMMIT = "16e74fc4da93a08514e1ec320fa9530b6c3d9fd5"  # Pacemaker 3.0.1
+COMMIT = "0a519a6e6b1663bb655b3f81afffff70529c50c4"  # Later than Pacemaker 3.0.1
 ARCHIVE_URL = "https://github.com/ClusterLabs/pacemaker/archive/{}.tar.gz"
-NEWER_CASES = frozenset({"promotable-colocation-with-node-attribute"})
-"""Cases that were added to Pacemaker after `COMMIT`."""
 KINDS = ("xml", "summary", "scores", "exp", "dot")
 """The folders of the suite, which hold the inputs and the expected summaries, scores, and graphs."""
 ARGUMENTS = re.compile(r'SchedulerTest\("([^"]+)",[^\n]*(\[[^][\n]*\])\)')
@@ -30,7 +28,7 @@ ARGUMENTS = re.compile(r'SchedulerTest\("([^"]+)",[^\n]*(\[[^][\n]*\])\)')
 
 
 def fetch(address: str, folder: Path, wanted: Collection[str] = ()) -> int:
-    """Extract the `wanted` cases (by default, all) from a release archive into `folder`, and return the count."""
+    """Extract the `wanted` cases (by default, all) from a source archive into `folder`, and return the count."""
     count, arguments = 0, {}
     folder.mkdir(parents=True, exist_ok=True)
     with urlopen(address, timeout=120) as response, tarfile.open(fileobj=io.BytesIO(response.read())) as archive:
@@ -55,21 +53,21 @@ def _iter_files(archive: tarfile.TarFile) -> Iterator[tuple[PurePosixPath, bytes
 
 
 def list_known_cases() -> set[str]:
-    """Return the cases on which hasim is known to agree with Pacemaker."""
+    """Return the cases that the tests require. The rest of the suite is tested only if it has been downloaded."""
     results = json.loads((ROOT / "tests" / "data" / "conformance.json").read_text(encoding="utf-8"))
     return {name for names in results.values() for name in names}
 
 
 def find_missing_cases(folder: Path) -> list[str]:
-    """Return the known cases of the pinned commit that have a file missing from `folder`."""
-    required = sorted(list_known_cases() - NEWER_CASES)
+    """Return the required cases that have a file missing from `folder`."""
+    required = sorted(list_known_cases())
     return [name for name in required if not all((folder / kind / f"{name}.{kind}").exists() for kind in KINDS)]
 
 
 def main() -> None:
     """Download the suite unless it is already there, and fail if it is incomplete."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--all", action="store_true", help="include the cases that have not been verified")
+    parser.add_argument("--all", action="store_true", help="download the whole suite")
     parser.add_argument("--url", default=ARCHIVE_URL.format(COMMIT), help="the source archive (default: %(default)s)")
     options = parser.parse_args()
     folder = RECORDINGS / "pacemaker-cts"

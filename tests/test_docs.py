@@ -23,7 +23,6 @@ from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.notebooks import resolve_lesson_language
 from hasim.course.lessons.selections import list_incident_ids
 from hasim.i18n import LANGUAGES
-from scripts.fetch_suite import NEWER_CASES
 from tests.support import ROOT, conformance
 
 DOCS = ROOT / "docs"
@@ -153,7 +152,7 @@ def test_coverage_page_includes_entire_suite() -> None:
         pytest.skip("the regression suite is absent")
     if "HASIM_CTS" in os.environ:
         pytest.skip("not applicable: HASIM_CTS selects another regression suite")
-    assert available | NEWER_CASES == coverage.cases()
+    assert available <= coverage.cases()
 
 
 @pytest.mark.parametrize("name", ["README.md", "README.ja.md", "CHANGELOG.md", "docs/index.md", "docs/index-ja.md"])

@@ -7,17 +7,18 @@ from pathlib import Path
 
 import pytest
 
-from scripts.fetch_suite import NEWER_CASES, list_known_cases
-from tests.support.conformance import TIERS, evaluate_case, list_cases
+from scripts.fetch_suite import list_known_cases
+from tests.support.conformance import TIERS, evaluate_case, list_cases, load_baseline
 
 pytestmark = pytest.mark.conformance
-KNOWN, PRESENT = list_known_cases(), set(list_cases())
+REQUIRED, PRESENT = list_known_cases(), set(list_cases())
+MATCHING = set(load_baseline()["transition"])
 
 
-@pytest.mark.parametrize("name", sorted(PRESENT | (KNOWN - NEWER_CASES)))
+@pytest.mark.parametrize("name", sorted(PRESENT | REQUIRED))
 def test_regression_case_matches_expected_output(name: str, tmp_path: Path) -> None:
     if name not in PRESENT:
         pytest.skip("the regression suite is missing or incomplete: run python -m scripts.fetch_suite")
     verdict = evaluate_case(name, tmp_path)
-    if name in KNOWN or not verdict.refused:
+    if name in MATCHING or not verdict.refused:
         assert verdict.right == set(TIERS)

@@ -61,7 +61,7 @@ def test_command_fails_until_suite_is_complete(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(fetch_suite, "RECORDINGS", tmp_path)
-    monkeypatch.setattr(fetch_suite, "list_known_cases", lambda: {"dated", *fetch_suite.NEWER_CASES})
+    monkeypatch.setattr(fetch_suite, "list_known_cases", lambda: {"dated"})
 
     def run(url: str) -> None:
         monkeypatch.setattr("sys.argv", ["fetch_suite", "--url", url])

@@ -15,6 +15,8 @@ from tests.support.scheduler_oracle import run_simulated
 
 SUITE = Path(os.environ.get("HASIM_CTS", RECORDINGS / "pacemaker-cts"))
 BASELINE_PATH = Path(__file__).parents[1] / "data" / "conformance.json"
+OPTIONAL_PATH = BASELINE_PATH.with_name("conformance_optional.json")
+"""The rest of the suite, which passes every check too, but is downloaded only with ``--all``."""
 TIERS = ("transition", "actions", "status", "summary", "scores", "graph")
 UNSUPPORTED_STATUS = 3
 
@@ -36,9 +38,10 @@ def list_cases() -> list[str]:
 
 
 def load_baseline() -> dict[str, list[str]]:
-    """Map each tier to the cases that must keep passing."""
-    kept: dict[str, list[str]] = json.loads(BASELINE_PATH.read_text(encoding="utf-8"))
-    return kept
+    """Map each tier to the cases that must keep passing, including the optional ones."""
+    required: dict[str, list[str]] = json.loads(BASELINE_PATH.read_text(encoding="utf-8"))
+    optional: list[str] = json.loads(OPTIONAL_PATH.read_text(encoding="utf-8"))
+    return {tier: names + optional for tier, names in required.items()}
 
 
 def evaluate_case(name: str, workdir: Path) -> CaseVerdict:
