@@ -14,7 +14,8 @@ rules through the daemons in `hasim.simulator`. Read the modules in this order:
 7. `scheduler.placement.primitive`: how the scores decide which node runs a resource.
 8. `scheduler.decision`: the function `schedule`, which turns the Cluster Information Base (CIB), the XML document that
    holds the configuration and the status, into a placement and a list of actions.
-9. `cluster`: `ClusterModel`, which applies these rules on its own, without a clock. No other module uses it.
+9. `cluster`: `ClusterModel`, which applies the same rules that every `hasim.Cluster` runs, but without the clock.
+   Tests make the same random calls on both, and check that they agree.
 
 These modules are about a sixth of the package. ``docs/explanation/scheduler.md`` describes the rest of `scheduler`, and
 `simulate` executes actions on a copy of the CIB.

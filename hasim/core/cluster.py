@@ -40,7 +40,9 @@ from hasim.i18n import LANGUAGES, translate
 class ClusterModel:
     """A cluster without a clock or machines, which reacts to each call at once.
 
-    Fencing is off, and a partition without quorum stops its resources. This class shows the rules on their own.
+    Fencing is off, and a partition without quorum stops its resources. The rules are the ones that every
+    `hasim.Cluster` runs, and tests check that the two classes agree.
+
     For everyday use, take `hasim.Cluster`, which adds time, plots, and the Board, and documents the parameters of the
     methods that both classes have.
 
