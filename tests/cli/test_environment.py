@@ -140,3 +140,9 @@ def test_c_locale_writes_utf8_and_full_disk_is_reported() -> None:
     with open("/dev/full", "wb") as full:
         done = subprocess.run([*command, "--query"], env=environment, stdout=full, stderr=subprocess.PIPE)
     assert (73, b"hasim: standard output: No space left on device\n") == (done.returncode, done.stderr)
+
+
+@pytest.mark.slow
+def test_package_runs_as_module() -> None:
+    done = subprocess.run([sys.executable, "-m", "hasim", "--help"], capture_output=True, text=True, check=True)
+    assert done.stdout.startswith("usage: hasim ")
