@@ -45,7 +45,7 @@ class Clause(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ReactionWriter:
-    """Words the outcomes of the episodes that led to `world`."""
+    """A writer of sentences about how the cluster reacted in each episode. `world` is the state after the last one."""
 
     episodes: Sequence[Episode]
     world: World

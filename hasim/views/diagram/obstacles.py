@@ -63,7 +63,7 @@ def _list_stopped(cluster: WorkingSet) -> list[Primitive]:
 
 
 def _label_cause(cause: Cause, lang: str) -> str:
-    """Word a cause or, if it is another resource's, the dependency on that resource."""
+    """Return the label of a cause. If the cause lies with another resource, describe the dependency on it instead."""
     if cause.links:
         link = cause.links[0]
         key, other, text = link.key, link.other, link.describe(lang)

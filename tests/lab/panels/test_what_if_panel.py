@@ -72,8 +72,8 @@ def test_one_click_enforces_the_quorum_that_an_added_node_needs(board: Board, fe
     panel.enforce_quorum.click()
     assert finish(panel).running()["httpd"] == ["node2"]
     assert panel.model.comparison
-    assert "defeats the added node" in reason
-    assert "defeats" not in panel.model.comparison.explanation
+    assert "The added node does not help" in reason
+    assert "does not help" not in panel.model.comparison.explanation
     assert panel.enforce_quorum.layout.display == "none"
 
 
@@ -82,7 +82,7 @@ def test_enforcing_quorum_is_not_offered_if_it_would_stop_the_service() -> None:
     for node in ("node1", "node2"):
         session.power(node, on=False)
     comparison = session.what_if(node_count=4)
-    assert "defeats" not in comparison.explanation
+    assert "does not help" not in comparison.explanation
     assert not comparison.needs_quorum
 
 

@@ -153,7 +153,7 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     session = Session("tutorial")
     session.partition(["node1"])
     assert "Each of the two nodes keeps quorum" in session.what_if(no_quorum_policy="stop").explanation
-    assert "no-quorum-policy=ignore defeats the added node," in session.what_if(node_count=3).explanation
+    assert "The added node does not help," in session.what_if(node_count=3).explanation
     with_quorum = session.what_if(node_count=3, no_quorum_policy="stop")
     assert with_quorum.alternative.running()["httpd"] == ["node2"]
     assert "on two nodes" in with_quorum.outcomes[1]
