@@ -165,7 +165,7 @@ def test_summaries_quote_current_figures(name: str) -> None:
         (sum(lesson.name in verified for lesson in LESSONS), len(LESSONS)),
         (int(re.findall(r"incidents, (\d+) have been replayed", results)[0]), len(list_incident_ids())),
     ]
-    assert "| {} of {} cases,".format(*figures[0]) in accuracy
+    assert [figure for figure in figures if "| {} of {} ".format(*figure) not in accuracy] == []
     text = (ROOT / name).read_text(encoding="utf-8")
     patterns = [rf"\b{part} of (the )?{total}\b|\b{total} .中 {part}\b" for part, total in figures]
     assert [pattern for pattern in patterns if not re.search(pattern, text)] == []
