@@ -311,4 +311,7 @@ def _describe_term(term: ScoreCause, lang: str) -> str:
         return translate("term.leftover", lang, id=term.id)
     if term.kind in (CauseKind.LOCATION, CauseKind.COLOCATION, CauseKind.STICKINESS, CauseKind.PROMOTION):
         return translate(f"term.{term.kind}", lang, id=term.id, resource=term.resource)
+    is_anti_colocation = term.detail is not None and term.detail.key == "apart"
+    if term.kind is CauseKind.DEPENDENT and not is_anti_colocation:
+        return translate("term.dependent", lang, resource=term.resource)
     return translate("term.other", lang, term=describe_score_cause(term, lang))

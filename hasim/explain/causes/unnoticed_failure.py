@@ -123,14 +123,20 @@ def state_extra_copy(context: Context, name: str, node: str) -> Statement:
     return Statement(HIDDEN_CAUSE, "hidden_cause.outside", fields)
 
 
-def find_enabled_unit(world: World, leaf: Primitive, lang: str) -> Statement | None:
-    """Name the nodes on which systemd starts the service of a primitive at boot, if any."""
+def read_enabled_units(world: World, leaf: Primitive) -> dict[str, str]:
+    """Return the unit of a primitive's service for each node on which systemd starts it at boot."""
     unit_by_node = {}
     for node, machine in world.machines.items():
         # Apache's unit is httpd or apache2, depending on the distribution.
         name = machine.os.apache.unit if leaf.type == "apache" else resolve_unit(machine, leaf.type)
         if read_enablement(world, node, name) == "enabled":
             unit_by_node[node] = name
+    return unit_by_node
+
+
+def find_enabled_unit(world: World, leaf: Primitive, lang: str) -> Statement | None:
+    """Name the nodes on which systemd starts the service of a primitive at boot, if any."""
+    unit_by_node = read_enabled_units(world, leaf)
     if not unit_by_node:
         return None
     nodes = format_list(list(unit_by_node), lang)

@@ -6,9 +6,11 @@ These are candidates. `hasim.explain.live.recurrence` repeats the fault before i
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from typing import Final, NamedTuple
 
 from hasim.core.cib import Element
+from hasim.core.cib.score import INFINITY, parse_score
 from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.scheduler.ordering.configured import OrderKind, read_order_kind
 from hasim.core.scheduler.working_set import WorkingSet
@@ -18,12 +20,15 @@ from hasim.explain.explanation import Explanation
 from hasim.explain.mistakes.dependencies import LOCAL_STORAGE_AGENTS
 from hasim.explain.remedies import RemedyChange, changes
 from hasim.explain.remedies.candidates import list_lineage_ids, list_referenced_ids
+from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.transition_prediction import resolve_primitives, strip_instance
 from hasim.replay.history.episodes import Episode
 from hasim.simulator.stack.status.records import MonitorFailureRecord
 from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, STORAGE_AGENTS
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 FAILURE_TIMEOUT_SECONDS: Final = 600
+MIN_STICKINESS: Final = 100
 _DRASTIC_RESPONSES: Final = ("block", "fence", "standby", "stop")
 """The values of ``on-fail`` that do more, or less, than recover the resource."""
 _STORAGE_WORDS: Final = ("mount", "lvm", "iscsi", "nfs", "exportfs", "dlm", "controld", "crypt", "rbd", "disk", "vol")
@@ -108,6 +113,31 @@ def _restart_on_failure(evidence: Evidence) -> Iterator[Edit]:
                 yield Edit(changes.restart_on_failure(leaf.configured_id, monitor))
 
 
+def _add_stickiness(evidence: Evidence) -> Iterator[Edit]:
+    """Keep a running resource, or its promoted role, from moving to a node that has returned."""
+    leaf = evidence.leaf
+    before = evidence.episode.before
+    viewpoint = find_viewpoint(before)
+    if leaf is None or viewpoint is None or evidence.explanation.is_problem:
+        return
+    outcomes = (each for each in evidence.episode.outcomes if each.resource == leaf.configured_id)
+    destinations = {each.node for each in outcomes if each.kind in ("moved", "promoted")}
+    absent = {node.name for node in unpack_now(viewpoint.cib, before).nodes if node.standby or not node.online}
+    if destinations.isdisjoint(absent):
+        return
+    scores = [parse_score(each.get("score") or "0") for each in evidence.cluster.cib.constraints.walk()]
+    preference = max((abs(score) for score in scores if abs(score) < INFINITY), default=0)
+    stickiness = MIN_STICKINESS
+    while stickiness <= preference:
+        stickiness *= 10
+    if leaf.stickiness < stickiness < INFINITY:
+        change = changes.set_meta_attribute(leaf.top.id, "resource-stickiness", str(stickiness))
+        yield Edit(replace(change, key="prevent.stickiness"))
+        if leaf.top.promotable:  # The promoted role may be held only by the stickiness of its dependents.
+            change = changes.set_default("resource-stickiness", str(stickiness))
+            yield Edit(replace(change, key="prevent.default-stickiness"))
+
+
 def _start_at_boot(evidence: Evidence) -> Iterator[Edit]:
     """Start the cluster services at boot on a node that came back without them."""
     for statement in evidence.explanation.statements:
@@ -120,6 +150,7 @@ EDITS: Final[tuple[Callable[[Evidence], Iterator[Edit]], ...]] = (
     _interleave_clone,
     _relax_ordering,
     _release_primary,
+    _add_stickiness,
     _expire_failures,
     _start_at_boot,
 )

@@ -11,7 +11,7 @@ from hasim.explain.cause import join_clauses, merge_by_kind
 from hasim.explain.causes.resource import ResourceExplainer
 from hasim.explain.live.trial import Trial, list_leaves
 from hasim.explain.mistakes.dependencies import LOCAL_STORAGE_AGENTS
-from hasim.explain.remedies import Assessment, Remedy, RemedyChange
+from hasim.explain.remedies import Assessment, Remedy, RemedyChange, SideEffect
 from hasim.explain.remedies.changes import OVERRIDES
 from hasim.explain.remedies.cib_edits import override_node_attribute
 from hasim.explain.runtime_facts import NO_FACTS
@@ -88,6 +88,17 @@ def _list_interrupted(baseline: Trial, trial: Trial, resource: str) -> list[str]
         if not (is_auxiliary and awaits_resource):
             interrupted.append(name)
     return interrupted
+
+
+def list_restarts(baseline: Trial, trial: Trial) -> list[SideEffect]:
+    """Return the stops that only the trial causes, and that its final placement does not show."""
+    after = find_running(trial.world)
+    restarts = []
+    for name, nodes in find_running(baseline.world).items():
+        for node in nodes:
+            if node in after.get(name, ()) and _count_stops(trial, name, node) > _count_stops(baseline, name, node):
+                restarts.append(SideEffect(name, node, node))
+    return restarts
 
 
 def _count_stops(trial: Trial, name: str, node: str) -> int:

@@ -2,6 +2,7 @@
 
 Each is offered only after the fault has been repeated on a copy of the world, with the change in place. For a fencing
 or a split brain, the copy is the present cluster, made whole. Otherwise, it is the cluster before the user's fault.
+The exception is a unit that starts at boot: its trial only shows that it is disabled afterward.
 """
 
 from __future__ import annotations
@@ -11,16 +12,17 @@ from dataclasses import replace
 from functools import partial
 
 from hasim.core.cib import Cib
+from hasim.explain.causes.unnoticed_failure import read_enabled_units
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.fence_race import find_fence_race
 from hasim.explain.live.prevention_table import EDITS, Edit, Evidence
 from hasim.explain.live.preventions import prevent_fence_race, prevent_split_brain
-from hasim.explain.live.repetition import Incident, find_incident
+from hasim.explain.live.repetition import Damage, Incident, find_incident
 from hasim.explain.live.retest import retest_failure
-from hasim.explain.live.trial import TrialStep, list_start_steps, run_scheduler, run_trial
+from hasim.explain.live.trial import TrialStep, list_leaves, list_start_steps, run_scheduler, run_trial
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange
-from hasim.explain.remedies.changes import adapt_changes
+from hasim.explain.remedies.changes import adapt_changes, disable_unit
 from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.reason_text import TIMED_OUT
 from hasim.explain.scheduling.transition_prediction import TransitionPrediction, strip_instance
@@ -46,11 +48,44 @@ def add_prevention(
 
     `episodes` and `steps` are the history that has led to `world`.
     """
+    keys = {statement.key for statement in explanation.statements}
+    if "hazard.enabled" in keys:
+        return replace(explanation, find_remedies=partial(_list_with_disabled_unit, explanation, world))
+    if "hidden_cause.stray" in keys:
+        return replace(explanation, find_remedies=partial(_list_with_fencing, explanation, episodes, steps))
     episode = _find_cause_episode(explanation, episodes)
     if episode is None:
         return explanation
     incident = find_incident(episode, episodes, steps, is_lasting=explanation.is_problem)
     return replace(explanation, find_remedies=partial(_list_with_prevention, explanation, world, incident))
+
+
+def _list_with_disabled_unit(explanation: Explanation, world: World) -> list[Remedy]:
+    """Return the remedies, and the commands that keep systemd from starting the explained service at boot."""
+    remedies = list(explanation.remedies)
+    for leaf in list_leaves(world, explanation.primitive)[:1]:
+        fixes = tuple(disable_unit(node, unit) for node, unit in read_enabled_units(world, leaf).items())
+        trial = run_trial(world, [TrialStep(fix.node, fix.low) for fix in fixes], quick=True)
+        if fixes and trial.has_succeeded and not read_enabled_units(trial.world, leaf):
+            remedies.append(Remedy(fixes, lang=explanation.lang, is_prevention=True))
+    return remedies
+
+
+def _list_with_fencing(explanation: Explanation, episodes: Sequence[Episode], steps: Sequence[Step]) -> list[Remedy]:
+    """Return the remedies, and the fencing with which the fault that left a second copy behind leaves only one."""
+    remedies = list(explanation.remedies)
+    name = explanation.primitive
+    duplicate = Damage("duplicated", name)
+    placements = [each for each in episodes if any(outcome.resource == name for outcome in each.outcomes)]
+    incident = find_incident(placements[-1], episodes, steps, is_lasting=True) if placements else None
+    if incident is None or duplicate not in incident.harm:
+        return remedies
+    for change, apply in prevent_split_brain(incident.episode.before):
+        protected = apply(incident.episode.before)
+        harm = incident.repeat_in(protected) if protected else None
+        if harm is not None and harm.isdisjoint({duplicate, Damage("down", name)}):
+            return [*remedies, Remedy((change,), lang=explanation.lang, is_prevention=True)]
+    return remedies
 
 
 def _find_cause_episode(explanation: Explanation, episodes: Sequence[Episode]) -> Episode | None:

@@ -26,7 +26,7 @@ from hasim.explain.explanation import NODE_SITUATIONS, Explanation, add_statemen
 from hasim.explain.live.installation import suggest_power_switch
 from hasim.explain.live.outage import explain_outage, is_website_up
 from hasim.explain.live.plan_verification import PLANS, verify_plan
-from hasim.explain.live.ranking import assess_trial, sort_remedies
+from hasim.explain.live.ranking import assess_trial, list_restarts, sort_remedies
 from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention, repair_network
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
@@ -156,11 +156,14 @@ class Verifier:
             running = find_running(trial.world)
             return is_reported and all(node in running.get(leaf.configured_id, ()) for leaf in leaves)
 
+        own_primitives = {leaf.configured_id for leaf in list_leaves(self._world, resource)}
         # Different remedies may shrink to the same changes. Keep the first of each.
         shortest: dict[frozenset[RemedyChange], Remedy] = {}
         for remedy in self._select_working(self._prepare_candidates(remedies), is_placed, resource):
             shortened = self._shorten(remedy, is_placed, resource)
-            shortest.setdefault(frozenset(shortened.changes), shortened)
+            # The move of the resource itself is the purpose.
+            effects = tuple(effect for effect in shortened.effects if effect.resource not in own_primitives)
+            shortest.setdefault(frozenset(shortened.changes), replace(shortened, effects=effects))
         return sort_remedies(shortest.values())
 
     def _shorten(self, remedy: Remedy, goal: Goal, resource: str) -> Remedy:
@@ -550,15 +553,17 @@ class Verifier:
             if attempt:
                 tried, trial = attempt
                 assessment = assess_trial(self._run(()), trial, resource, self._lang)
-                kept.append(replace(tried, effects=self._list_side_effects(trial, resource), assessment=assessment))
+                effects = self._list_side_effects(trial, resource, assessment.interrupted)
+                kept.append(replace(tried, effects=effects, assessment=assessment))
         return kept
 
-    def _list_side_effects(self, trial: Trial, resource: str) -> tuple[SideEffect, ...]:
-        """Return how a trial differs from doing nothing, for the resources other than `resource`."""
+    def _list_side_effects(self, trial: Trial, resource: str, interrupted: Sequence[str]) -> tuple[SideEffect, ...]:
+        """Return how a trial differs from doing nothing. Of `resource` itself, only an interruption counts."""
         before = _read_placement(self._baseline)
         after = _read_placement(trial.world)
         own_primitives = {leaf.configured_id for leaf in list_leaves(self._world, resource)}
-        return tuple(find_side_effects(before, after, own_primitives))
+        effects = find_side_effects(before, after, own_primitives.difference(interrupted))
+        return (*effects, *list_restarts(self._run(()), trial))
 
     def _try_until_manual(self, remedy: Remedy) -> Remedy:
         """Try the steps before a remedy's first manual step. Return the remedy with only the commands that worked."""

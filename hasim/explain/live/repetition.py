@@ -54,19 +54,23 @@ class Incident:
         trial = run_trial(original, [command], quick=True)
         if not trial.has_succeeded or find_running(trial.world) != find_running(original):
             return None  # The fault would hit another resource, or none.
-        world = trial.world
+        return self.repeat_in(trial.world, skipped_seconds)
+
+    def repeat_in(self, changed: World, skipped_seconds: int = 0) -> set[Damage] | None:
+        """Repeat the fault in a changed copy of the world before it, and return what `repeat` does."""
+        world = changed
         steps = []
         for step in self.steps:
             steps.append(run_step(world, step.input))
             world = steps[-1].world
-        if not _list_triggers([self.episode]) <= _list_triggers(list_episodes(trial.world, steps)):
+        if not _list_triggers([self.episode]) <= _list_triggers(list_episodes(changed, steps)):
             return None
 
         records = [record for step in steps for record in step.records]
         if skipped_seconds:
             world = _skip_time(world, skipped_seconds)
             records += world.records
-        return _assess_harm(original, records, world)
+        return _assess_harm(self.episode.before, records, world)
 
 
 def find_incident(
@@ -114,7 +118,8 @@ def _assess_harm(before: World, records: Sequence[EventRecord], after: World) ->
 def _assess_resources(before: World, records: Sequence[EventRecord], after: World) -> set[Damage]:
     """Return the failed operations, and the resources that were interrupted, stay down, or run twice."""
     operations = [record for record in records if isinstance(record, OperationRecord) and record.operation != "monitor"]
-    stops = {(strip_instance(each.resource), each.node) for each in operations if each.operation in ("stop", "start")}
+    interruptions = (each for each in operations if each.operation in ("stop", "start", "demote"))
+    stops = {(strip_instance(each.resource), each.node) for each in interruptions}
     harm = {Damage("failed", strip_instance(each.resource)) for each in operations if is_failure(each)}
     running = find_running(after)
     for name, nodes in find_running(before).items():

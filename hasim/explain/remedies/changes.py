@@ -60,7 +60,9 @@ RANKS = (
     "capacity",
     "clone-max",
     "clone-node-max",
+    "promoted-max",
     "property",
+    "fence-again",
 )
 """The kinds of change, least invasive first."""
 
@@ -273,6 +275,8 @@ def set_default(name: str, value: str) -> RemedyChange:
     """Set a meta-attribute in the resource defaults."""
 
     def edit(cib: Cib) -> Cib:
+        if cib.configuration.first("rsc_defaults") is None:
+            cib = cib.with_section(Element("rsc_defaults"))
         return cib_edits.set_nvpair(cib, cib.rsc_defaults, "meta_attributes", name, value, "rsc-options")
 
     return _build("default", "remedy.rsc_defaults", edit, {"name": name, "value": value}, pair=f"{name}={value}")
@@ -312,6 +316,11 @@ def disable_at_boot(node: str) -> RemedyChange:
 def enable_at_boot(node: str) -> RemedyChange:
     """Start the cluster software on a node at boot."""
     return replace(_build("prevent.boot", "remedy.enable-at-boot", keep_cib, {"node": node}), node=node)
+
+
+def disable_unit(node: str, unit: str) -> RemedyChange:
+    """Keep systemd on a node from starting a unit at boot."""
+    return advise("prevent.unit", {"node": node, "name": unit}, keep_cib, f"systemctl disable {quote(unit)}")
 
 
 def power_on(node: str) -> RemedyChange:

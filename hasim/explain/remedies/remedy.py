@@ -15,14 +15,14 @@ from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
 @dataclass(frozen=True, slots=True)
 class SideEffect:
-    """A move, start, or stop of another resource.
+    """A move, start, stop, or restart that a remedy causes.
 
     Attributes
     ----------
     resource : str
         Name of the affected primitive.
     before, after : str or None
-        Its node without and with the remedy; None if it is stopped.
+        Its node without and with the remedy; None if it is stopped. They are equal for a restart.
     """
 
     resource: str
@@ -31,7 +31,9 @@ class SideEffect:
 
     def describe(self, lang: str = "en") -> str:
         """Return the effect as a clause in the language `lang`."""
-        if self.before and self.after:
+        if self.before == self.after:
+            key = "restarts"
+        elif self.before and self.after:
             key = "moves"
         elif self.after:
             key = "starts"
@@ -68,7 +70,7 @@ class Remedy:
     changes : tuple of RemedyChange
         The changes in order. Let the cluster settle after each one.
     effects : tuple of SideEffect
-        What happens to other resources.
+        What happens to other resources, and any interruption of the resource itself that was not asked for.
     risk : str
         "data" if the changes disable a safeguard against data corruption, such as fencing, "protection" if they disable
         another safeguard, otherwise empty.

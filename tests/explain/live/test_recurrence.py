@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.explain.remedies import Remedy
+from hasim.explain.remedies import Remedy, changes
 from tests.explain.live.test_remedy_trials import play, type_remedy
 
 pytestmark = pytest.mark.slow
@@ -126,3 +126,82 @@ def test_fix_of_a_warning_is_dropped_if_it_would_have_changed_nothing() -> None:
     explanation = session.why("b")
     assert "No colocation" in str(explanation)
     assert not any("colocation" in str(remedy) for remedy in explanation.remedies)
+
+
+def test_killed_corosync_names_the_restarts_and_is_prevented_by_fencing() -> None:
+    session = play(build(A, B, "group g a b"), ["killall -9 corosync"])
+    session.wait(60)
+    repair, prevention = session.remedies("a")
+    assert {"a restarts on node2", "b restarts on node2"} <= {effect.describe() for effect in repair.effects}
+    assert "a が node2 で再起動" in str(session.why("a", lang="ja"))
+    assert prevention.is_prevention
+    assert prevention.changes[0].key == "prevent.fencing"
+
+
+def test_remedy_that_moves_the_resource_itself_says_so() -> None:
+    session = build(f"{A} {FRAGILE}", "location home a 500: node1")
+    session.kill("a")
+    cleanup = next(remedy for remedy in session.remedies("a") if remedy.changes[0].key == "cleanup")
+    assert [effect.describe() for effect in cleanup.effects] == ["a moves from node2 to node1"]
+
+
+def test_unit_that_starts_at_boot_is_disabled() -> None:
+    session = build("primitive web systemd:httpd op monitor interval=10s", "location home web 10: node1")
+    play(session, ["@all systemctl enable httpd pacemaker corosync", "@node2 reboot"]).wait(120)
+    (prevention,) = list_preventions(session, "web")
+    assert "自動起動を無効" in prevention.describe("ja")
+    fixed = type_remedy(session, prevention, "pcs")
+    play(fixed, ["@node2 reboot"]).wait(120)
+    assert count_stops(fixed, "web") == count_stops(session, "web") > 0
+
+
+STATEFUL = "primitive a ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s"
+
+
+@pytest.mark.parametrize(
+    ("lines", "fault"),
+    [
+        ([A, "location home a 500: node1"], ["crm node standby node1", "crm node online node1"]),
+        (
+            [
+                STATEFUL,
+                "clone as a meta promotable=true",
+                "location home as role=Promoted 500: node1",
+                B,
+                "colocation c inf: b as:Promoted",
+            ],
+            ["systemctl stop pacemaker", "systemctl start pacemaker"],
+        ),
+    ],
+)
+def test_stickiness_prevents_failback(lines: list[str], fault: list[str]) -> None:
+    session = play(Session("two-servers", configure="\n".join(["property stonith-enabled=false", *lines])), fault)
+    (prevention,) = list_preventions(session, "a")
+    assert "resource-stickiness=1000" in prevention.describe("ja")
+    assert "Trade-off: after a failover" in str(session.why("a"))
+    fixed = play(type_remedy(session, prevention, "crm"), fault)
+    assert "node2" in fixed.run("node1", "crm_resource --locate --resource a").stdout
+    assert "node1 Promoted" not in fixed.run("node1", "crm_resource --locate --resource a").stdout
+
+
+@pytest.mark.parametrize(
+    ("score", "steps"),
+    [
+        ("inf", ["crm node standby node1", "crm node online node1"]),
+        ("10", ["crm configure location new a 500: node2"]),
+    ],
+)
+def test_stickiness_is_not_offered_against_a_mandatory_or_requested_move(score: str, steps: list[str]) -> None:
+    session = play(build(A, f"location home a {score}: node1"), steps)
+    assert list_preventions(session, "a") == []
+
+
+def test_rare_changes_have_a_rank() -> None:
+    assert changes.set_meta_attribute("a", "promoted-max", "1").rank < changes.fence_again("node1").rank
+
+
+def test_preference_of_a_dependent_is_not_quoted_as_a_label() -> None:
+    session = build(A, f"{B} {FRAGILE}", f"primitive c {DUMMY}", "group g c b", "colocation apart -5000: g a")
+    session.kill("b")
+    assert "the preference of the dependent resource b" in session.why("a").summary.lower()
+    assert "「" not in session.why("a", lang="ja").summary
