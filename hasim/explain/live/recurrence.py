@@ -14,7 +14,7 @@ from functools import partial
 from hasim.core.cib import Cib
 from hasim.explain.causes.unnoticed_failure import read_enabled_units
 from hasim.explain.explanation import Explanation, select_statements
-from hasim.explain.live.fence_race import find_fence_race
+from hasim.explain.live.fence_race import find_fence_race, has_fencing
 from hasim.explain.live.prevention_table import EDITS, Edit, Evidence
 from hasim.explain.live.preventions import prevent_fence_race, prevent_split_brain
 from hasim.explain.live.repetition import Damage, Incident, find_incident
@@ -53,6 +53,11 @@ def add_prevention(
         return replace(explanation, find_remedies=partial(_list_with_disabled_unit, explanation, world))
     if "hidden_cause.stray" in keys:
         return replace(explanation, find_remedies=partial(_list_with_fencing, explanation, episodes, steps))
+    partition = _find_healed_partition(explanation, world, episodes, steps)
+    if partition and Damage("duplicated", explanation.primitive) in partition.harm and not has_fencing(world):
+        return replace(
+            explanation, find_remedies=lambda: [*explanation.remedies, *_suggest_fencing(explanation, partition)]
+        )
     episode = _find_cause_episode(explanation, episodes)
     if episode is None:
         return explanation
@@ -73,19 +78,43 @@ def _list_with_disabled_unit(explanation: Explanation, world: World) -> list[Rem
 
 def _list_with_fencing(explanation: Explanation, episodes: Sequence[Episode], steps: Sequence[Step]) -> list[Remedy]:
     """Return the remedies, and the fencing with which the fault that left a second copy behind leaves only one."""
-    remedies = list(explanation.remedies)
     name = explanation.primitive
-    duplicate = Damage("duplicated", name)
     placements = [each for each in episodes if any(outcome.resource == name for outcome in each.outcomes)]
     incident = find_incident(placements[-1], episodes, steps, is_lasting=True) if placements else None
+    return [*explanation.remedies, *_suggest_fencing(explanation, incident)]
+
+
+def _find_healed_partition(
+    explanation: Explanation, world: World, episodes: Sequence[Episode], steps: Sequence[Step]
+) -> Incident | None:
+    """Return the last partition if the network is whole again, and only its repair has affected the resource since."""
+    if world.network.unplugged or world.network.cuts:
+        return None
+    for episode in reversed(episodes):
+        kinds = {trigger.kind for trigger in episode.triggers}
+        if any(kind.startswith(("fault.unplug", "fault.cut")) for kind in kinds):
+            return find_incident(episode, episodes, steps, is_lasting=False)
+        is_repair = any(kind.startswith(("fault.plug", "fault.heal")) for kind in kinds)
+        if not is_repair and any(outcome.resource == explanation.primitive for outcome in episode.outcomes):
+            break
+    return None
+
+
+def _suggest_fencing(explanation: Explanation, incident: Incident | None) -> list[Remedy]:
+    """Return the fencing with which a fault that made a resource run, or be promoted, twice no longer does so."""
+    name = explanation.primitive
+    duplicate = Damage("duplicated", name)
     if incident is None or duplicate not in incident.harm:
-        return remedies
-    for change, apply in prevent_split_brain(incident.episode.before):
-        protected = apply(incident.episode.before)
+        return []
+    before = incident.episode.before
+    # A clone loses its instance on the fenced node, so it is only down if the others are interrupted too.
+    loss = {Damage("down", name), *(Damage("interrupted", name, node) for node in find_running(before)[name])}
+    for change, apply in prevent_split_brain(before):
+        protected = apply(before)
         harm = incident.repeat_in(protected) if protected else None
-        if harm is not None and harm.isdisjoint({duplicate, Damage("down", name)}):
-            return [*remedies, Remedy((change,), lang=explanation.lang, is_prevention=True)]
-    return remedies
+        if harm is not None and duplicate not in harm and not loss <= harm:
+            return [Remedy((change,), lang=explanation.lang, is_prevention=True)]
+    return []
 
 
 def _find_cause_episode(explanation: Explanation, episodes: Sequence[Episode]) -> Episode | None:

@@ -7,8 +7,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final, Literal, NamedTuple
 
+from hasim.core.resource import Clone
+from hasim.core.roles import Role
 from hasim.explain.live.outage import is_website_up
-from hasim.explain.live.trial import TrialStep, is_failure, run_trial
+from hasim.explain.live.trial import TrialStep, is_failure, list_leaves, run_trial
 from hasim.explain.scheduling.transition_prediction import strip_instance
 from hasim.replay.history.episodes import Episode, list_episodes, list_fencings
 from hasim.replay.log.steps import Step, run_step
@@ -129,4 +131,21 @@ def _assess_resources(before: World, records: Sequence[EventRecord], after: Worl
             harm.add(Damage("down", name))
         elif nodes and len(hosts) > len(nodes):
             harm.add(Damage("duplicated", name))
+        if _is_overpromoted(before, name, operations, hosts):
+            harm.add(Damage("duplicated", name))
     return harm
+
+
+def _is_overpromoted(before: World, name: str, operations: Sequence[OperationRecord], hosts: Sequence[str]) -> bool:
+    """Return whether the operations have left a primitive promoted on more of `hosts` than its clone allows."""
+    own = (each for each in operations if strip_instance(each.resource) == name)
+    last_operations = {each.node: each.operation for each in own if each.operation != "notify"}
+    promoted = {node for node, operation in last_operations.items() if operation == "promote"}
+    if not promoted:
+        return False
+    leaves = list_leaves(before, name)
+    earlier = {node.name for leaf in leaves if leaf.role is Role.PROMOTED for node in leaf.active_on}
+    promoted |= earlier.difference(last_operations)
+    return any(
+        isinstance(leaf.top, Clone) and len(promoted.intersection(hosts)) > leaf.top.promoted_max for leaf in leaves
+    )

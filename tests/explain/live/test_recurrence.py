@@ -14,6 +14,8 @@ DUMMY = "ocf:pacemaker:Dummy op monitor interval=10s"
 A, B = f"primitive a {DUMMY}", f"primitive b {DUMMY}"
 ORDER = "order o Mandatory: a b"
 FRAGILE = "meta migration-threshold=1"
+DB = "primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted"
+PROMOTABLE = "clone dbs db meta promotable=true"
 
 
 def build(*lines: str, dialect: str = "2.1") -> Session:
@@ -205,3 +207,14 @@ def test_preference_of_a_dependent_is_not_quoted_as_a_label() -> None:
     session.kill("b")
     assert "the preference of the dependent resource b" in session.why("a").summary.lower()
     assert "「" not in session.why("a", lang="ja").summary
+
+
+@pytest.mark.parametrize(("name", "is_duplicated"), [("db", True), ("a", True), ("b", False)])
+def test_fencing_is_offered_after_a_split_brain_has_healed(name: str, is_duplicated: bool) -> None:
+    session = build(DB, PROMOTABLE, A, B, "clone bs b")
+    session.fault("unplug", node="node2")
+    session.wait(40)
+    session.fault("plug", node="node2")
+    session.wait(60)
+    keys = [remedy.changes[0].key for remedy in list_preventions(session, name)]
+    assert keys == ["prevent.fencing"] * is_duplicated
