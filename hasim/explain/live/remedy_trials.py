@@ -315,6 +315,9 @@ class Verifier:
             return step.key
         if self._viewpoint is None and step.key in ("start-node", "power-on"):  # No node runs the cluster.
             return "start"
+        # A clone needs its instance on every node. With only one, it has nowhere to fail over to.
+        if step.key == "cleanup" and any(leaf.in_clone for leaf in list_leaves(self._world, step.fields["resource"])):
+            return f"cleanup {step.fields['resource']}"
         return ""
 
     def _adapt_to_machines(self, change: RemedyChange) -> tuple[RemedyChange, ...]:

@@ -129,7 +129,7 @@ def _assess_resources(before: World, records: Sequence[EventRecord], after: Worl
         harm |= {Damage("interrupted", name, node) for node in nodes if (name, node) in stops or node not in hosts}
         if len(hosts) < len(nodes):
             harm.add(Damage("down", name))
-        elif nodes and len(hosts) > len(nodes):
+        elif nodes and len(hosts) > len(nodes) and not any(leaf.in_clone for leaf in list_leaves(before, name)):
             harm.add(Damage("duplicated", name))
         if _is_overpromoted(before, name, operations, hosts):
             harm.add(Damage("duplicated", name))

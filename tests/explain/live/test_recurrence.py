@@ -218,3 +218,13 @@ def test_fencing_is_offered_after_a_split_brain_has_healed(name: str, is_duplica
     session.wait(60)
     keys = [remedy.changes[0].key for remedy in list_preventions(session, name)]
     assert keys == ["prevent.fencing"] * is_duplicated
+
+
+def test_clone_that_failed_everywhere_gets_all_instances_back() -> None:
+    session = build(f"{DB} {FRAGILE}", PROMOTABLE)
+    kill(session, "db")
+    kill(session, "db")
+    assert session.running()["db"] == []
+    assert type_remedy(session, session.remedies("db")[0], "crm").running()["db"] == ["node1", "node2"]
+    (prevention,) = list_preventions(session, "db")
+    assert "failure-timeout" in prevention.commands[0]
