@@ -61,6 +61,8 @@ MAX_RETESTS = 4
 """The number of failures of one explanation that are tested before it is worded."""
 MAX_FOLLOW_UPS = 2
 """The number of further problems that a remedy is extended to solve if it uncovers them."""
+MIN_GAIN_MS = 1000
+"""The time that a cleanup must save to be better than waiting for the cluster."""
 _CORRECTIONS = frozenset({"cleanup.all", "colocate", "repair.order", "timeout"})
 """The steps that show that a remedy corrects the configuration behind a failure."""
 _MEMBERSHIP_SITUATIONS: Final[set[Situation]] = {
@@ -364,7 +366,9 @@ class Verifier:
 
     def _select_remedies(self, explanation: Explanation, others: Sequence[Explanation] = ()) -> list[Remedy]:
         """Return the remedies that work, most advisable first, after what ends a split brain or repeated fencing."""
-        remedies = sort_remedies(self._select_repairs(explanation, others), self._list_corrections(explanation))
+        repairs = self._select_repairs(explanation, others)
+        useful = (remedy for remedy in repairs if not self._is_needless_cleanup(remedy, explanation.primitive))
+        remedies = sort_remedies(useful, self._list_corrections(explanation))
         view = self._viewpoint
         if view is None:  # No node runs the cluster.
             return remedies
@@ -383,6 +387,18 @@ class Verifier:
             steps = tuple(dict.fromkeys(steps + remedies[0].changes))
         preventive = self._select_working([Remedy(steps, lang=self._lang)], goal=_accept_any, resource=name)
         return preventive + remedies
+
+    def _is_needless_cleanup(self, remedy: Remedy, name: str) -> bool:
+        """Return whether a remedy only cleans up a primitive that starts in the same place, and as soon, without it."""
+        if any(change.key != "cleanup" for change in remedy.changes):
+            return False
+        unaided_ms = _find_last_start(self._run(()), name)
+        attempt = self._try_tools(remedy, goal=_accept_any) if unaided_ms else None
+        if attempt is None:
+            return False
+        _, trial = attempt
+        is_sooner = _find_last_start(trial, name) < unaided_ms - MIN_GAIN_MS
+        return not is_sooner and find_running(trial.world) == find_running(self._baseline)
 
     def _list_corrections(self, explanation: Explanation) -> list[RemedyChange]:
         """Return the fix of the mistake with which an explanation starts, if it has one."""
@@ -737,6 +753,12 @@ def _name_network_repair(world: World, nodes: Sequence[str], peers: Sequence[str
         if (node, host) in network.unreachable:
             return {"call": f'fault("reachable", node="{node}", host="{host}")'}
     return {}
+
+
+def _find_last_start(trial: Trial, name: str) -> int:
+    """Return the simulated milliseconds at which a primitive last started in a trial, or 0 if it did not."""
+    starts = (result for result in trial.list_results(name) if result.operation == "start" and not result.failed)
+    return max((start.time for start in starts), default=0)
 
 
 def _is_last_resort(remedy: Remedy) -> bool:

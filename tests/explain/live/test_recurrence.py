@@ -228,3 +228,14 @@ def test_clone_that_failed_everywhere_gets_all_instances_back() -> None:
     assert type_remedy(session, session.remedies("db")[0], "crm").running()["db"] == ["node1", "node2"]
     (prevention,) = list_preventions(session, "db")
     assert "failure-timeout" in prevention.commands[0]
+
+
+def test_cleanup_is_not_offered_while_the_restart_only_waits() -> None:
+    delays = "params startdelay=180 stopdelay=0 mondelay=0 op start timeout=300s"
+    session = build(A, f"primitive slow ocf:heartbeat:Delay {delays} meta target-role=Stopped")
+    session.run("node1", "crm resource start slow")
+    session.wait(5)
+    session.kill("a", settle=False)
+    session.wait(60)
+    assert session.running()["a"] == []
+    assert session.remedies("a") == []
