@@ -12,7 +12,7 @@ Situation: TypeAlias = Literal[
     "stopped", "stopped.reported", "stopped.unknown", "stopping", "stopping.impossible", "stopping.unknown",
     "blocked", "blocked.unknown", "stop-blocked", "stop-blocked.reported", "stop-blocked.unknown",
     "unmanaged", "unmanaged.down", "unmanaged.reported", "unmanaged.unknown",
-    "unpromoted", "unpromoted.reported", "unpromoted.unknown", "waiting", "waiting.unknown",
+    "unpromoted", "unpromoted.reported", "unpromoted.unknown", "waiting", "waiting.promotion", "waiting.unknown",
     "instance", "instance.stops", "instance.unknown", "stalled", "stalled.unknown",
     "failed", "undetected", "failure-ignored", "undetermined", "undetermined.promotion",
     # Nodes and the cluster

@@ -10,6 +10,7 @@ from typing import Final, cast
 
 from hasim.core.cib import Cib
 from hasim.core.resource import Primitive
+from hasim.core.roles import Role
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.unclean_nodes import can_fence
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
@@ -326,6 +327,10 @@ class ResourceExplainer:
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
             causes = self._find_cycle() or self._find_stop_holders() or causes
+        # Every instance runs already, so only the promotion has to wait.
+        if situation == "waiting" and status.state.promoted and not status.state.new_nodes:
+            situation = "waiting.promotion"
+            targets = [node for node, role in status.state.planned.items() if role is Role.PROMOTED]
         unverifiable = _select_unverifiable(causes)
         # A clone instance has no node, but is still active.
         if situation == "instance" and status.leaf.active_on:

@@ -26,6 +26,7 @@ from hasim.explain.scheduling.transition_prediction import TransitionPrediction,
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.explain.situations import Situation
 from hasim.explain.statement import NOTE, Statement
+from hasim.i18n import translate
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import KILLS, NODE_LOSSES, Episode, Outcome, find_ended_constraints
 from hasim.replay.history.kinds import EffectKind
@@ -173,7 +174,7 @@ class ReactionExplainer(DeciderFinder):
         cib = get_current_cib(self.world)
         if cib is None:
             return []
-        remarks = []
+        remarks = list(self._describe_fenced_origin(present))
         leaves = resolve_primitives(unpack_now(cib, self.world), present.primitive)
         if any(leaf.in_clone for leaf in leaves):  # The main reason is about one instance only.
             remarks += [self._describe_instances(present), self._describe_promotion(present, leaves)]
@@ -182,6 +183,20 @@ class ReactionExplainer(DeciderFinder):
         if not present.reaction and not present.actual_state:
             remarks += self._describe_survival(present)
         return [remark for remark in remarks if remark]
+
+    def _describe_fenced_origin(self, present: Explanation) -> Iterator[str]:
+        """Say that the node which a resource has left was fenced for a failure, unless the reaction tells of it."""
+        placement = self._find_placement(present.primitive, present.nodes)
+        if placement is None or present.reaction is None:
+            return
+        episode, outcome = placement
+        for fencing in episode.fencings:
+            # If the move was planned first, its reason says nothing about the fencing.
+            is_during_move = fencing.decision is not None and fencing.decision.time > outcome.decision.time
+            if is_during_move and fencing.node == outcome.origin and self._list_failures_behind(fencing):
+                reason = describe_fencing_reason(fencing, self.world, self.lang)
+                fields = {"node": fencing.node, "when": format_time(self.world, fencing.time), "reason": reason}
+                yield translate("actual_state.fenced.instance", self.lang, **fields) if reason else ""
 
     def _describe_survival(self, present: Explanation) -> Iterator[str]:
         """Say why a resource that has not moved may run without quorum, and which missing nodes were fenced."""

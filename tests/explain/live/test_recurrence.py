@@ -239,3 +239,29 @@ def test_cleanup_is_not_offered_while_the_restart_only_waits() -> None:
     session.wait(60)
     assert session.running()["a"] == []
     assert session.remedies("a") == []
+
+
+def build_with_fencing(*lines: str) -> Session:
+    devices = [
+        f"primitive fence{number} stonith:fence_ipmilan params ip=192.168.0.10{number} username=admin password=secret"
+        f" pcmk_host_list=node{number}"
+        for number in (1, 2)
+    ]
+    return Session("two-servers", configure="\n".join([*devices, *lines]))
+
+
+def test_running_instance_waits_for_its_promotion_rather_than_its_start() -> None:
+    session = build_with_fencing(DB, PROMOTABLE, "location home dbs role=Promoted 100: node2")
+    session.fault("host-down", host="192.168.0.102")
+    session.power("node2", on=False)
+    session.wait(120)
+    assert "db cannot be promoted on node1 yet" in str(session.why("db"))
+
+
+def test_move_mentions_the_fencing_that_its_failed_stop_caused() -> None:
+    delays = "params startdelay=0 stopdelay=15 mondelay=0 op stop timeout=10s"
+    session = build_with_fencing(f"primitive app ocf:heartbeat:Delay {delays}")
+    (node,) = session.running()["app"]
+    session.standby(node)
+    session.wait(90)
+    assert str(session.why("app")).count(f"{node} was fenced at") == 1

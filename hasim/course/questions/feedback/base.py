@@ -25,6 +25,7 @@ LASTING_PROBLEMS: Final[tuple[Situation, ...]] = (
     "stopped",
     "blocked",
     "waiting",
+    "waiting.promotion",
     "stop-blocked",
     "unmanaged",
     "unpromoted",
