@@ -118,6 +118,8 @@ class _Finding(NamedTuple):
     side: int
     event: str
     reason: reasons.Reason
+    is_later: bool = False
+    """Whether the reason describes a state that further actions have led to, after the runs first differed."""
 
 
 class ComparisonWriter:
@@ -368,7 +370,8 @@ class ComparisonWriter:
             needs_node = not (status and status.resources.get(self.primitive))  # on-fail=ignore keeps it "Started".
             event = self._translate("decision.nowhere", resource=self.primitive) if is_shared and needs_node else ""
             if obstacle.full:
-                findings.append(_Finding(side, event, obstacle))
+                is_later = any(each.positions[side] >= branches[side].end for each in self._builder.actions)
+                findings.append(_Finding(side, event, obstacle, is_later))
 
         members = self._original_timeline.list_members(self.resource)
         decided = [reasons.explain_branch(branches[side], branches[1 - side], self.primitive, lang) for side in (0, 1)]
@@ -394,7 +397,8 @@ class ComparisonWriter:
         reason = self._continue_sentence(reason)
         text = self._translate("why.event", event=event, reason=reason) if event and reason else reason
         text = text or event + translate("sentence.end", self._lang)
-        return self._translate(f"why.{_RUN_NAMES[finding.side]}", text=text)
+        suffix = ".later" if finding.is_later else ""
+        return self._translate(f"why.{_RUN_NAMES[finding.side]}{suffix}", text=text)
 
     def _list_wordings(self, step: str, finding: _Finding) -> list[list[str]]:
         """Return the ways to tell the first step and a finding, from long to short."""

@@ -307,7 +307,7 @@ def test_a_change_that_leaves_a_resource_stopped_names_the_obstacle_on_each_node
         session.kill("httpd")
     text = session.what_if(migration_threshold=1).explanation
     assert text.startswith("With the change, httpd is still down; originally, it runs on node2.")
-    assert "With the change, httpd reached its migration threshold on node1 and node2" in text
+    assert "Later, with the change, httpd reached its migration threshold on node1 and node2" in text
     assert "node2 is in standby" in session.what_if(command="crm node standby node2").explanation
 
 
@@ -412,3 +412,15 @@ def test_ignored_failure_is_not_blamed_on_the_nodes() -> None:
     cluster.kill("cache")
     explanation = cluster.what_if(on_fail="restart").explanation
     assert ("on-fail=ignore" in explanation, "no node" in explanation) == (True, False)
+
+
+def test_obstacle_from_a_later_step_is_not_told_as_the_first_difference() -> None:
+    session = Session("tutorial")
+    for _ in range(3):
+        session.kill("httpd")
+    session.cleanup("httpd")
+    session.move("web", "node1", force=True)
+    for _ in range(3):
+        session.kill("httpd")
+    *_, reason = split_sentences(session.what_if(migration_threshold=4).explanation)
+    assert "cli-ban" not in reason or reason.startswith("Later in the original, ")
