@@ -76,9 +76,11 @@ def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
         for value in {gid.partition("=")[2] for gid in shapes if gid.startswith(f"{kind}:")}:
             if styles[value].format_word(lang) not in " ".join(key):
                 yield f"the {kind} {value} has no label"
-    for first_line, *_ in read_columns(ax):
+    columns = read_columns(ax)
+    for first_line, *_ in columns:
         is_symbol = len(first_line) == 1 and not first_line.isdigit()  # "6 commands" can take two lines.
-        if first_line == OTHER_SYMBOL or (is_symbol and not any(entry.startswith(f"{first_line} ") for entry in key)):
+        could_widen = first_line == OTHER_SYMBOL and len(columns) > 1  # A single column is as wide as it can be.
+        if could_widen or (is_symbol and not any(entry.startswith(f"{first_line} ") for entry in key)):
             yield f"the symbol {first_line} has no word"
     lines = {text.get_position()[1] for text in ax.texts if text.get_gid() in ("key", "verb", "omitted", "earlier")}
     if len(lines) > 3:

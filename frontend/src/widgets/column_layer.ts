@@ -27,6 +27,7 @@ export function createColumnLayer(label: string, choose: (column: ColumnDetails)
       right: isOnRight ? toPercent(1 - area.right) : "",
       bottom: toPercent(1 - area.top),
     });
+    tip.style.translate = `0 ${Math.max(0, -tip.offsetTop)}px`; // a list of commands can be taller than the title
   }
 
   function createColumnButton(index: number): HTMLButtonElement {

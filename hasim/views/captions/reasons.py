@@ -12,6 +12,7 @@ from hasim.explain.explanation import Explanation
 from hasim.explain.live.reactions import ReactionExplainer
 from hasim.explain.live.subject import explain_subject
 from hasim.i18n import join_sentences, translate
+from hasim.i18n.display import measure_width
 from hasim.replay.log.inputs import FaultAction
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.settle import is_only_monitoring
@@ -20,6 +21,7 @@ from hasim.simulator.stack.world import World
 from hasim.views.captions.claims import RESULT, START_KEYS, Claim
 from hasim.views.captions.keys import ClaimKey
 from hasim.views.captions.narrative import Narrative
+from hasim.views.captions.sentences import MAX_WIDTH
 
 REASON_KEYS: Final[tuple[ClaimKey, ...]] = (
     "move_requested",
@@ -134,7 +136,9 @@ def describe_futile_click(narrative: Narrative, lang: str) -> str:
         reason = _describe_hindrance(narrative, name, destination, lang)
     else:
         return ""
-    return join_sentences([translate("caption.futile", lang), reason], lang)
+    result = translate("caption.futile", lang)
+    versions = (join_sentences([result, reason], lang), reason)
+    return next((text for text in versions if measure_width(text) <= MAX_WIDTH), result)
 
 
 def _describe_hindrance(narrative: Narrative, name: str, destination: str, lang: str) -> str:
