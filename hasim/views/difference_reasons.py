@@ -135,8 +135,7 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
         case Fencing():
             text = translate("what_if.decision.fenced", lang, node=event.node)
             reason = _explain_fencing(session, episode, event, lang)
-            is_race = any(setting.startswith("pcmk_delay") for setting in reason.settings if setting)
-            if is_race and read_setting(other.world, "fencing").get("") is False:  # The other run has no race to win.
+            if _is_about_race(reason) and read_setting(other.world, "fencing").get("") is False:  # Only one run races.
                 reason = Reason(translate("what_if.why.must_fence", lang, node=event.node), "", ("stonith-enabled",))
             return text, reason
 
@@ -148,6 +147,10 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
     if attempts > 1 and read_setting(branch.world, "start_failure_is_fatal").get("") is False:
         return text, Reason(translate("what_if.why.retries", lang), settings=("start-failure-is-fatal",))
     return text, Reason()
+
+
+def _is_about_race(reason: Reason) -> bool:
+    return any(setting.startswith("pcmk_delay") for setting in reason.settings if setting)
 
 
 def _differ_in_policy(branch: Branch, other: Branch) -> bool:
