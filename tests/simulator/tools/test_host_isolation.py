@@ -36,7 +36,7 @@ FORBIDDEN_MODULES = frozenset(
 HARMLESS = (
     *("urllib.parse.", "io.BytesIO", "io.StringIO", "random.Random", "os.PathLike", "os.fspath"),
     *("concurrent.futures.Executor", "concurrent.futures.Future", "concurrent.futures.BrokenExecutor"),
-    "concurrent.futures.as_completed",
+    *("concurrent.futures.as_completed", "pathlib.PurePath"),
     *("concurrent.futures.wait", "threading.Lock", "pkgutil.iter_modules", "pkgutil.walk_packages"),
 )
 """The allowed members of otherwise forbidden modules.
