@@ -45,7 +45,7 @@ from hasim.views.timeline_columns import (
     sample_block,
     sample_outages,
 )
-from hasim.views.timeline_series import Outage, name_strip
+from hasim.views.timeline_series import ClientSeries, Outage, name_strip
 
 _MIN_COLUMN_EM, _MIN_WORD_COLUMN_EM, _MAX_WORD_EM, _WORD_GAP_EM = 1.2, 2.6, 10, 0.35
 _MAX_MEMBER_EM, _DURATION_EM, _MIN_OUTAGE_EM, _MIN_THIN_COLUMN_EM = 4.5, 3.4, 1, 2.4
@@ -216,6 +216,7 @@ class BlockChart(LaneChart):
         self.all_blocks = self.blocks = tuple(blocks)
         self.selected = selected
         self.has_counts = any(block.needs_fail_counts for block in blocks)
+        self._outages: dict[ClientSeries, list[Outage]] = {}
         self.longest_outage = max(measure_longest(self._list_outages(block), self.boundaries) for block in blocks)
         self.highest_counts = {block.service: _find_highest_count(block) for block in blocks}
         self.rows: list[_BlockRows] = []
@@ -226,6 +227,7 @@ class BlockChart(LaneChart):
         self._lane_names = name_lanes(timeline.nodes, blocks)
         self._full_scale = self.scale
         self._column_lines: dict[int, dict[int, list[str]]] = {}
+        self._label_heights: dict[int, float] = {}
         self._sampled: dict[tuple[ServiceBlock, int], ServiceBlock] = {}
         self._block_marks: dict[object, list[Mark]] = {}
 
@@ -235,7 +237,9 @@ class BlockChart(LaneChart):
         return self._full_scale.locate(inf) + PADDING_EM
 
     def _list_outages(self, block: ServiceBlock) -> list[Outage]:
-        return block.client.split_outages(self.timeline.start)
+        if block.client not in self._outages:  # Fitting, drawing and describing a block each ask for them.
+            self._outages[block.client] = block.client.split_outages(self.timeline.start)
+        return self._outages[block.client]
 
     def convert(self, block: ServiceBlock, count: int | None = None) -> _Bars:
         """Return a block and its outages in the unit of the x axis, when `count` steps have begun."""
@@ -517,7 +521,10 @@ class BlockChart(LaneChart):
         """Return the height of the labels under the columns."""
         if not self.label_lines:
             return 0
-        return max(1, *map(len, [*self.format_columns().values(), self._format_last_step()])) * LINE_HEIGHT + 0.1
+        if self.label_lines not in self._label_heights:
+            line_count = max(1, *map(len, [*self.format_columns().values(), self._format_last_step()]))
+            self._label_heights[self.label_lines] = line_count * LINE_HEIGHT + 0.1
+        return self._label_heights[self.label_lines]
 
     def list_cursor(self, time: float) -> list[Mark]:
         """Return a frame around the column of a moment before the last step."""

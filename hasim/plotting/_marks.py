@@ -21,7 +21,7 @@ from matplotlib.axes import Axes
 from matplotlib.lines import Line2D
 from matplotlib.patches import FancyBboxPatch, PathPatch
 from matplotlib.path import Path
-from matplotlib.transforms import Affine2D, Transform, TransformedPatchPath
+from matplotlib.transforms import Transform, TransformedPatchPath
 
 from hasim.plotting._axes import SMALL_FONT_SCALE, get_font_size, measure_text, mix_colors
 from hasim.plotting._sugiyama import Point
@@ -203,8 +203,7 @@ class Shapes(NamedTuple):
         """Return the outlines as one path."""
         unit = Path.circle((0.5, 0.5), 0.5) if self.is_round else Path.unit_rectangle()
         paths = [
-            unit.transformed(Affine2D().scale(rect.width, rect.height).translate(rect.left, rect.top))
-            for rect in self.rects
+            Path(unit.vertices * (rect.width, rect.height) + (rect.left, rect.top), unit.codes) for rect in self.rects
         ]
         return Path.make_compound_path(*paths)
 
