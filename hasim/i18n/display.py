@@ -1,6 +1,6 @@
 """Plain-text display of objects in IPython and Jupyter."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any, Final
 from unicodedata import east_asian_width
 
@@ -39,26 +39,6 @@ def format_seconds(seconds: float) -> str:
     return f"{tenths / 10:.1f}".removesuffix(".0")
 
 
-def round_parts(parts: Sequence[float]) -> list[float]:
-    """Round durations to tenths of a second that add up to their rounded sum, by the largest remainder method.
-
-    The last one is rounded as usual, so that it agrees with a caption about it. None is rounded to zero.
-
-    Examples
-    --------
-    >>> round_parts([0.84, 5.13, 5.14])
-    [0.9, 5.1, 5.1]
-    """
-    rounded = [float(format_seconds(part)) for part in parts]
-    missing_tenths = round(10 * (float(format_seconds(sum(parts))) - sum(rounded)))
-    step = 0.1 if missing_tenths > 0 else -0.1
-    remainders = {index: (parts[index] - rounded[index]) / step for index in range(len(parts) - 1)}
-    candidates = [index for index, remainder in remainders.items() if remainder > 0 and rounded[index] + step > 0]
-    for index in sorted(candidates, key=lambda index: -remainders[index])[: abs(missing_tenths)]:
-        rounded[index] = round(rounded[index] + step, 1)
-    return rounded
-
-
 def choose_time_unit(seconds: float) -> str:
     """Return the key of `UNIT_SECONDS` in which a duration is easiest to read."""
     return next((unit for unit, count in _MIN_COUNTS.items() if seconds >= count * UNIT_SECONDS[unit]), "seconds")
@@ -90,8 +70,8 @@ def format_downtime_parts(
     '11.4 s: down 10.8 s, on two nodes 0.6 s'
     """
     down = round(seconds - duplicated, 3)
-    if duplicated and down > 0:
-        down, _ = round_parts([down, duplicated])
+    if duplicated and down >= 0.1:  # The parts must add up to the total after rounding.
+        down = max(round(float(format_seconds(seconds)) - float(format_seconds(duplicated)), 1), 0.1)
     down_text = translate("duration.down", lang, duration=format_part(down, lang))
     if not duplicated:
         return down_text

@@ -266,7 +266,7 @@ class BlockChart(LaneChart):
             has_length = start < self.timeline.end and self.timeline.end in past.downtime.times
             if has_length:
                 outages = [*outages[:-1], outages[-1]._replace(periods=((start, self.timeline.end),))]
-        unlabeled = self.add_strip(scene, shown.client, outages, top, bottom, past.downtime.current)
+        unlabeled = self.add_strip(scene, shown.client, outages, top, bottom)
         if not has_length or outages[-1] not in unlabeled:
             return ""
         start, end = outages[-1].periods[-1]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from math import inf, isclose
+from math import inf
 from typing import Final, NamedTuple
 
 from matplotlib.artist import Artist
@@ -17,7 +17,7 @@ from matplotlib.transforms import Affine2D
 
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES, translate
-from hasim.i18n.display import format_duration, round_parts
+from hasim.i18n.display import format_duration
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
@@ -193,16 +193,9 @@ class TimeChart:
         return "brief" if is_brief else outage.state
 
     def add_strip(
-        self, scene: Scene, client: ClientSeries, outages: Sequence[Outage], top: float, bottom: float, total: float = 0
+        self, scene: Scene, client: ClientSeries, outages: Sequence[Outage], top: float, bottom: float
     ) -> list[Outage]:
-        """Add the status of a service, with a bar for each outage. Return those whose length has no room.
-
-        If the outages make up the `total` seconds that are written beside them, their rounded lengths do too.
-        """
-        lengths = {outage: outage.seconds for outage in outages}
-        if total and isclose(sum(lengths.values()), total, abs_tol=0.01):
-            lengths = dict(zip(outages, round_parts(list(lengths.values())), strict=True))
-
+        """Add the status of a service, with a bar for each outage. Return those whose length has no room."""
         words = []
         for start, end, status in client.status.list_periods():
             rect = self.locate_bar(start, end, top, bottom)
@@ -230,8 +223,7 @@ class TimeChart:
             if previous and previous.end >= outage.start and outage.seconds < min(previous.seconds, _SLIVER_SECONDS):
                 sliver_end = max(sliver_end, rect.right)
             elif state != "brief":
-                free = (max(rect.right, sliver_end), free_until)
-                if not self._label_outage(scene, outage, lengths[outage], rect, free):
+                if not self._label_outage(scene, outage, rect, (max(rect.right, sliver_end), free_until)):
                     unlabeled.append(outage)
                 free_until = rect.left
                 sliver_end = 0
@@ -242,10 +234,8 @@ class TimeChart:
             self.label_bar(scene, rect, [word], self.palette.muted, "status")
         return unlabeled
 
-    def _label_outage(
-        self, scene: Scene, outage: Outage, seconds: float, rect: Rect, free: tuple[float, float]
-    ) -> bool:
-        """Write the `seconds` of an outage into its bar or the `free` range after it, and return whether it fits.
+    def _label_outage(self, scene: Scene, outage: Outage, rect: Rect, free: tuple[float, float]) -> bool:
+        """Write the length of an outage into its bar or the `free` range after it, and return whether it fits.
 
         An open outage gets its state, which has precedence over its length so far.
         """
@@ -255,16 +245,16 @@ class TimeChart:
             words.sort(key=measure_label, reverse=True)
             if self.emphasizes_open_outages:
                 rect = self._fray_bar(scene, rect)
-            if seconds < inf:
-                so_far = format_duration(seconds, self.lang)
+            if outage.seconds < inf:
+                so_far = format_duration(outage.seconds, self.lang)
                 text = translate(f"plot.so_far.{outage.state}", self.lang, duration=so_far)
                 if self.label_bar(scene, rect, [text], inside_color, "status"):
                     return True
             self.label_bar(scene, rect, words, inside_color, "status")
             return False
-        text = format_duration(seconds, self.lang)
+        text = format_duration(outage.seconds, self.lang)
         if len(outage.periods) > 1:
-            text = format_total(seconds, self.lang)
+            text = format_total(outage.seconds, self.lang)
         if self.label_bar(scene, rect, [text], inside_color, "duration"):
             return True
         left, right = free

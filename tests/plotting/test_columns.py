@@ -174,23 +174,6 @@ def test_long_run_shares_a_column_with_the_sum_of_its_outages() -> None:
     assert read_labels(ax, "duration") == [f"total {cluster.downtime()['seconds'].sum():.1f} s"]
 
 
-@pytest.mark.exhaustive(sample=3)
-@pytest.mark.parametrize("seed", range(30))
-def test_lengths_of_the_outages_add_up_to_the_total(seed: int) -> None:
-    rng = Random(seed)
-    cluster = Cluster(["a", "b"], migration_threshold=rng.randint(3, 6))
-    cluster.add_resource("web", start_time=rng.randint(0, 200) / 100, monitor_interval=rng.choice([5, 10, 15]))
-    for _ in range(rng.randint(2, 4)):
-        cluster.kill("web")
-    ax = cluster.plot.failcounts()
-    lengths = [float(label.removesuffix(" s")) for label in read_labels(ax, "duration")]
-    seconds = list(cluster.downtime()["seconds"])
-    assert read_labels(ax, "total") == [f"total {round(sum(lengths), 1):g} s"]
-    assert sum(lengths) == pytest.approx(sum(seconds), abs=0.051)
-    assert lengths == pytest.approx(seconds, abs=0.1)
-    assert lengths[-1] == pytest.approx(seconds[-1], abs=0.051)
-
-
 def test_effect_at_the_end_of_a_command_is_not_that_of_the_next_step() -> None:
     session = Session("tutorial")
     session.run("node2", "systemctl start httpd")
