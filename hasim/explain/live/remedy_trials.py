@@ -747,7 +747,9 @@ def _name_network_repair(world: World, nodes: Sequence[str], peers: Sequence[str
             return {"call": f'fault("plug", node="{node}")'}
     for node, host in product(nodes, peers):
         if frozenset((node, host)) in network.cuts:
-            return {"call": "heal()", "label": "menu.heal_all"}
+            if len(world.nodes) == 2:  # The diagram of a pair has no menu for the whole network.
+                return {"call": "heal()", "label": "panel.faults.heal", "clicked": "remedy.physical.link"}
+            return {"call": "heal()", "label": "menu.heal_all", "clicked": "remedy.physical.network"}
         if host in network.down:
             return {"call": f'fault("host-up", host="{host}")'}
         if (node, host) in network.unreachable:

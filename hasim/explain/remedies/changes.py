@@ -76,7 +76,10 @@ OVERRIDES = frozenset({"threshold", "remove-constraint", "stickiness", "health",
 DESTRUCTIVE = frozenset({"confirm-off", "power-off", "join.packaged", "join.sbd-header", "ticket"})
 """The changes that cut the power, erase something, or can corrupt data."""
 PHYSICAL = frozenset({"power-on", "power-off", "reconnect"})
-"""The changes to hardware, which have no command. Their fields may name a session's "call" and a menu's "label"."""
+"""The changes to hardware, which have no command.
+
+Their fields may name a session's "call", a menu's "label", and what is "clicked" to open that menu if not the node.
+"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -191,7 +191,8 @@ def _describe_action(change: RemedyChange, lang: str) -> str:
     if "label" not in change.fields:
         return translate("remedy.physical.call", lang, call=change.fields["call"])
     label = translate(change.fields["label"], lang)
-    return translate("remedy.physical.click", lang, label=label, call=change.fields["call"])
+    target = translate(change.fields.get("clicked", "remedy.physical.node"), lang, node=change.fields["node"])
+    return translate("remedy.physical.click", lang, target=target, label=label, call=change.fields["call"])
 
 
 def prefer_safe_remedies(remedies: Iterable[Remedy]) -> list[Remedy]:

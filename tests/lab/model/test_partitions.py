@@ -42,6 +42,21 @@ def test_menu_reaches_every_partition_of_up_to_five_nodes(nodes: str, count: int
     assert all(len(sides) > 1 for sides in reached)
 
 
+@pytest.mark.parametrize("lang", LANGUAGES)
+@pytest.mark.parametrize("nodes", ["ab", "abc"])
+def test_remedy_for_a_split_names_a_menu_item_that_heals_it(nodes: str, lang: str) -> None:
+    cluster = Cluster(list(nodes), lang=lang, no_quorum_policy="stop")
+    cluster.add_resource("web")
+    cluster.partition(*([node] for node in nodes))
+    board = Board(cluster, autosave=False)
+    remedy = next(each for each in cluster.remedies("web") if each.changes[0].key == "reconnect")
+    selection = "link:a|b" if len(nodes) == 2 else "network"
+    items = list_menu_items(board.controller, Selection.parse(selection))
+    (item,) = [each for each in items if each.label in remedy.list_remarks(lang)[0]]
+    board.view.run_menu_item(selection, item.key)
+    assert len(read_sides(cluster.world)) == 1
+
+
 def test_partition_reads_as_one_action() -> None:
     board = create_board()
     session = board.session
