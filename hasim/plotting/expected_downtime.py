@@ -8,6 +8,7 @@ from math import ceil, floor, log10
 from typing import Any, Final, Literal
 
 import networkx as nx
+from matplotlib import rc_context
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure, SubFigure
 from matplotlib.lines import Line2D
@@ -174,10 +175,10 @@ def _describe_rows(rows: Sequence[DowntimeRow], duration: float, title: str, lan
 
 def _finish(total_ax: Axes, share_ax: Axes, title: str, alt_text: str, lang: str) -> None:
     """Set the titles and the alternative text, and remove the needless ticks and spines."""
-    _axes.finish_axes(total_ax, title, alt_text)
-    _axes.finish_axes(share_ax, translate("plot.downtime.causes", lang), "")
+    with rc_context({"axes.titlesize": "medium"}):  # The title was measured in this size.
+        _axes.finish_axes(total_ax, title, alt_text)
+        _axes.finish_axes(share_ax, translate("plot.downtime.causes", lang), "")
     for ax in (total_ax, share_ax):
-        ax.title.set_fontsize(_axes.get_font_size())
         ax.tick_params(axis="y", length=0)
         ax.spines[["top", "right"]].set_visible(False)
 

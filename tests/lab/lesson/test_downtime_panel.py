@@ -9,14 +9,18 @@ from typing import Any
 
 import pytest
 
-from hasim import Session
+from hasim import Cluster, Session
+from hasim.i18n import LANGUAGES
 from hasim.lab import open_playground
 from hasim.lab.lesson import downtime_panel
 from hasim.lab.lesson.downtime_panel import NEVER, DowntimePanel
 from hasim.lab.lesson.playground import Playground
 from hasim.lab.panels.what_if import ComparisonRequest
+from hasim.plotting.expected_downtime import plot_compact
+from hasim.plotting.rendering import open_figure
 from hasim.views.palette import DARK
 from tests.lab.lab_page import LAPTOP
+from tests.plotting.inspection import find_defects
 
 HOUR, YEAR = 3600, 365 * 86400
 
@@ -192,3 +196,14 @@ def test_work_starts_in_view_and_a_cause_opens_by_keyboard(lab_page: Any) -> Non
     page.wait_for_function("() => document.activeElement.ariaCurrent === 'true'")
     page.click(".hasim-downtime-bar button")
     lab_page.wait_for_resource("httpd", "node1")
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_long_title_stays_clear_of_the_causes(lang: str) -> None:
+    cluster = Cluster(["a", "b"], lang=lang)
+    for name in ("webserver", "database"):
+        cluster.add_resource(name)
+    result = cluster.expected_downtime(node_mttf="365 d", node_mttr="4 h")
+    with open_figure((4.4, 1.7)) as figure:
+        plot_compact(result._rows, 365 * 86400, result._compose_text().title, lang, figure=figure)
+        assert find_defects(figure) == []
