@@ -39,8 +39,12 @@ export function attachStaleNotice(panel: NotebookPanel, guard: FileGuard): void 
   const messages = MESSAGES[getLanguage(panel)];
   const readSources = () => JSON.stringify([...context.model.cells].map((cell) => cell.sharedModel.getSource()));
   let savedSources = readSources();
+  let savingSources: string | null = null; // an edit during a save is not part of it
+  context.saveState.connect((_, state) => {
+    savingSources = state === "started" ? readSources() : null;
+  }, panel);
   context.fileChanged.connect(() => {
-    savedSources = readSources();
+    savedSources = savingSources ?? readSources();
   }, panel);
 
   const reload = createButton("hasim-reload", TEXTS[getLanguage(panel)].reload, () => {

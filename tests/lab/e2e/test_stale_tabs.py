@@ -25,6 +25,7 @@ pytestmark = pytest.mark.browser
 
 LESSON = "01-failover.ipynb"
 STALE = ".hasim-stale"
+WRITE_NOTES = "window.jupyterapp.shell.currentWidget.model.cells.get(0).sharedModel.setSource('MY NOTES')"
 OPEN_AGAIN = """async (path) => {
   const { commands, shell } = window.jupyterapp;
   shell.currentWidget.dispose();
@@ -152,7 +153,7 @@ def test_work_in_a_tab_whose_file_was_replaced_can_be_recovered(lab_page: LabPag
     page.wait_for_selector(STALE)
     assert lab_page.path.read_bytes() == (NOTEBOOKS / lang / LESSON).read_bytes()
 
-    page.evaluate("window.jupyterapp.shell.currentWidget.model.cells.get(0).sharedModel.setSource('MY NOTES')")
+    page.evaluate(WRITE_NOTES)
     with page.expect_download() as download:
         page.click(f"{STALE} .hasim-backup-download")
     assert "MY NOTES" in Path(download.value.path()).read_text("utf-8")
@@ -166,3 +167,23 @@ def test_work_in_a_tab_whose_file_was_replaced_can_be_recovered(lab_page: LabPag
     page.wait_for_selector(LIVE_BOARD)
     lab_page.wait_for_resource("httpd", "node1", "2/3")
     lab_page.save_screenshot("stale-recovered")
+
+
+@pytest.mark.exhaustive
+def test_edit_during_the_last_save_can_be_downloaded(lab_page: LabPage) -> None:
+    page = lab_page.page
+    lab_page.open_lesson(LESSON, "en")
+    wait_for_rest(page)
+
+    def edit_while_saving(route: Any) -> None:
+        if route.request.method == "PUT":
+            page.evaluate(WRITE_NOTES)
+        route.continue_()
+
+    page.route("**/api/contents/**", edit_while_saving)
+    page.evaluate("window.jupyterapp.shell.currentWidget.context.save()")
+    assert "MY NOTES" not in lab_page.path.read_text("utf-8")
+    shutil.copy(NOTEBOOKS / "ja" / LESSON, lab_page.path)
+    page.evaluate("window.jupyterapp.shell.currentWidget.context.save().catch(() => {})")
+    page.wait_for_selector(STALE)
+    assert page.is_visible(f"{STALE} .hasim-backup-download")
