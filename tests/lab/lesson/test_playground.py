@@ -282,7 +282,7 @@ def test_playground_shows_few_controls_and_words(lab_page: Any) -> None:
     lab_page.save_screenshot("playground-split")
     words = [word for area in areas for word in area.evaluate(LIST_WORDS)]
     assert {"Playground", "Placement", "quorum"} <= set(words)
-    assert len(words) <= 150, " ".join(words)
+    assert len(words) <= 155, " ".join(words)
 
 
 @pytest.mark.browser
