@@ -220,8 +220,10 @@ class LaneChart(TimeChart):
         start, end = period
         bars = [*lane.role.list_periods(), *lane.is_banned.list_periods()]
         has_bar = any(value and since < end and until > start for since, until, value in bars)
-        left = self.scale.locate(start) + PADDING_EM
-        last_left = self.scale.locate(end) - PADDING_EM - measure_label(word.text)
-        if (row.has_two_lines or not has_bar) and left <= last_left:
+        spare = self.scale.locate(end) - self.scale.locate(start) - measure_label(word.text)
+        padding = min(PADDING_EM, spare / 2)
+        left = self.scale.locate(start) + padding
+        last_left = self.scale.locate(start) + spare - padding
+        if (row.has_two_lines or not has_bar) and spare >= 0:
             y = row.label_y + (0.1 if row.has_two_lines else 0)
             scene.place(word._replace(x=x, y=y, align="left") for x in (min(left + SYMBOL_EM, last_left), last_left))
