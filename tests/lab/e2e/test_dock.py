@@ -67,18 +67,22 @@ def test_session_can_be_resumed_after_shutdown(lab_page: LabPage) -> None:
 
 
 @pytest.mark.exhaustive
-def test_second_browser_tab_shows_same_state(lab_page: LabPage) -> None:
+def test_second_browser_tab_shows_same_state_after_a_reload(lab_page: LabPage) -> None:
     lab_page.page.set_viewport_size({"width": 1440, "height": 900})
     lab_page.open_lab(browser.BOARD, KILL)
     wait_for_current_state(lab_page.page)
     other = lab_page.page.context.new_page()
     other.set_viewport_size({"width": 1440, "height": 900})
+    other.add_init_script("document.hasFocus = () => false")  # Playwright gives every page the focus at once.
     other.goto(lab_page.page.url)
     other.wait_for_function(browser.READY)
     wait_for_current_state(other)
     browser.run_cell(lab_page.page, "c1")
     wait_for_current_state(lab_page.page)
+    other.click(".hasim-stale .hasim-reload")  # The tab in use has saved the file.
     wait_for_current_state(other)
+    assert count_failures(other) == 2
+    assert not lab_page.page.is_visible(".hasim-stale")
     other.close()
 
 
