@@ -202,9 +202,8 @@ class Shapes(NamedTuple):
     def build_path(self) -> Path:
         """Return the outlines as one path."""
         unit = Path.circle((0.5, 0.5), 0.5) if self.is_round else Path.unit_rectangle()
-        paths = [
-            Path(unit.vertices * (rect.width, rect.height) + (rect.left, rect.top), unit.codes) for rect in self.rects
-        ]
+        vertices: Any = unit.vertices
+        paths = [Path(vertices * (rect.width, rect.height) + (rect.left, rect.top), unit.codes) for rect in self.rects]
         return Path.make_compound_path(*paths)
 
 
