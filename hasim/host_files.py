@@ -7,8 +7,7 @@ import os
 import re
 import stat
 from collections.abc import Iterable
-from contextlib import chdir, suppress
-from importlib import import_module
+from contextlib import suppress
 from io import BufferedReader
 from pathlib import Path
 from typing import IO
@@ -291,13 +290,6 @@ def check_in_folder(path: Path, folder: Path) -> None:
     real_path = Path(os.path.realpath(path))
     if real_path.parent != Path(os.path.realpath(folder)) or not real_path.is_file():
         raise FileNotFoundError(errno.ENOENT, "not a file in the lesson's folder", str(path))
-
-
-def ignore_local_matplotlibrc() -> None:
-    """Import matplotlib elsewhere if the current folder has settings for it. They can run LaTeX and even Python."""
-    if os.path.lexists("matplotlibrc"):
-        with chdir(Path(__file__).parent), suppress(ImportError):  # JupyterLite downloads matplotlib later.
-            import_module("matplotlib")
 
 
 class HostFiles:

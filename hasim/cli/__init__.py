@@ -19,7 +19,7 @@ import hasim
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import CommandError, ExitStatus, configure_output, print_error, report_write_errors
 from hasim.core.cib import CibError, Unsupported
-from hasim.host_files import ignore_local_matplotlibrc
+from hasim.lab.import_path import ignore_local_matplotlibrc
 
 logger = logging.getLogger(__name__)
 

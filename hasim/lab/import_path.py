@@ -4,13 +4,15 @@ Even as the last entry, the folder would supply the optional modules that librar
 ``hasim lab`` starts with this extension, and the page loads it in any other kernel that has yet to run a cell.
 """
 
+import os
 import re
 import sys
+from contextlib import chdir, suppress
+from importlib import import_module
 from importlib.machinery import PathFinder
 from importlib.util import find_spec
+from pathlib import Path
 from typing import Any, Final
-
-from hasim.host_files import ignore_local_matplotlibrc
 
 IMPORT_STATEMENT: Final = re.compile(r"(?:^|[;:])[ \t]*(?:from +(\w+)|(?:import|%load_ext) +([\w., ]+))", re.MULTILINE)
 
@@ -21,6 +23,13 @@ def load_ipython_extension(shell: Any) -> None:
         sys.path[:] = [entry for entry in sys.path if entry not in ("", ".")]
         shell.events.register("pre_run_cell", _add_working_directory)
         ignore_local_matplotlibrc()
+
+
+def ignore_local_matplotlibrc() -> None:
+    """Import matplotlib elsewhere if the folder has settings for it. They can run LaTeX and even Python."""
+    if os.path.lexists("matplotlibrc"):
+        with chdir(Path(__file__).parent), suppress(ImportError):  # JupyterLite downloads matplotlib later.
+            import_module("matplotlib")
 
 
 def _add_working_directory(info: Any) -> None:

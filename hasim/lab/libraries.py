@@ -14,10 +14,10 @@ from typing import Any, Final
 from IPython.core.getipython import get_ipython
 
 from hasim.course.lessons.notebooks import language
-from hasim.host_files import ignore_local_matplotlibrc
 from hasim.i18n import translate
 from hasim.i18n.display import measure_width
 from hasim.lab import import_path
+from hasim.lab.import_path import ignore_local_matplotlibrc
 from hasim.lab.notebook import get_cell_text
 from hasim.lab.preload import preload_modules
 
