@@ -11,7 +11,7 @@ from hasim.lab.model.controller import BoardController
 from hasim.views.cluster_builder import build_cluster_view
 
 SUBMENU_KEYS: Final = ("events", "plots", "keys", "hidden")
-"""The items that no lesson needs, which share a submenu."""
+"""The items that are rarely needed, which share a submenu."""
 WAIT_SECONDS: Final = (60, 15 * 60, 7 * 86_400)
 
 
