@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 import matplotlib as mpl
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
+from matplotlib.text import Text
 
 from hasim.core.errors import check_name
 from hasim.i18n import translate
@@ -39,7 +40,7 @@ from hasim.plotting._block_chart import (
     measure_names,
     measure_words,
 )
-from hasim.plotting._marks import LINE_HEIGHT, Mark, Scene
+from hasim.plotting._marks import LINE_HEIGHT, Mark, Scene, format_gid
 from hasim.plotting._page_details import describe_page
 from hasim.plotting._time_axis import ChartUpdater, set_column_limits, set_time_axis
 from hasim.plotting._time_chart import PADDING_EM, KeyEntry, resolve_source
@@ -136,7 +137,9 @@ def plot_failcounts(
         return chart.draw([chart.arrange(chart.height, key) + chart.list_marks() + chart.list_column_marks()])
 
     axes.add_artist(ChartUpdater(axes, draw_chart))
-    return _add_title(axes, _name_subject(blocks), describe_failcounts(timeline, lang, blocks), lang, indent)
+    title = _format_title(axes, blocks, lang, indent)
+    _place_title(axes, title, indent)
+    return finish_axes(axes, title, describe_failcounts(timeline, lang, blocks))
 
 
 def _set_step_axis(ax: Axes, labels: Sequence[StepLabel], width: float, margin: float) -> None:
@@ -217,6 +220,7 @@ def plot_recent_failcounts(
     begun_counts = [bisect_right(steps, time, key=lambda step: step.time) for time in times]
 
     marks: list[list[Mark]] = [[] for _ in times]
+    titles = [""] * len(times)
     pages: list[TimelinePage] = []
     remaining = list(range(len(times)))
     for current in _Pager(session, steps, ax, lang, indent, selected, has_links=bool(moments)).iter_pages(blocks):
@@ -229,10 +233,12 @@ def plot_recent_failcounts(
         if not indexes:
             continue
         shared = chart.arrange(chart.height, current.key) + chart.list_column_marks()
+        title = _format_title(ax, chart.all_blocks, lang, indent, controls, has_counts=chart.has_counts)
         for index in indexes:
             marks[index] = shared + current.list_marks(times[index], moments[index].view if moments else None)
+            titles[index] = title
         if not pages:
-            latest = chart
+            latest, latest_title = chart, title
         pages.insert(0, describe_page(chart, indexes, current.end))
         remaining = [index for index in remaining if index not in indexes]
         if not remaining:
@@ -240,8 +246,8 @@ def plot_recent_failcounts(
 
     ax.set_xlim(latest.scale.left, latest.scale.right)
     latest.draw(marks)
-    alt_text = describe_failcounts(latest.timeline, lang, latest.all_blocks, latest.steps)
-    _add_title(ax, _name_subject(latest.all_blocks), alt_text, lang, indent, controls, has_counts=latest.has_counts)
+    _show_title_of_each_moment(ax, _place_title(ax, latest_title, indent), titles)
+    finish_axes(ax, latest_title, describe_failcounts(latest.timeline, lang, latest.all_blocks, latest.steps))
     return pages
 
 
@@ -341,24 +347,43 @@ def _name_subject(blocks: Sequence[ServiceBlock]) -> str:
     return block.service if block.shows_several_members else block.primitive
 
 
-def _add_title(
-    ax: Axes, resource: str, alt_text: str, lang: str, indent: float, controls: float = 0, *, has_counts: bool = True
-) -> Axes:
-    """Set the alternative text, and a title that names the resource and leaves the width `controls` free.
+def _format_title(
+    ax: Axes, blocks: Sequence[ServiceBlock], lang: str, indent: float, controls: float = 0, *, has_counts: bool = True
+) -> str:
+    """Return a title that names the resource of `blocks` and leaves the width `controls` free.
 
     `indent` is the width of the row names left of the Axes, and `controls` that of the Board's buttons, both in ems.
     """
     title = translate("plot.failcounts.title" if has_counts else "plot.timeline.title", lang)
-    width, _ = get_size_in_ems(ax)
+    resource = _name_subject(blocks)
+    if not resource:
+        return title
     size = get_font_size(mpl.rcParams["axes.titlesize"]) / get_font_size()
-    if mpl.rcParams["axes.titlelocation"] != "left":  # Only a title on the left starts above the names.
-        indent = 0
-    if resource:
-        room = width + indent - controls
-        if has_counts and measure_text(f"{title}: {resource}", size) > room:
-            title = translate("plot.failcounts.short_title", lang)
-        name_room = max(room - measure_text(f"{title}: ", size), 4)
-        title += f": {shorten_text(resource, name_room, size)}"
-    if indent:
-        ax.set_title(title, x=-indent / width, y=1)
-    return finish_axes(ax, title, alt_text)
+    room = get_size_in_ems(ax)[0] + _get_title_indent(indent) - controls
+    if has_counts and measure_text(f"{title}: {resource}", size) > room:
+        title = translate("plot.failcounts.short_title", lang)
+    name_room = max(room - measure_text(f"{title}: ", size), 4)
+    return f"{title}: {shorten_text(resource, name_room, size)}"
+
+
+def _get_title_indent(indent: float) -> float:
+    """Return how far left of the Axes the title starts. Only a title on the left starts above the names."""
+    return indent if mpl.rcParams["axes.titlelocation"] == "left" else 0
+
+
+def _place_title(ax: Axes, title: str, indent: float) -> Text:
+    """Set the title of Axes whose row names have the width `indent`, and return it."""
+    text = ax.set_title(title, y=1)
+    if offset := _get_title_indent(indent):
+        text.set_x(-offset / get_size_in_ems(ax)[0])
+    return text
+
+
+def _show_title_of_each_moment(ax: Axes, main: Text, titles: Sequence[str]) -> None:
+    """Replace the `main` title at the moments that have another, because an earlier page may show another service."""
+    for title in dict.fromkeys(titles):
+        text = main
+        if title != main.get_text():
+            text = ax.text(*main.get_position(), title)
+            text.update_from(main)
+        text.set_gid(format_gid("title", [each == title for each in titles]))

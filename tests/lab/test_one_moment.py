@@ -34,6 +34,7 @@ LANE_STATES = {
     "maintenance": ["online", "maintenance"],
     "offline": ABSENT,
     "fenced": ["off", *ABSENT],
+    "unfenced": ["off", "inquorate", *ABSENT],
 }
 """The states of the diagram that a lane may show under another name."""
 DURATION = r"\d+(?:\.\d+)? \w+"
@@ -64,8 +65,9 @@ def read_labels(svg: Element, index: int, prefix: str) -> dict[str, list[str]]:
     return labels
 
 
-def read_title(svg: Element) -> str:
-    return next(text for text in svg.itertext() if re.match(r"Fail count|フェイルカウントの|Timeline|タイム", text))
+def read_title(svg: Element, index: int) -> str:
+    (title,) = read_labels(svg, index, "title")[""]
+    return title
 
 
 def read_strips(svg: Element, index: int, timeline: Timeline) -> dict[str, str]:
@@ -79,7 +81,7 @@ def read_strips(svg: Element, index: int, timeline: Timeline) -> dict[str, str]:
             _, _, y, *_ = each.find(".//{*}path").get("d").split()
             statuses.append((float(y), value))
     # A single service is named in the title. Of several blocks, those without a strip come last.
-    resources = [name for _, name in sorted(names)] or [read_title(svg).partition(": ")[2]]
+    resources = [name for _, name in sorted(names)] or [read_title(svg, index).partition(": ")[2]]
     pairs = zip(resources, sorted(statuses), strict=False)
     return {build_client_series(timeline, resource).service: status for resource, (_, status) in pairs}
 
@@ -113,7 +115,7 @@ def compare_strips(
 
 
 def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
-    title = read_title(svg)
+    title = read_title(svg, index)
     states = expand_lanes(read_labels(svg, index, "current-state:"))
     names = read_labels(svg, index, "name")[""]
     for node in view.nodes if is_resting else ():
@@ -217,6 +219,27 @@ def test_five_nodes_and_twelve_resources_are_shown_in_full(lang: str) -> None:
     for step in (lambda: board.kill("service1"), lambda: board.standby("node2"), lambda: board.power("node1", False)):
         step()
         assert list(find_disagreements(board)) == []
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_title_names_the_service_of_the_page_that_is_shown(lang: str) -> None:
+    board = Board(Session("tutorial"), lang=lang, autosave=False)
+    board.kill("httpd")
+    board.cleanup("httpd")
+    for node in ("node1", "node2"):
+        board.session.run("node1", f"crm node utilization {node} set memory 8192")
+    board.session.run("node1", "crm configure primitive db ocf:pacemaker:Dummy op monitor interval=10s")
+    board.session.run("node1", "crm resource utilization db set memory 6144")
+    board.session.run("node1", "crm configure property placement-strategy=utilization")
+    board.controller.refresh()
+    svg = fromstring(request_plot(board)["svg"])
+    subjects = []
+    for index in range(len(board.view.animator.moments)):
+        _, _, subject = read_title(svg, index).partition(": ")
+        drawn = {name.partition("@")[0] for name in read_labels(svg, index, "current-count:")}
+        assert not subject or drawn <= {subject}
+        subjects.append(subject)
+    assert {"httpd", "db"} <= set(subjects)
 
 
 def test_earlier_steps_can_be_shown_without_undoing_them(board: Board) -> None:
