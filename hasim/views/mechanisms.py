@@ -381,9 +381,10 @@ def _explains_target_state(sim: Simulation, operation: FenceOperation, state: st
 
 def _has_rejoined(sim: Simulation, operation: FenceOperation) -> bool:
     """Return whether the target of a completed fencing operation has joined the cluster since."""
-    corosync = sim.stacks[operation.owner].corosync
-    peer = corosync.seen.get(operation.target) if corosync else None
-    return peer is not None and peer.joined_at > operation.completed
+    # Every other node is asked, because the one that requested the fencing forgets its peers when it goes down.
+    witnesses = (stack.corosync for node, stack in sim.stacks.items() if node != operation.target)
+    peers = (corosync.seen.get(operation.target) for corosync in witnesses if corosync)
+    return any(peer.joined_at > operation.completed for peer in peers if peer)
 
 
 def _is_retry(sim: Simulation, operation: FenceOperation) -> bool:

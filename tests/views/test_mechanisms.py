@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from random import Random
 from typing import Any
 
 import pytest
 
+from hasim.cluster import Cluster
 from hasim.session import Session
 from hasim.simulator.stack.status import records
 from hasim.views.cluster_builder import build_cluster_view
@@ -235,6 +237,45 @@ def test_fencing_is_shown_from_delay_until_target_rejoins() -> None:
     session.run("node2", "systemctl stop pacemaker corosync")
     session.settle()
     assert not draw(session)["fencing"]
+
+
+def list_fenced(cluster: Cluster) -> list[str]:
+    return [each.target for each in read(cluster).fencing if each.phase == "done"]
+
+
+def test_old_fencing_does_not_return_when_its_requester_is_down() -> None:
+    cluster = Cluster(THREE, fencing=True)
+    cluster.power("node1", on=False)
+    assert list_fenced(cluster) == ["node1"]
+    cluster.power("node1", on=True)
+    cluster.power("node2", on=False)
+    cluster.power("node1", on=False)
+    assert "node1: UNCLEAN" in cluster.run("node3", "crm_mon -1").stdout
+    assert list_fenced(cluster) == ["node2"]
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=10)
+@pytest.mark.parametrize("seed", range(100))
+def test_node_that_is_shown_as_fenced_has_not_been_online_since(seed: int) -> None:
+    random = Random(seed)
+    nodes = list("abcde"[: random.randint(2, 5)])
+    cluster = Cluster(nodes, fencing=True)
+    cluster.add_resource("web")
+    for _ in range(8):
+        node = random.choice(nodes)
+        (action,) = random.choices(["power", "partition", "heal"], weights=[6, 1, 1])
+        if action == "power":
+            cluster.power(node, on=not cluster.world.machines[node].on)
+        elif action == "partition":
+            cluster.partition([node], [other for other in nodes if other != node])
+        else:
+            cluster.heal()
+        timeline = cluster.replay.timeline()
+        for target in list_fenced(cluster):
+            fenced_at = max(event.time for event in timeline.fencings if event.node == target)
+            later = [row.state for row in timeline.node_states if row.node == target and row.start > fenced_at]
+            assert "online" not in later
 
 
 @pytest.mark.slow
