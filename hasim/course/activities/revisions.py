@@ -93,11 +93,13 @@ def update_archive(previous: Table, activities: Mapping[str, Table], *, is_draft
     for name in sorted(list_graded_ids(previous)):
         current = activities.get(name, {})
         tables = read_revisions(previous, name)
+        current_revision = compute_revision(current)
         if is_draft:
+            tables[current_revision] = current  # A rewording is not a revision, so the old wording is not kept.
             archived = _get_archived_changes(previous).get(name, {})
             tables = {revision: tables[revision] for revision in archived}
         else:
-            tables.pop(compute_revision(current), None)
+            tables.pop(current_revision, None)
         for revision, table in tables.items():
             changes.setdefault(name, {})[revision] = _store_differences(table, current, parts)
     return {"changes": changes, "parts": parts} if changes else {}

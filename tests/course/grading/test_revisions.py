@@ -100,6 +100,13 @@ def test_only_released_revisions_of_builtin_activity_are_kept() -> None:
     assert list(read_revisions(compiled, "mine/move").values()) == [tables[1], tables[3]]
 
 
+def test_rewording_a_released_activity_leaves_the_archive_unchanged() -> None:
+    released: dict[str, Any] = {"activities": {"mine/move": MOVE}}
+    released["revisions"] = archive_release(released)
+    reworded = {"mine/move": MOVE | {"text": "Go."}}
+    assert update_archive(released, reworded, is_draft=True) == released["revisions"]
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("change", [{"setup": {"inputs": "touch /tmp/a"}}, {"goals": {"not": {"runs": "httpd"}}}])
 def test_passed_attempt_survives_change(change: dict[str, Any]) -> None:
