@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from math import ceil, floor, log10
 from typing import Any, Final, Literal
@@ -101,7 +101,7 @@ def plot_expected_downtime(
 
     _label_rows(total_ax, rows, max_width=width / 4)
     _draw_totals(total_ax, rows, duration, _choose_nines(rows, duration), 0.45 * width, lang)
-    cause_styles = _draw_shares(share_ax, rows, lang)
+    cause_styles = _draw_shares(share_ax, rows, lang, by_service=True)
     _add_legend(panel, cause_styles, width, "outside lower center")
 
     # The warnings go above the plots, and the examples and the assumptions below them.
@@ -126,6 +126,8 @@ def plot_expected_downtime(
 def plot_compact(rows: Sequence[DowntimeRow], duration: float, title: str, lang: str, *, figure: Figure) -> None:
     """Plot one or two rows without notes, for a panel that draws them again whenever a slider moves.
 
+    The legend does not name services, because the panel lists the causes of each service below the plot.
+
     The layout is computed directly, which is twice as fast as a layout engine. The scale changes only if a result does
     not fit, so that it is the dot that moves.
     """
@@ -133,9 +135,9 @@ def plot_compact(rows: Sequence[DowntimeRow], duration: float, title: str, lang:
     width, height = 72 * figure.get_size_inches()
     total_ax = figure.add_axes((0, 0, 1, 1))
     share_ax = figure.add_axes((0, 0, 1, 1))
-    label_width = _label_rows(total_ax, rows, width / 5)
+    label_width = _label_rows(total_ax, rows, width / 4)
     share_ax.set(yticks=[], ylim=total_ax.get_ylim())
-    cause_styles = _draw_shares(share_ax, rows, lang)
+    cause_styles = _draw_shares(share_ax, rows, lang, by_service=False)
     legend_lines = _add_legend(figure, cause_styles, width, "lower center")
 
     # Position the two Axes, now that the sizes of the labels and the legend are known. Lengths are in points.
@@ -153,7 +155,7 @@ def plot_compact(rows: Sequence[DowntimeRow], duration: float, title: str, lang:
         most_nines = max(most_nines, most_needed)
     _draw_totals(total_ax, rows, duration, (fewest_nines, most_nines), 0.8 * (middle - left), lang)
     alt_text = _describe_rows(rows, duration, title, lang)
-    _finish(total_ax, share_ax, _axes.shorten_text(title, middle - left, size), alt_text, lang)
+    _finish(total_ax, share_ax, title, alt_text, lang)
 
 
 def _label_rows(ax: Axes, rows: Sequence[DowntimeRow], max_width: float) -> float:
@@ -244,10 +246,22 @@ def _format_tick(seconds: float, duration: float, lang: str) -> str:
     return f"{format_rounded(seconds, lang)}\n{format_availability(1 - seconds / duration)}"
 
 
-def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, dict[str, Any]]:
+def _sum_shares(row: DowntimeRow, lang: str, *, by_service: bool) -> dict[tuple[OutageCause, str], float]:
+    """Return the share of a row's downtime for each cause and its name, in the order of `OutageCause`."""
+    order = list(OutageCause)
+    shares: dict[tuple[OutageCause, str], float] = defaultdict(float)
+    for total in sorted(row.solution.causes, key=lambda each: order.index(each.cause)):
+        if by_service:
+            name = name_cause(total, row.chain.services, lang)
+        else:
+            name = translate(f"downtime.cause.{total.cause}", lang)
+        shares[total.cause, name] += total.downtime / row.solution.downtime
+    return shares
+
+
+def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str, *, by_service: bool) -> dict[str, dict[str, Any]]:
     """Draw a stacked bar of each row's downtime by cause, and return the style of each cause for the legend."""
     palette = _axes.get_palette(ax)
-    order = list(OutageCause)
     styles: dict[str, dict[str, Any]] = {}
     color_counts: Counter[str] = Counter()  # Causes of the same color get different hatches.
     for position, row in enumerate(rows):
@@ -256,13 +270,11 @@ def _draw_shares(ax: Axes, rows: Sequence[DowntimeRow], lang: str) -> dict[str, 
             ax.text(0.5, position, text, ha="center", va="center", color=palette.muted)
             continue
         left = 0.0
-        for cause in sorted(row.solution.causes, key=lambda each: order.index(each.cause)):
-            share = cause.downtime / row.solution.downtime
+        for (cause, name), share in _sum_shares(row, lang, by_service=by_service).items():
             if share < _MIN_SHARE:
                 continue
-            name = name_cause(cause, row.chain.services, lang)
             if name not in styles:
-                color = next((key for key, causes in _COLORS.items() if cause.cause in causes), "border")
+                color = next((key for key, causes in _COLORS.items() if cause in causes), "border")
                 hatch = _HATCHES[color_counts[color] % len(_HATCHES)]
                 color_counts[color] += 1
                 background = _axes.get_background(ax)

@@ -193,7 +193,8 @@ class DowntimePanel:
         self.warnings.value = render_alert(join_sentences(warnings, lang)) if warnings else ""
         self.notes.value = escape(join_sentences(text.assumptions, lang))
         self._show_causes(result)
-        plot = partial(plot_compact, result._rows, _YEAR_SECONDS, text.title, lang)
+        title = translate("playground.downtime.title", lang)
+        plot = partial(plot_compact, result._rows, _YEAR_SECONDS, title, lang)
         return render_inline(plot, (request["width"], PLOT_HEIGHT_PIXELS), DARK if request["dark"] else LIGHT)
 
     def _show_causes(self, result: ExpectedDowntime[Session]) -> None:

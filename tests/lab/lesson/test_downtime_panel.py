@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from hasim import Cluster, Session
-from hasim.i18n import LANGUAGES
+from hasim.i18n import LANGUAGES, translate
 from hasim.lab import open_playground
 from hasim.lab.lesson import downtime_panel
 from hasim.lab.lesson.downtime_panel import NEVER, DowntimePanel
@@ -198,12 +198,16 @@ def test_work_starts_in_view_and_a_cause_opens_by_keyboard(lab_page: Any) -> Non
     lab_page.wait_for_resource("httpd", "node1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_long_title_stays_clear_of_the_causes(lang: str) -> None:
+def test_comparison_of_two_services_fits_on_a_laptop(lang: str) -> None:
     cluster = Cluster(["a", "b"], lang=lang)
     for name in ("webserver", "database"):
         cluster.add_resource(name)
-    result = cluster.expected_downtime(node_mttf="365 d", node_mttr="4 h")
-    with open_figure((4.4, 1.7)) as figure:
-        plot_compact(result._rows, 365 * 86400, result._compose_text().title, lang, figure=figure)
+    rates = {"node_mttf": YEAR, "node_mttr": 4 * HOUR, "partition_mttf": YEAR, "partition_mttr": HOUR}
+    result = cluster.expected_downtime(**rates, fencing=[False, True])
+    with open_figure((446 / 96, downtime_panel.PLOT_HEIGHT_PIXELS / 96)) as figure:
+        plot_compact(result._rows, YEAR, translate("playground.downtime.title", lang), lang, figure=figure)
         assert find_defects(figure) == []
+        assert not any("webserver" in text.get_text() for text in figure.legends[0].get_texts())
+        assert sum(bar.get_width() for bar in figure.axes[1].patches) == pytest.approx(2, abs=0.02)
