@@ -135,7 +135,7 @@ def plot_compact(rows: Sequence[DowntimeRow], duration: float, title: str, lang:
     width, height = 72 * figure.get_size_inches()
     total_ax = figure.add_axes((0, 0, 1, 1))
     share_ax = figure.add_axes((0, 0, 1, 1))
-    label_width = _label_rows(total_ax, rows, width / 4)
+    label_width = _label_rows(total_ax, rows, width / 2)  # A row is not tall enough for a wrapped label.
     share_ax.set(yticks=[], ylim=total_ax.get_ylim())
     cause_styles = _draw_shares(share_ax, rows, lang, by_service=False)
     legend_lines = _add_legend(figure, cause_styles, width, "lower center")
@@ -155,7 +155,7 @@ def plot_compact(rows: Sequence[DowntimeRow], duration: float, title: str, lang:
         most_nines = max(most_nines, most_needed)
     _draw_totals(total_ax, rows, duration, (fewest_nines, most_nines), 0.8 * (middle - left), lang)
     alt_text = _describe_rows(rows, duration, title, lang)
-    _finish(total_ax, share_ax, title, alt_text, lang)
+    _finish(total_ax, share_ax, _axes.shorten_text(title, middle - left, size), alt_text, lang)
 
 
 def _label_rows(ax: Axes, rows: Sequence[DowntimeRow], max_width: float) -> float:

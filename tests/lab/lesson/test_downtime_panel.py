@@ -17,7 +17,7 @@ from hasim.lab.lesson.downtime_panel import NEVER, DowntimePanel
 from hasim.lab.lesson.playground import Playground
 from hasim.lab.panels.what_if import ComparisonRequest
 from hasim.plotting.expected_downtime import plot_compact
-from hasim.plotting.rendering import open_figure
+from hasim.plotting.rendering import CSS_DPI, open_figure
 from hasim.views.palette import DARK
 from tests.lab.lab_page import LAPTOP
 from tests.plotting.inspection import find_defects
@@ -200,13 +200,14 @@ def test_work_starts_in_view_and_a_cause_opens_by_keyboard(lab_page: Any) -> Non
 
 @pytest.mark.slow
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_comparison_of_two_services_fits_on_a_laptop(lang: str) -> None:
+@pytest.mark.parametrize("width_px", [320, 400, 446])  # The panel is 446 pixels wide on a laptop.
+def test_comparison_of_two_services_fits_in_the_panel(lang: str, width_px: int) -> None:
     cluster = Cluster(["a", "b"], lang=lang)
     for name in ("webserver", "database"):
         cluster.add_resource(name)
     rates = {"node_mttf": YEAR, "node_mttr": 4 * HOUR, "partition_mttf": YEAR, "partition_mttr": HOUR}
     result = cluster.expected_downtime(**rates, fencing=[False, True])
-    with open_figure((446 / 96, downtime_panel.PLOT_HEIGHT_PIXELS / 96)) as figure:
+    with open_figure((width_px / CSS_DPI, downtime_panel.PLOT_HEIGHT_PIXELS / CSS_DPI)) as figure:
         plot_compact(result._rows, YEAR, translate("playground.downtime.title", lang), lang, figure=figure)
         assert find_defects(figure) == []
         assert not any("webserver" in text.get_text() for text in figure.legends[0].get_texts())
