@@ -12,6 +12,7 @@ from typing import Final
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.dates import parse_date
+from hasim.core.cib.score import INFINITY, parse_score
 from hasim.core.configuration import append, remove_constraints
 
 PREFERENCE_PREFIX: Final = "cli-prefer-"
@@ -102,7 +103,7 @@ def read_bans(cib: Cib) -> dict[str, dict[str, str]]:
     for location in cib.constraints.all("rsc_location"):
         node = location.get("node")
         resource = location.get("rsc")
-        is_ban = (location.get("score") or "").upper() == "-INFINITY"
+        is_ban = parse_score(location.get("score")) == -INFINITY
         if node and resource and is_ban and location.get("role") not in _PROMOTED_ROLES:
             bans.setdefault(resource, {})[node] = location.id
     return bans
