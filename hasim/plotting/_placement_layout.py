@@ -1,16 +1,14 @@
 """The positions and texts that all moments of a placement plot share.
 
 The resources form a column. Two nodes stand on both sides of it, and any other number on its left. The positions depend
-on which nodes and resources exist, so a failover moves nothing but edges. Only a plot that is not one of a series
-(`is_still`) orders its nodes to avoid crossings.
+on which nodes and resources exist, so a failover moves nothing but edges.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from itertools import combinations, pairwise
-from statistics import mean
+from itertools import pairwise
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import networkx as nx
@@ -135,25 +133,6 @@ def _select_resources(graphs: Sequence[PlacementGraph], names: list[str], capaci
     return sorted(ranked[:capacity], key=names.index)
 
 
-def _order_nodes(graph: PlacementGraph, nodes: list[str], resources: list[str]) -> list[str]:
-    """Return the nodes by the mean row of the resources that they have edges to, if fewer edges then cross."""
-    edges = []
-    for row, name in enumerate(resources):
-        if not graph.nodes[name]["cloned"]:  # A clone has an edge to every node in any order.
-            edges += [(row, node) for node in graph[name] if node in nodes]
-
-    def count_crossings(order: list[str]) -> int:
-        pairs = combinations(edges, 2)
-        return sum(
-            row < other_row and order.index(node) > order.index(other) for (row, node), (other_row, other) in pairs
-        )
-
-    hosts = {node for _, node in edges}
-    by_row = iter(sorted(sorted(hosts), key=lambda host: mean(row for row, node in edges if node == host)))
-    ordered = [next(by_row) if node in hosts else node for node in nodes]  # Idle nodes keep their places.
-    return min(nodes, ordered, key=count_crossings)
-
-
 def wrap_text(text: str, width: float) -> list[str]:
     """Break small text into lines of at most `width`, after spaces and Japanese commas."""
     lines = [""]
@@ -173,7 +152,7 @@ def _format_score(score: int) -> str:
 class GraphLayout:
     """The positions, names and colors of the vertices, which all moments share."""
 
-    def __init__(self, ax: Axes, graphs: Sequence[PlacementGraph], lang: str, *, legend: bool, is_still: bool) -> None:
+    def __init__(self, ax: Axes, graphs: Sequence[PlacementGraph], lang: str, *, legend: bool) -> None:
         self.lang = lang
         self.legend = legend
         self.palette = get_palette(ax)
@@ -192,8 +171,6 @@ class GraphLayout:
         resource_capacity = max(1, int(height / _MIN_ROW))
         nodes = _select_nodes(graphs, all_nodes, node_capacity)
         resources = _select_resources(graphs, list(group_of), resource_capacity)
-        if is_still and not self.has_sides:
-            nodes = _order_nodes(graphs[0], nodes, resources)
         self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(group_of) - len(resources)}
         self.groups = {name: group_of[name] for name in resources}
 

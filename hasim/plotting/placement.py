@@ -112,7 +112,7 @@ def plot_placement(
     ax.set_axis_off()
     graphs, indices = _build_graphs(moments or [view])
     final_graph = graphs[indices[-1]]  # It comes first, so that it decides the order of the vertices.
-    layout = GraphLayout(ax, [final_graph, *graphs], lang, legend=legend, is_still=not moments)
+    layout = GraphLayout(ax, [final_graph, *graphs], lang, legend=legend)
     ax.set_xlim(0, layout.width)
     ax.set_ylim(layout.height, 0)
     marks = [Drawing(layout, graph, selected).marks for graph in graphs]

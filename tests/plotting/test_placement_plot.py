@@ -306,9 +306,9 @@ def test_stopped_resource_is_labeled_as_unmanaged() -> None:
     assert {"stopped", "db: unmanaged"} <= set(read_texts(plot_small(view)))
 
 
-def test_still_plot_orders_nodes_so_that_edges_do_not_cross() -> None:
+def test_nodes_keep_their_order_even_if_edges_cross() -> None:
     cluster = Cluster(["a", "b", "c"])
     for name, node in (("web", "c"), ("db", "b"), ("mail", "a")):
         cluster.add_resource(name, preferred_node=node)
     names = [text for text in cluster.plot.placement().texts if text.get_text() in cluster.nodes]
-    assert [text.get_text() for text in sorted(names, key=lambda text: text.get_position()[1])] == ["c", "b", "a"]
+    assert [text.get_text() for text in sorted(names, key=lambda text: text.get_position()[1])] == ["a", "b", "c"]
