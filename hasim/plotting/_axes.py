@@ -29,7 +29,7 @@ from hasim.views.palette import DARK, LIGHT, Palette
 SMALL_FONT_SCALE: Final = 0.92
 """The size of secondary text, which is 11 px if the main text is 12 px."""
 _MIN_FONT_POINTS: Final = 5.5
-_WORD: Final = re.compile(r"[（「]?(?:[!-~]+|[ァ-ー]+|\S)[、。）」:]* ?")
+_WORD: Final = re.compile(r"[（「]?(?:[!-~“”×]+|[ァ-ー]+|\S)[、。）」:]* ?")
 """An ASCII word, a katakana word or any other single character, with the punctuation that must stay on its line."""
 
 

@@ -37,21 +37,17 @@ from hasim.replay.history.timeline_steps import TimelineStep, list_boundaries
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import join_with_commas
 from hasim.views.timeline_blocks import Lane, ServiceBlock
-from hasim.views.timeline_columns import (
-    OTHER_SYMBOL,
-    StepLabel,
-    label_steps,
-    measure_longest,
-    sample_block,
-    sample_outages,
-)
-from hasim.views.timeline_series import ClientSeries, Outage, name_strip
+from hasim.views.timeline_columns import OTHER_SYMBOL, StepLabel, label_steps
+from hasim.views.timeline_scale import ColumnScale, list_reactions
+from hasim.views.timeline_series import Outage, name_strip
 
 _MIN_COLUMN_EM, _MIN_WORD_COLUMN_EM, _MAX_WORD_EM, _WORD_GAP_EM = 1.2, 2.6, 10, 0.35
-_MAX_MEMBER_EM, _DURATION_EM, _MIN_OUTAGE_EM, _MIN_THIN_COLUMN_EM = 4.5, 3.4, 1, 2.4
+_MAX_MEMBER_EM, _DURATION_EM, _MIN_OUTAGE_EM, _MIN_THIN_COLUMN_EM = 4.5, 3.1, 1.3, 2.4
 _STRIP_EM, _ROOMY_LANE_EM, _MAX_LANE_EM, _MAX_EXTRA_STRIP_EM, _GAP_EM = 1.45, 3.2, 4.8, 0.6, 0.15
-_FULL_OUTAGE_SECONDS: Final = 5
-"""A shorter outage does not get the full width, even if it is the longest."""
+_FULL_OUTAGE_COLUMNS, _FULL_OUTAGE_SECONDS = 0.48, 5
+"""The width of the longest outage, unless it is shorter than this time."""
+_BRIEF_OUTAGE_EM, _MAX_BRIEF_OUTAGE_COLUMNS = 0.3, 0.12
+"""The least width of an outage, and its limit in a narrow column."""
 _MAX_LABEL_LINES: Final = 5
 _KEY_ORDER: Final = ("verb", "key")
 _MAX_KEY_ROWS: Final = 2
@@ -216,8 +212,8 @@ class BlockChart(LaneChart):
         self.all_blocks = self.blocks = tuple(blocks)
         self.selected = selected
         self.has_counts = any(block.needs_fail_counts for block in blocks)
-        self._outages: dict[ClientSeries, list[Outage]] = {}
-        self.longest_outage = max(measure_longest(self._list_outages(block), self.boundaries) for block in blocks)
+        self._reactions = list_reactions(blocks, timeline.start, self.boundaries) if self.has_columns else []
+        self.longest_downtime = max((reaction.downtime for reaction in self._reactions), default=0)
         self.highest_counts = {block.service: _find_highest_count(block) for block in blocks}
         self.rows: list[_BlockRows] = []
         self.heights = RowHeights()
@@ -225,36 +221,31 @@ class BlockChart(LaneChart):
         """The most lines under a column, or 0 if the Axes has tick labels instead."""
         self._names = _name_blocks(blocks, lang)
         self._lane_names = name_lanes(timeline.nodes, blocks)
-        self._full_scale = self.scale
         self._column_lines: dict[int, dict[int, list[str]]] = {}
         self._label_heights: dict[int, float] = {}
-        self._sampled: dict[tuple[ServiceBlock, int], ServiceBlock] = {}
+        self._converted: dict[ServiceBlock, _Bars] = {}
         self._block_marks: dict[object, list[Mark]] = {}
 
-    @property
-    def margin_x(self) -> float:
-        """The position of the labels to the right of the last column, even if it has not begun yet."""
-        return self._full_scale.locate(inf) + PADDING_EM
+    @cached_property
+    def column_scale(self) -> ColumnScale:
+        """The scale of all rows. It follows from the complete history, so it stays the same while a step plays."""
+        min_columns = clamp(_BRIEF_OUTAGE_EM / self.scale.unit, 0.01, _MAX_BRIEF_OUTAGE_COLUMNS)
+        share = _FULL_OUTAGE_COLUMNS
+        if self.scale.unit >= _DURATION_EM + _MIN_OUTAGE_EM:  # The longest outage leaves room for its length.
+            share = min(share, 1 - _DURATION_EM / self.scale.unit)
+        columns_per_second = share / max(self.longest_downtime, _FULL_OUTAGE_SECONDS)
+        return ColumnScale(self._reactions, columns_per_second, min_columns, clamp(self.scale.left, -0.5, 0))
 
-    def _list_outages(self, block: ServiceBlock) -> list[Outage]:
-        if block.client not in self._outages:  # Fitting, drawing and describing a block each ask for them.
-            self._outages[block.client] = block.client.split_outages(self.timeline.start)
-        return self._outages[block.client]
-
-    def convert(self, block: ServiceBlock, count: int | None = None) -> _Bars:
-        """Return a block and its outages in the unit of the x axis, when `count` steps have begun."""
-        outages = self._list_outages(block)
-        if not self.has_columns:
-            return block, outages
-        # The longest outage leaves room for its length, if a column is wide enough for that.
-        share = 1 - _DURATION_EM / self.scale.unit
-        share = min(share, 0.8) if self.scale.unit >= _DURATION_EM + _MIN_OUTAGE_EM else 0.75
-        times = self.boundaries[:count]
-        columns_per_second = share / max(self.longest_outage, _FULL_OUTAGE_SECONDS)
-        left = clamp(self.scale.left, -0.5, 0)
-        if (block, len(times)) not in self._sampled:
-            self._sampled[block, len(times)] = sample_block(block, times)
-        return self._sampled[block, len(times)], sample_outages(outages, times, columns_per_second, left)
+    def convert(self, block: ServiceBlock) -> _Bars:
+        """Return a block and its outages in the unit of the x axis."""
+        if block not in self._converted:  # Fitting, drawing and describing a block each ask for them.
+            shown = block
+            outages = block.client.split_outages(self.timeline.start)
+            if self.has_columns:
+                shown = self.column_scale.convert_block(block)
+                outages = self.column_scale.convert_outages(outages)
+            self._converted[block] = shown, outages
+        return self._converted[block]
 
     def _add_strip(self, scene: Scene, past: ServiceBlock, bars: _Bars, top: float, bottom: float) -> str:
         """Add the strip of a block, and return a label for the margin if the length of its last outage has no room."""
@@ -424,29 +415,26 @@ class BlockChart(LaneChart):
         is_single = len(self.all_blocks) == 1
         return bool(lane.resource) and self.has_counts and (lane.has_failed or is_single)
 
-    def _count_begun(self, time: float) -> int:
-        return bisect_right(self.boundaries, time) if time < self.timeline.end else len(self.steps)
-
     def list_marks(self, time: float = inf, view: ClusterView | None = None) -> list[Mark]:
         """Return the marks of the blocks as they were at `time`, when the diagram showed `view`."""
-        count = self._count_begun(time)
-        if self.has_columns:
-            self.scale = self._full_scale._replace(end=count + 0.5)
+        times = [block.locate_view(view, time) if view else time for block in self.blocks]
+        reached = min(times)
+        if self.has_columns and reached < self.timeline.end:  # The rows grow from left to right.
+            self.scale = self.scale._replace(end=min(self.column_scale.locate_next(reached), self.scale.end))
         marks = []
-        for block, rows in zip(self.blocks, self.rows, strict=True):
-            past = block.crop(-inf, time)
-            if view is not None:
-                past = past.match_view(view, time)
-            if (past, count) not in self._block_marks:  # Most blocks stay the same during an animation.
-                self._block_marks[past, count] = self._list_block_marks(block, past, rows, count)
-            marks += self._block_marks[past, count]
-        self.scale = self._full_scale
+        for block, rows, end in zip(self.blocks, self.rows, times, strict=True):
+            past = block.crop(-inf, end)
+            key = past, self.scale.end
+            if key not in self._block_marks:  # Many moments of an animation look the same.
+                self._block_marks[key] = self._list_block_marks(block, past, rows)
+            marks += self._block_marks[key]
+        self.scale = self.full_scale
         return marks
 
-    def _list_block_marks(self, block: ServiceBlock, past: ServiceBlock, rows: _BlockRows, count: int) -> list[Mark]:
-        """Return the marks of a block, of which only `past` has happened, in `count` steps."""
+    def _list_block_marks(self, block: ServiceBlock, past: ServiceBlock, rows: _BlockRows) -> list[Mark]:
+        """Return the marks of a block, of which only `past` has happened."""
         scene = Scene(self.width, self.height)
-        shown, outages = self.convert(past, count)
+        shown, outages = self.convert(past)
         self._add_heading(scene, past, rows, (shown, outages))
         symbols = list(self._list_symbols(block, rows))
         discs = tuple(Rect(label.x, label.y, SYMBOL_EM - 0.05, SYMBOL_EM - 0.05) for label in symbols)
@@ -461,7 +449,7 @@ class BlockChart(LaneChart):
             self.add_lane(scene, lane, row)
             if self._shows_count(final):
                 self.add_counts(scene, lane, row, self.highest_counts[block.service])
-                self.add_numbers(words, lane, row, may_omit=not self.has_columns)
+                self.add_numbers(words, lane, row)
                 color = self.palette.error if lane.is_at_threshold() else None
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 text = format_current_count(lane, self.lang)
@@ -490,15 +478,17 @@ class BlockChart(LaneChart):
         scene.marks += self.list_margin_label(y, total, self.palette.error, "total")
 
     def _list_symbols(self, block: ServiceBlock, rows: _BlockRows) -> Iterator[Label]:
-        """Yield the symbol of each step in the lanes that it concerned."""
-        scale = self._full_scale
+        """Yield the symbol of each step in the lanes that it concerned, unless the columns are narrow."""
+        scale = self.full_scale
         for number, (step, label) in enumerate(zip(self.steps, self.labels, strict=True), 1):
             if not self.has_columns or step.is_quiet or not scale.left <= number <= scale.right:
                 continue
             for lane, row in zip(block.lanes, rows.lanes, strict=True):
-                if lane in self._marked[number - 1]:
+                # In a thin lane, a symbol covers a part of the bar, and must leave most of the column free.
+                has_room = scale.unit >= (_MIN_WORD_COLUMN_EM if row.has_two_lines else 4 * SYMBOL_EM)
+                if has_room and lane in self._marked[number - 1]:
                     x = scale.locate(number - 0.5) + SYMBOL_EM / 2 + 0.05
-                    yield Label(x, row.symbol_y, label.symbol or OTHER_SYMBOL, gid=f"symbol:{number}")
+                    yield Label(x, row.label_y, label.symbol or OTHER_SYMBOL, gid=f"symbol:{number}")
 
     def list_column_marks(self) -> list[Mark]:
         """Return the gaps between the columns, and their labels if the Axes has no ticks."""
@@ -528,8 +518,8 @@ class BlockChart(LaneChart):
 
     def list_cursor(self, time: float) -> list[Mark]:
         """Return a frame around the column of a moment before the last step."""
-        number = self._count_begun(time)
-        if number == len(self.steps):
+        number = bisect_right(self.boundaries, time)
+        if number == len(self.steps) or time >= self.timeline.end:
             return []
         rect = self.locate_bar(number - 0.5, number + 0.5, self.rows[0].top, self.bottom)
         return [Box(rect, "none", self.palette.accent, zorder=2.6, gid="cursor")] if rect else []

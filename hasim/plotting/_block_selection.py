@@ -17,7 +17,7 @@ class RowHeights(NamedTuple):
     Attributes
     ----------
     count_lane : float
-        The height of a lane that has fail counts. They stand above the symbols, or beside them in a single line.
+        The height of a lane that has fail counts. They stand above the bar, or on it in a single line.
     tall_strips : collection of str
         The services whose margin has a second line, for the length of their last outage.
     """

@@ -6,7 +6,7 @@ Lengths are multiples of the font size, and y points down.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from math import inf
+from math import floor, inf
 from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
@@ -20,18 +20,19 @@ from hasim.views.timeline_blocks import Lane
 from hasim.views.timeline_series import LANE_STATES
 
 _TWO_LINES_EM: Final = 1.85
+_NUMBER_GAP_EM: Final = 0.2
 _BAN_STYLE: Final = StateStyle("plot.banned", "error", "solid")
 
 
 class LaneRow(NamedTuple):
-    """The heights in a lane. The bar of the resource and the symbols are at its bottom, and counts rise above them."""
+    """The heights in a lane. The bar of the resource is at its bottom, and counts rise above it."""
 
     top: float
     bottom: float
 
     @property
     def has_two_lines(self) -> bool:
-        """Whether labels fit above the symbols."""
+        """Whether labels fit above the bar."""
         return self.bottom - self.top >= _TWO_LINES_EM
 
     @property
@@ -40,19 +41,19 @@ class LaneRow(NamedTuple):
         return clamp((self.bottom - self.top) / 5, 0.4, 0.8)
 
     @property
-    def symbol_y(self) -> float:
+    def bar_y(self) -> float:
         """The middle of the bar of the resource."""
         return self.bottom - SYMBOL_EM / 2
 
     @property
     def floor(self) -> float:
         """The height of a fail count of 0."""
-        return self.symbol_y - self.bar_height / 2
+        return self.bar_y - self.bar_height / 2
 
     @property
     def label_y(self) -> float:
-        """The middle of the labels above the symbols, or beside them in a thin lane."""
-        return max(self.symbol_y - 1.15, self.top + 0.45) if self.has_two_lines else self.symbol_y
+        """The middle of the labels and symbols above the bar, or on it in a thin lane."""
+        return max(self.bar_y - 1.15, self.top + 0.45) if self.has_two_lines else self.bar_y
 
     def locate(self, count: int, highest: int) -> float:
         """Return the height of a fail count, if `highest` fills the lane."""
@@ -82,8 +83,10 @@ class LaneChart(TimeChart):
 
     def _create_state_box(self, rect: Rect, style: StateStyle) -> Box:
         """Return the box of a node's state. Pale red would look like a count at its threshold."""
-        fill = self.pale_fills["muted" if style.tone == "error" else style.tone]
-        return Box(rect, fill, style.get_color(self.palette), zorder=1.3)
+        tone = style.tone
+        if tone == "error":  # A fenced node is known to be off, whereas one that is not may still run resources.
+            tone = "muted" if style.line == "dashed" else "warning"
+        return Box(rect, self.pale_fills[tone], style.get_color(self.palette), zorder=1.3)
 
     def _create_ban_box(self, rect: Rect) -> Box:
         """Return the hollow bar that takes the place of a banned resource's bar."""
@@ -134,9 +137,9 @@ class LaneChart(TimeChart):
 
     def add_lane(self, scene: Scene, lane: Lane, row: LaneRow) -> None:
         """Add the background of a lane, and a bar for each period in which the resource had a role or a ban there."""
-        background = self.locate_bar(-inf, inf, *row)
-        if background:
-            scene.marks.append(Box(background, blend(self.ax, self.palette.muted, 0.07), zorder=1, gid="lane"))
+        width = self.full_scale.locate(inf)
+        background = Rect(width / 2, (row.top + row.bottom) / 2, width, row.bottom - row.top)
+        scene.marks.append(Box(background, blend(self.ax, self.palette.muted, 0.07), zorder=1, gid="lane"))
         for start, end, is_banned in lane.is_banned.list_periods():
             rect = self.locate_bar(start, end, row.floor, row.floor + row.bar_height)
             if is_banned and rect:
@@ -155,7 +158,7 @@ class LaneChart(TimeChart):
         for start, end, threshold in lane.threshold.list_periods():
             if threshold and self.scale.overlaps(start, end):
                 y = row.locate(threshold, highest)
-                ends = (self.scale.locate(start), y), (self.scale.locate(end), y)
+                ends = (self.scale.locate(start), y), (self.full_scale.locate(end), y)
                 scene.marks.append(Rule(*ends, self.palette.error, is_dashed=True, gid=f"threshold:{threshold}"))
 
         # A bar is divided where the threshold changed, which may change its color.
@@ -167,26 +170,29 @@ class LaneChart(TimeChart):
                 fill = self._get_count_fill(is_at_threshold=lane.is_at_threshold(start))
                 scene.marks.append(Box(rect, fill, zorder=1.6, gid=f"failcount:{lane.node}"))
 
-    def add_numbers(self, scene: Scene, lane: Lane, row: LaneRow, *, may_omit: bool) -> None:
-        """Write each fail count where it begins. With `may_omit`, of numbers that overlap only the last is written."""
+    def add_numbers(self, scene: Scene, lane: Lane, row: LaneRow) -> None:
+        """Write each fail count where it begins. Of rising counts that have no room, only the last is written."""
         labels: list[Label] = []
         free_x = 0.0
+        locate = self.full_scale.locate
         for start, end, count in lane.fail_count.list_periods():
             if not self.scale.overlaps(start, end) or (not count and start <= self.scale.left):
                 continue
             text = "∞" if count >= INFINITY else str(count)
             width = measure_label(text, bold=True)
-            left = self.scale.locate(start)
-            room = self.scale.locate(end) - left
-            if row.has_two_lines:
-                left += max(0, min(SYMBOL_EM + 0.1, room) - width) / 2
-            else:
-                left += clamp(room - width - 0.1, 0.1, SYMBOL_EM + PADDING_EM) if may_omit else SYMBOL_EM + PADDING_EM
-            left = left if may_omit else max(left, free_x)
+            left = locate(start) + clamp((locate(end) - locate(start) - width) / 2, 0, _NUMBER_GAP_EM)
+            if self.has_columns:
+                # The number stays in the column of its step, and right of the step's symbol.
+                column = floor(max(start, self.scale.left) + 0.5)
+                left = max(locate(start) + _NUMBER_GAP_EM, locate(column - 0.5) + SYMBOL_EM + PADDING_EM)
+                left = max(min(left, locate(column + 0.5) - width - 0.05), free_x)
+                is_exceeded = end < column + 0.5 and lane.fail_count.get(end) > count
+                if is_exceeded and left + width > locate(end):
+                    continue
             labels.append(Label(left + width / 2, row.label_y, text, bold=True, gid=f"count:{lane.node}"))
-            free_x = left + width
+            free_x = left + width + _NUMBER_GAP_EM
         for label in reversed(labels):
-            if not may_omit or scene.is_free(label):
+            if self.has_columns or scene.is_free(label):
                 scene.add(label)
                 if not row.has_two_lines:  # The number interrupts the bar of the resource.
                     rect = label.rect._replace(height=0.9)

@@ -118,6 +118,8 @@ class TimeChart:
     The data stop at x = `end`. `indent` is the space left of the Axes that the key may use.
     """
 
+    has_columns = False
+    """Whether x counts columns instead of seconds."""
     emphasizes_open_outages = False
     """Whether an outage that has not ended gets a frayed end."""
 
@@ -132,7 +134,9 @@ class TimeChart:
         self.width, self.height = map(float, get_size_in_ems(ax))
         self.extents = tuple(map(float, ax.get_position().extents))
         left, right = map(float, ax.get_xlim())
-        self.scale = Scale(left, right, self.width, end)
+        self.full_scale = Scale(left, right, self.width, end)
+        self.scale = self.full_scale
+        """The scale of the moment that is being laid out, whose data can stop earlier."""
         self.node_names = shorten_node_names(timeline.nodes)
         self.pale_fills = get_pale_fills(ax)
 
@@ -145,11 +149,11 @@ class TimeChart:
         return artists
 
     def locate_bar(self, start: float, end: float, top: float, bottom: float) -> Rect | None:
-        """Return the visible part of a bar, at least as a thin line, or None."""
+        """Return the visible part of a bar, or None. On a time axis, it is at least a thin line."""
         if not self.scale.overlaps(start, end):
             return None
         left = self.scale.locate(start)
-        width = max(self.scale.locate(end) - left, _MIN_BAR_EM)
+        width = max(self.scale.locate(end) - left, 0 if self.has_columns else _MIN_BAR_EM)
         return Rect(left + width / 2, (top + bottom) / 2, width, bottom - top)
 
     def label_bar(self, scene: Scene, rect: Rect, texts: Iterable[str], color: str | None, gid: str) -> bool:
@@ -166,7 +170,7 @@ class TimeChart:
     @property
     def margin_x(self) -> float:
         """The position of the labels to the right of the data."""
-        return self.scale.locate(inf) + PADDING_EM
+        return self.full_scale.locate(inf) + PADDING_EM
 
     # The strip
 

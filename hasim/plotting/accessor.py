@@ -176,9 +176,12 @@ class PlotAccessor:
         """Plot the timeline, with a column for each step and a block for each service that failed or was down.
 
         A step is an action, a wait, or something that the cluster did by itself, such as an expiry. Its column shows
-        the state in which it ended. A block has a strip that shows when the service was down, and a lane for each of
-        its nodes. A lane shows whether the resource ran on that node, its fail count there against the migration
-        threshold, its bans, the state of the node, and the symbols of the steps that concerned it.
+        the reaction in about its first half, and then the state in which it ended. All rows share one time scale, so a
+        vertical line is one moment.
+
+        A block has a strip that shows when the service was down, and a lane for each of its nodes. A lane shows
+        whether the resource ran on that node, its fail count there against the migration threshold, its bans, the
+        state of the node, and the symbols of the steps that concerned it.
 
         A new figure grows until every step has its words and every lane fits. A smaller Axes has symbols for the
         most common actions. Notes count the steps, services, lanes and fail counts that still do not fit.

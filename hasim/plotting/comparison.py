@@ -26,12 +26,10 @@ from hasim.plotting._marks import LINE_HEIGHT, Label, Mark
 from hasim.plotting._time_axis import set_column_limits
 from hasim.plotting._time_chart import KeyEntry
 from hasim.plotting.failcounts import count_hidden_steps
-from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
-from hasim.views.timeline_blocks import ServiceBlock, accumulate_downtime, build_blocks, list_affected_services
+from hasim.views.timeline_blocks import build_blocks, list_affected_services
 from hasim.views.timeline_columns import align_steps, merge_repeats
-from hasim.views.timeline_series import ClientSeries, StepSeries
 
 _DEFAULT_WIDTH_EM, _MAX_WIDTH_EM, _MARGIN_EM, _TEXT_LINE_EM, _DEFAULT_LANE_EM = 50, 100, 0.4, 1.3, 2.8
 _WRAP_SHARE: Final = 0.95
@@ -42,7 +40,6 @@ class ComparisonLike(Protocol):
     """The part of `hasim.comparison.Comparison` that the plot reads."""
 
     lang: str
-    resource: str
     primitive: str
     explanation: str
     notes: tuple[str, ...]
@@ -59,40 +56,6 @@ class ComparisonLike(Protocol):
     @property
     def titles(self) -> tuple[str, str]:
         """The title of each session."""
-
-
-def _build_compared_blocks(
-    timeline: Timeline, services: Sequence[str], comparison: ComparisonLike
-) -> tuple[ServiceBlock, ...]:
-    """Return the blocks of one session. The strip of the compared resource shows only that resource's outages."""
-    blocks = []
-    for block in build_blocks(timeline, services, selected=comparison.primitive):
-        if comparison.resource and block.includes(comparison.resource):
-            client = _restrict_outages(block.client, timeline, comparison.resource)
-            downtime, duplicated = accumulate_downtime(timeline, client)
-            block = block._replace(client=client, downtime=downtime, duplicated=duplicated)
-        blocks.append(block)
-    return tuple(blocks)
-
-
-def _restrict_outages(client: ClientSeries, timeline: Timeline, resource: str) -> ClientSeries:
-    """Return a strip with the outages of `resource` instead of those of its whole service, to match the titles."""
-    outages = [(each.start, inf if each.end is None else each.end) for each in timeline.select_outages([resource])]
-
-    # Outside those outages, the resource is up unless the service is not offered, which has the status "".
-    # A service that is up has the status "served", or "address" if it consists only of IP addresses.
-    up_status = "address" if "address" in client.status.values else "served"
-    times = {time for time, _ in client.status.changes}
-    times.update(*outages)
-    changes = []
-    for time in sorted(times - {-inf, inf}):
-        if any(start <= time < end for start, end in outages):
-            status = "down"
-        else:
-            status = up_status if client.status.get(time) else ""
-        changes.append((time, status))
-    initial = up_status if client.status.values[0] else ""
-    return client._replace(status=StepSeries.from_changes(initial, changes))
 
 
 def plot_comparison(
@@ -161,7 +124,7 @@ def _create_charts(
     sides = merge_repeats(*align_steps([timeline.steps for timeline in timelines], comparison.action_times, ends))
     services = [name for each in timelines for name in list_affected_services(each, comparison.primitive)]
     services.append(comparison.primitive)
-    blocks_by_side = [_build_compared_blocks(timeline, services, comparison) for timeline in timelines]
+    blocks_by_side = [build_blocks(timeline, services, selected=comparison.primitive) for timeline in timelines]
 
     pairs = zip(timelines, blocks_by_side, strict=True)
     indent = max(measure_names(timeline.nodes, blocks, lang) for timeline, blocks in pairs)
@@ -189,7 +152,7 @@ def _create_charts(
     upper, lower = charts
     upper.emphasizes_open_outages = lower.emphasizes_open_outages = True
     upper.has_counts = lower.has_counts = upper.has_counts or lower.has_counts
-    upper.longest_outage = lower.longest_outage = max(upper.longest_outage, lower.longest_outage)
+    upper.longest_downtime = lower.longest_downtime = max(upper.longest_downtime, lower.longest_downtime)
     upper.highest_counts = lower.highest_counts = Counter(upper.highest_counts) | Counter(lower.highest_counts)
     return charts, count_hidden_steps([step for step in sides[0][:first] if step.verb], "earlier", lang)
 

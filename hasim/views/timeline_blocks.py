@@ -8,11 +8,10 @@ from math import inf
 from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
-from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE
 from hasim.replay.history.timeline import WEBSITE, BanInterval, PlacementInterval, Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.log.verbs import get_verb_specs
-from hasim.views.cluster import ClusterView, ResourceView
+from hasim.views.cluster import ClusterView
 from hasim.views.timeline_series import (
     LOST_STATES,
     ClientSeries,
@@ -71,20 +70,6 @@ class Lane(NamedTuple):
             state=self.state.crop(start, end),
             expiries=tuple(time for time in self.expiries if start <= time <= end),
         )
-
-    def match_view(self, shown: ResourceView, time: float) -> Lane:
-        """Return the history with the role and the fail count that the diagram shows at `time`."""
-        recorded = self.role.current
-        if self.node not in shown.running:
-            role = "workers" if recorded == "workers" else ""  # Child processes can outlive the resource.
-        elif self.is_exclusive and len(shown.running) > 1:
-            role = "duplicate"
-        elif recorded in ("", "duplicate", "workers"):  # The diagram contradicts these roles.
-            role = "running"
-        else:
-            role = recorded
-        fail_count = self.fail_count.with_current(time, shown.fail_counts.get(self.node, 0))
-        return self._replace(role=self.role.with_current(time, role), fail_count=fail_count)
 
 
 class ServiceBlock(NamedTuple):
@@ -185,20 +170,23 @@ class ServiceBlock(NamedTuple):
             lanes=tuple(lane.crop(start, end) for lane in self.lanes),
         )
 
-    def match_view(self, view: ClusterView, time: float) -> ServiceBlock:
-        """Correct the last values to those of the diagram, because several events can share a millisecond."""
-        service, status, reason = self.client
-        # A website that runs twice is down even if the client gets the page.
-        if view.client is not None and service == WEBSITE and reason.current != MULTIPLE_ACTIVE:
-            status = status.with_current(time, "served" if view.client.served else "down")
-            reason = reason.with_current(time, "" if view.client.served else view.client.result)
-        shown = {resource.id: resource for resource in view.resources}
-        lanes = []
+    def locate_view(self, view: ClusterView, time: float) -> float:
+        """Return `time`, or the moment before it if the diagram has not reached the changes of that millisecond."""
+        return min(time, time - _MILLISECOND / 2, key=lambda each: self._count_mismatches(view, each))
+
+    def _count_mismatches(self, view: ClusterView, time: float) -> int:
+        """Return how many of the values at a time differ from those that the diagram shows."""
+        mismatches = 0
+        if view.client is not None and self.client.service == WEBSITE:
+            # The client of a website that runs twice can still get the page.
+            mismatches += self.client.get_state(time) == ("down" if view.client.served else "served")
+        resources = {resource.id: resource for resource in view.resources}
         for lane in self.lanes:
-            if lane.resource in shown:
-                lane = lane.match_view(shown[lane.resource], time)
-            lanes.append(lane)
-        return self._replace(client=ClientSeries(service, status, reason), lanes=tuple(lanes))
+            if shown := resources.get(lane.resource):
+                is_running = lane.role.get(time) not in ("", "workers")
+                mismatches += is_running != (lane.node in shown.running)
+                mismatches += lane.fail_count.get(time) != shown.fail_counts.get(lane.node, 0)
+        return mismatches
 
 
 def list_affected_services(

@@ -101,18 +101,6 @@ class StepSeries(Generic[_V]):
         first = max(self._count_changes(start - _EPSILON_SECONDS) - 1, 0)
         return type(self)(self.changes[first : self._count_changes(end)])
 
-    def with_current(self, time: float, value: _V) -> Self:
-        """Return a series that has `value` from `time` on, instead of any change at that time."""
-        changes = self.changes
-        last_time, _ = changes[-1]
-        # The first entry holds the initial value, and always stays.
-        if last_time == time and len(changes) > 1:
-            changes = changes[:-1]
-        _, last_value = changes[-1]
-        if last_value != value:
-            changes += ((time, value),)
-        return type(self)(changes)
-
     def list_periods(self) -> list[Period[_V]]:
         """Return the period of each value."""
         ends = [*self.times, inf]
@@ -159,7 +147,7 @@ class ClientSeries(NamedTuple):
         since, _ = self.status.changes[0]  # The series of a page begins with the status that precedes it.
         states = StepSeries.from_changes("", [(time, self.get_state(time)) for time in times if time >= since])
         periods = [period for period in states.list_periods() if period.value in ("down", "conflict")]
-        return [Outage(max(start, origin), end, state, ((max(start, origin), end),)) for start, end, state in periods]
+        return [Outage(start, end, state, ((max(start, origin), end),)) for start, end, state in periods]
 
     def list_outages(self) -> list[Period[str]]:
         """Return the periods in which the service was down."""

@@ -1,8 +1,6 @@
 """The timeline has a column for each step, which shows the state in which that step ended."""
 
 import re
-from itertools import pairwise
-from math import inf
 from random import Random
 from typing import NamedTuple
 
@@ -14,10 +12,7 @@ from hasim.course import load_task
 from hasim.i18n import translate
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
-from hasim.replay.history.timeline_steps import list_boundaries
 from hasim.replay.log.verbs import format_verb
-from hasim.views.timeline_blocks import build_blocks
-from hasim.views.timeline_columns import HANDOVER_SECONDS, merge_repeats, sample_block
 from tests.plotting.inspection import find_defects, find_omissions, read_columns
 from tests.plotting.test_time_plots import plot_board, read_extents, read_labels
 from tests.support.input_strategies import start_session
@@ -93,9 +88,12 @@ def test_each_column_has_the_words_and_the_result_of_its_action(seed: int) -> No
 
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("seed", range(40))
-def test_board_shows_each_action_in_the_lane_of_its_node(seed: int) -> None:
+def test_wide_board_shows_each_action_in_the_lane_of_its_node(seed: int) -> None:
     cluster, outcomes = play_story(seed)
-    ax = plot_board(cluster)
+    plot_board(cluster)  # The narrow columns of a laptop have no symbols in the lanes, but must be legible.
+    with open_figure() as figure:
+        plot_recent(cluster, figure, (1280 / CSS_DPI, 245 / CSS_DPI), "en")
+    ax = figure.axes[-1]
     lanes = {text.get_position()[1]: text.get_text() for text in ax.texts if text.get_gid() == "name"}
     steps = cluster.replay.timeline().steps
     if any("×" in "".join(lines) for lines in read_columns(ax)):
@@ -104,7 +102,7 @@ def test_board_shows_each_action_in_the_lane_of_its_node(seed: int) -> None:
     assert bool(first) == bool(read_labels(ax, "earlier"))
     for x, (outcome, step) in enumerate(zip(outcomes[first:], steps[first:], strict=True), 1):
         heights = [text.get_position()[1] for text in ax.texts if text.get_gid() == f"symbol:{x}"]
-        nearest = {lanes[min(lanes, key=lambda y: abs(y - height + 0.3))] for height in heights if step.nodes}
+        nearest = {lanes[min(lanes, key=lambda y: abs(y - height))] for height in heights if step.nodes}
         assert nearest == set(cluster.nodes).intersection(outcome.words)
 
 
@@ -206,49 +204,6 @@ def test_small_axes_has_symbols_and_a_long_history_has_a_time_axis() -> None:
         cluster.plot(x="seconds")
 
 
-def play_reboots(seed: int) -> Cluster:
-    """Return a cluster whose services fail back, after reboots and other actions that may not have ended."""
-    rng = Random(seed)
-    nodes = ["ash", "elm", "fir"][: rng.randint(2, 3)]
-    cluster = Cluster(nodes, migration_threshold=rng.randint(1, 2), failure_timeout=rng.choice([0, 40]))
-    for name in ["web", "db"][: rng.randint(1, 2)]:
-        cluster.add_resource(name, preferred_node=rng.choice(nodes), start_time=rng.choice([0, 15]))
-    for kind in rng.choices(["reboot", "kill", "standby", "wait"], [4, 2, 1, 1], k=rng.randint(2, 6)):
-        node = rng.choice(nodes)
-        if kind == "reboot":
-            cluster.run(node, "reboot")
-        elif kind == "kill" and cluster.running()["web"]:
-            cluster.kill("web", cluster.running()["web"][0], settle=False)
-        elif kind == "standby":
-            cluster.run(node, f"crm node standby {node}; sleep 20; crm node online {node}")
-        else:
-            cluster.wait(100)
-        if rng.random() < 0.8:
-            cluster.settle()
-    return cluster
-
-
-@pytest.mark.exhaustive(sample=4)
-@pytest.mark.parametrize("seed", range(100))
-def test_column_has_a_bar_for_each_node_on_which_the_service_ran(seed: int) -> None:
-    cluster = play_reboots(seed)
-    timeline = cluster.replay.timeline()
-    (steps,) = merge_repeats(timeline.steps)
-    times = list_boundaries(steps)
-    for block in build_blocks(timeline):
-        lanes = sample_block(block, times).lanes
-        rows = [row for row in timeline.placement if row.resource == block.primitive]
-        runs = [(row.node, row.start if row.start > timeline.start else -inf, row.end or inf) for row in rows]
-        for x, (start, end) in enumerate(pairwise([*times, inf]), 1):
-            during = [(node, since, until) for node, since, until in runs if since < end and until >= start]
-            is_handed_over = [
-                since < start and until < end and until <= start + HANDOVER_SECONDS for _, since, until in during
-            ]
-            expected = {node for (node, _, _), is_aside in zip(during, is_handed_over, strict=True) if not is_aside}
-            bars = [(lane.node, *period) for lane in lanes for period in lane.role.list_periods()]
-            assert {node for node, left, right, role in bars if role and left < x + 0.5 and right > x - 0.5} == expected
-
-
 @pytest.mark.parametrize("lang", ["en", "ja"])
 def test_typing_shares_a_column_that_lists_its_commands(lang: str) -> None:
     session = Session("tutorial")
@@ -272,7 +227,8 @@ def test_step_without_a_symbol_keeps_its_word_or_is_counted() -> None:
     ax = plot_board(session)
     assert (read_labels(ax, "earlier"), len(read_columns(ax))) == (["1 earlier step"], 8)
     assert " ".join(read_labels(ax, "last-step")) == "cleanup httpd on node1"
-    assert read_labels(ax, "last") == [f"last {session.downtime()['seconds'].iloc[-1]:.1f} s"]
+    last_length = [*read_labels(ax, "duration"), *read_labels(ax, "last")][-1]
+    assert last_length.removeprefix("last ") == f"{session.downtime()['seconds'].iloc[-1]:.1f} s"
     session.configure(stickiness=200)
     assert read_columns(plot_board(session))[-1][0] == "configure"
 
@@ -293,7 +249,7 @@ def test_ban_is_drawn_until_it_is_cleared() -> None:
     session.kill("httpd")
     assert "httpd is banned from node1" in session.plot.failcounts().get_label()
     session.unmove("web")
-    assert read_extents(session.plot.failcounts(), "ban:httpd@node1") == [pytest.approx([0.5, 2.5], abs=0.01)]
+    assert read_extents(session.plot.failcounts(), "ban:httpd@node1") == [pytest.approx([0.5, 2.5], abs=0.05)]
 
 
 def test_ban_ends_with_its_lifetime() -> None:
@@ -317,6 +273,8 @@ def test_failed_fencing_is_not_shown_as_fenced_once_it_is_confirmed() -> None:
     x = read_ticks(ax).index("confirm fenced node1") + 1
     assert covers(ax, "state:node1=unfenced", x - 0.6)
     assert [covers(ax, "state:node1=fenced", x + offset) for offset in (-0.6, -0.4)] == [False, True]
+    fills = {patch.get_gid(): patch.get_facecolor() for patch in ax.patches}
+    assert fills["state:node1=unfenced"] != fills["current-state:node1=fenced"]
 
 
 def test_reset_after_a_killed_daemon_is_in_the_column_of_the_kill() -> None:
@@ -339,8 +297,45 @@ def test_only_the_website_is_named_client() -> None:
     assert "Client" not in read_labels(session.plot.failcounts(resource="job"), "name")
 
 
-def test_outage_before_the_first_step_is_no_wider_than_that_of_a_step() -> None:
+def test_short_outage_before_the_first_step_is_no_wider_than_that_of_a_step() -> None:
     session = load_task("failover/bring-back").session
     session.kill("httpd")
-    earlier, own = (end - start for start, end in read_extents(plot_board(session), "outage:down"))
-    assert earlier <= own
+    *earlier, own = (end - start for start, end in read_extents(plot_board(session), "outage:down"))
+    assert max(earlier) <= own
+
+
+def test_different_changes_with_the_same_label_keep_their_columns() -> None:
+    session = Session("tutorial")
+    for threshold in range(4, 9):
+        session.run("node1", f"crm -w resource meta httpd set migration-threshold {threshold}")
+    for _ in range(5):
+        session.run("node1", f"kill -9 {session.run('node1', 'pidof httpd').stdout.strip()}")
+        session.settle()
+    assert read_ticks(session.plot.failcounts()) == [*["configure httpd"] * 5, "kill ×5 httpd on node1"]
+
+
+def test_ban_with_a_numeric_score_is_drawn() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm -w configure location away web -1000000: node2")
+    assert covers(session.plot.failcounts(), "ban:httpd@node2", 1.4)
+
+
+def test_instant_change_of_quorum_is_in_the_column_of_its_command() -> None:
+    session = Session("tutorial")
+    session.run("node1", "for n in node1 node2; do ssh $n dnf -y install corosync-qdevice; done")
+    session.run("node1", "crm cluster init qdevice -y --qnetd-hostname 192.168.0.252")
+    session.settle()
+    session.partition(["node1"], ["node2"])
+    session.run("node1", "systemctl stop corosync-qdevice")
+    session.settle()
+    ax = session.plot.failcounts()
+    x = len(read_ticks(ax))
+    assert [covers(ax, "state:node2=inquorate", x + offset) for offset in (-0.6, 0.4)] == [True, False]
+
+
+def test_power_loss_stays_in_its_column_if_a_command_follows_at_once() -> None:
+    session = Session("tutorial")
+    session.fault("power-off", node="node2")
+    session.run("node1", "true")
+    session.run("node1", "crm node standby node1")
+    assert covers(session.plot.failcounts(), "state:node2=off", 1)

@@ -73,7 +73,7 @@ def test_fenced_node_looks_alike_in_both_plots(palette: Palette) -> None:
     assert to_hex(box.get_edgecolor()) == to_hex(block.get_edgecolor()) == palette.error
     assert box.get_linestyle() == block.get_linestyle()
     assert read_labels(placement, "note:node1") == ["fenced"]
-    assert "fenced" in read_labels(timeline, "state")
+    assert "fenced" in read_labels(timeline, "key")
     healthy = [boxes[f"node:{name}=online"] for name in NODES[1:]]
     colors = {(to_hex(each.get_edgecolor()), to_hex(each.get_facecolor())) for each in healthy}
     assert colors == {(palette.ok, palette.background)}
@@ -163,7 +163,7 @@ def test_total_names_a_split_brain_on_an_earlier_page(later_kills: int) -> None:
         session.cleanup("web")
     downtime = session.replay.timeline().measure_downtime(["web"])
     _, timeline = plot_board(session)
-    assert f"on two nodes: {format_duration(downtime.split_brain, 'en')} of total" in read_labels(timeline, "key")
+    assert f"on two nodes ({format_duration(downtime.split_brain, 'en')})" in read_labels(timeline, "key")
 
 
 def test_split_brain_is_told_apart_from_an_outage() -> None:
@@ -181,7 +181,7 @@ def test_split_brain_is_told_apart_from_an_outage() -> None:
     assert format_duration(summary["duplicated"], "en") in read_labels(timeline, "duration")
     total = session.downtime()["seconds"].sum()
     assert read_labels(timeline, "total") == [f"total {format_duration(total, 'en')}"]
-    assert f"on two nodes: {format_duration(summary['duplicated'], 'en')} of total" in read_labels(timeline, "key")
+    assert f"on two nodes ({format_duration(summary['duplicated'], 'en')})" in read_labels(timeline, "key")
 
 
 @pytest.mark.parametrize("line", ["crm -F node fence node2", "pcs stonith fence node2", "stonith_admin -B node2"])

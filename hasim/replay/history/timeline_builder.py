@@ -51,6 +51,8 @@ class _StepTrace(NamedTuple):
     """The seconds for which each resource was down before the first sample."""
     earlier_duplicated: Mapping[str, float] = {}
     """The part of `earlier_downtime` in which a resource ran on too many nodes."""
+    last_change: float | None = None
+    """The last of the `changes` of this step and all earlier ones."""
     action: HistoryAction | None = None
     user_steps: Sequence[TimelineStep] = ()
     described: Step | None = None
@@ -145,10 +147,10 @@ class TimelineBuilder:
             return trace
         action = describe_action(before, history, positions, self._sampler)
         user_steps = list_user_steps(before, history[positions.start : positions.stop], action, self._sampler)
-        # No sample shows a confirmed fencing, and a killed daemon can reset its node just after the command.
+        # No sample shows a confirmed fencing, and an action can take effect just after its first sample.
         time = before.time / 1000
         confirms_fencing = any(event.time == time for event in trace.fencings)
-        is_sudden = confirms_fencing or (action is not None and action.is_kill and time not in previous.changes)
+        is_sudden = confirms_fencing or (action is not None and time != previous.last_change)
         if user_steps and trace.samples[0] == previous.samples[-1] and not is_sudden:
             user_steps[0] = user_steps[0]._replace(is_immediate=False)
         return trace._replace(action=action, user_steps=user_steps, described=last_step)
@@ -176,7 +178,8 @@ class TimelineBuilder:
         pairs = pairwise([previous.samples[-1], *samples])
         changes = [new.time for old, new in pairs if _read_drawn(old) != _read_drawn(new)]
         changes = sorted([*changes, *(event.time for event in fencings)])
-        return _StepTrace(step, samples, started, fail_counts, fencings, failures, changes, downtime, duplicated)
+        last = changes[-1] if changes else previous.last_change
+        return _StepTrace(step, samples, started, fail_counts, fencings, failures, changes, downtime, duplicated, last)
 
 
 def _list_fence_events(step: Step, kind: type[FenceSuccessRecord | FenceFailureRecord]) -> list[FenceEvent]:

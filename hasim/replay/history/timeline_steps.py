@@ -53,6 +53,9 @@ class TimelineStep(NamedTuple):
         Whether it is a command that is no action on the cluster, and during which nothing changed in the timeline.
     commands : tuple of TimelineStep
         The quiet steps that it stands for, if its verb is "commands".
+    source : tuple
+        Its inputs or the words of its command, which tell apart steps with the same label. They are never shown.
+        A kill has none, because its process ID makes no difference.
     """
 
     time: float
@@ -65,6 +68,7 @@ class TimelineStep(NamedTuple):
     is_immediate: bool = True
     is_quiet: bool = False
     commands: tuple[TimelineStep, ...] = ()
+    source: tuple[object, ...] = ()
 
 
 def list_user_steps(
@@ -84,10 +88,18 @@ def list_user_steps(
 
     named = tuple(name for name in action.targets if name in before.machines)
     nodes = named or _find_nodes(action, steps, changes)
-    result = [TimelineStep(action.time, action.verb, action.targets, nodes, is_skipped=action.is_skipped)]
+    source = () if action.is_kill or action.is_skipped else tuple(each.input.action for each in steps)
+    result = [
+        TimelineStep(action.time, action.verb, action.targets, nodes, is_skipped=action.is_skipped, source=source)
+    ]
     for previous, program in pairwise(changes):
         if program.start - previous.end >= _PAUSE_SECONDS and not step.input.call:
-            result.append(result[0]._replace(time=program.start, nodes=(program.node,) if action.is_kill else nodes))
+            repeat = result[0]._replace(time=program.start)
+            if action.is_kill:
+                repeat = repeat._replace(nodes=(program.node,))
+            elif program.arguments != changes[0].arguments:
+                repeat = repeat._replace(source=tuple(program.arguments))
+            result.append(repeat)
     return result
 
 
@@ -96,7 +108,8 @@ def _describe_program(before: World, step: Step, program: ProgramRun, sampler: S
     nodes = tuple(name for name in targets if name in before.machines)
     if verb == "cleanup":
         nodes = nodes or _find_cleaned_nodes([step])
-    return TimelineStep(program.start, verb, tuple(targets), nodes)
+    source = () if verb == "kill" else tuple(program.arguments)
+    return TimelineStep(program.start, verb, tuple(targets), nodes, source=source)
 
 
 def _list_refusals(
