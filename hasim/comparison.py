@@ -41,12 +41,13 @@ class Comparison(Generic[ReplayT]):
         How each session ends, starting with a risk to data or an outage that lasts; the first step at which they
         differ; and a reason that holds in only one of them. It has at most 50 English words. It starts with
         "No difference" only if the same nodes are fenced, and every resource ends on the same nodes after the same
-        downtime and time on too many nodes, to within half a second.
+        downtime and time on too many nodes, to within half a second. It names every service that ends down.
     needs_quorum : bool
         Whether ``no-quorum-policy=ignore`` defeats added nodes: with ``stop``, the resource ends up running, with less
         duplication or fewer fenced nodes. The explanation then gives that as its reason.
     notes : tuple of str
-        A sentence for each action that was no longer possible, and each command that would have undone a change.
+        A sentence for each action that was no longer possible, each command that would have undone a change, and the
+        side of a network partition that added nodes joined.
     action_times : tuple of tuple of float
         For each action, its time in the original and in the alternative, in simulated seconds.
 

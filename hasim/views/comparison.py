@@ -33,7 +33,7 @@ from hasim.views.differences import (
     summarize_resources,
 )
 from hasim.views.labels import join_with_commas
-from hasim.views.timeline_series import choose_resource, list_with_clients
+from hasim.views.timeline_series import choose_resource, find_service, list_with_clients
 
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
@@ -79,7 +79,7 @@ def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuil
     It is worth trying if the alternative has added nodes, but ignored a loss of quorum.
     """
     alternative = builder.alternative
-    if len(alternative.nodes) <= len(builder.original.nodes):
+    if not builder.added_nodes:
         return None
     policy = read_setting(alternative.world, ENFORCE_QUORUM.name).get("")  # A cluster property has the key "".
     if policy != "ignore" or not reasons.list_inquorate(alternative.replay.timeline()):
@@ -89,16 +89,20 @@ def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuil
 
 
 def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
-    """Return a sentence for each command that would have undone a change, and each action that was not possible."""
+    """Return a sentence for each way in which the alternative does not simply repeat what the user did."""
     notes = []
+    added = builder.added_nodes
+    for node in builder.joined_sides:
+        notes.append(
+            translate("what_if.joined_side", lang, nodes=format_list(added, lang), node=node, count=len(added))
+        )
     for change, command in builder.overrides.items():
         notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
     actions = [each.action for each in builder.actions]
     for action, reason in builder.skipped:
         notes.append(translate("what_if.skipped", lang, action=_name_step(action, actions, lang), reason=reason))
     # Hardware failures are replayed only on the original nodes, which favors a larger cluster.
-    has_more_nodes = len(builder.alternative.nodes) > len(builder.original.nodes)
-    if has_more_nodes and any(each.action.verb == "broken" for each in builder.actions):
+    if added and any(each.action.verb == "broken" for each in builder.actions):
         notes.append(translate("what_if.added_nodes_never_fail", lang))
     return notes
 
@@ -225,7 +229,10 @@ class ComparisonWriter:
         branches = branches or find_divergence(self._runs, builder.actions, members)
         findings = self._list_findings(branches) if branches else []
         findings += filter(None, [self._explain_downtime()])
-        ending = self._describe_endings(has_branches=bool(branches))
+        endings = [self._describe_endings(has_branches=bool(branches)), self._describe_other_outages()]
+        if self.before.is_healthy and self.after.is_healthy and list_differences(self.before, self.after):
+            endings.reverse()  # A service that stays down matters more than a difference in one that runs.
+        ending = join_sentences(endings, self._lang)
         step = self._describe_first_step(branches) if findings else ""
 
         def fits(version: Sequence[str]) -> bool:
@@ -265,6 +272,21 @@ class ComparisonWriter:
             return shared
         is_chance = not has_branches and self._is_chance()
         return join_sentences([shared, self._contrast_results(is_chance=is_chance)], self._lang)
+
+    def _describe_other_outages(self) -> str:
+        """Name the services other than that of `resource` that end down, and the runs in which they do."""
+        own_service = find_service(self._original_timeline, self.resource)
+        down = []
+        for side, timeline in enumerate((self._original_timeline, self._alternative_timeline)):
+            names = filter(timeline.is_down, timeline.configuration.services)
+            down.append({name for name in names if self._summaries[name][side].state != "duplicated"} - {own_service})
+        old, new = down
+        sentences = []
+        for runs, services in (("changed", new - old), ("original", old - new), ("both", old & new)):
+            if services:
+                listed = format_list(sorted(services), self._lang)
+                sentences.append(self._translate(f"down.{runs}", resources=listed, count=len(services)))
+        return join_sentences(sentences, self._lang)
 
     def _describe_problem(self, side: int) -> str:
         """Return the predicate of a sentence about a run's risk to data or its lasting outage, or "" for neither."""
@@ -411,7 +433,7 @@ class ComparisonWriter:
             wordings.append([tell("", full)])
         if event:
             wordings.append([step, tell(event, "")])
-        return [*wordings, [step]]
+        return [*wordings, [step], []]
 
     def _continue_sentence(self, text: str) -> str:
         """Return a sentence without its initial capital, unless that belongs to a name."""
@@ -449,7 +471,7 @@ class ComparisonWriter:
         is_trial_safer = enforced.is_healthy and (overlaps_less or fences_fewer)
         if not is_trial_safer:
             return []
-        added_count = len(self._alternative_timeline.nodes) - len(self._original_timeline.nodes)
+        added_count = len(self._builder.added_nodes)
         inquorate = format_list(reasons.list_inquorate(self._alternative_timeline), lang)
         return [
             self._translate("why.quorum.defeats", count=added_count, nodes=inquorate),

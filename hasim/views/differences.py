@@ -164,7 +164,8 @@ def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Di
 def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, preferred: str) -> str:
     """Return the resource with clients that differs most. A tie, or no difference at all, favors `preferred`.
 
-    Of equally severe differences, those of a service that the user acted on come first.
+    Of equally severe differences, those of a service that the user acted on come first. A member stands for its
+    service only if it has the same outages, so a running IP address never stands for a website that is down.
     """
     members = timeline.configuration.members
     service_of: dict[str, str] = {}  # The service of each member, and of the service itself.
@@ -172,16 +173,12 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         service_of |= dict.fromkeys((service, *members[service]), service)
 
     def represents_service(name: str) -> bool:
-        """Return whether a resource has the outages of its whole service, which the plot shows."""
-        for own, whole in zip(summaries[name], summaries[service_of.get(name, name)], strict=True):
-            if own.outages != whole.outages or abs(own.downtime - whole.downtime) > TOLERANCE_SECONDS:
-                return False
-        return True
+        return _has_same_outages(summaries[name], summaries[service_of.get(name, name)])
 
     largest: dict[str, Difference] = {}  # The largest difference of each candidate.
     for name, (before, after) in summaries.items():
         has_clients = name in service_of or name not in members  # The latter is a service that a command created.
-        if has_clients and (differences := list_differences(before, after)):
+        if has_clients and represents_service(name) and (differences := list_differences(before, after)):
             largest[name] = differences[0]
     if not largest:
         return preferred if represents_service(preferred) else service_of[preferred]
@@ -197,7 +194,6 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         is_promoted_twice = any(each.state == "duplicated" and each.promoted for each in summaries[name])
         return (
             is_largest,
-            represents_service(name),
             is_primitive,
             is_promoted_twice,
             not is_moved_instance,
@@ -205,6 +201,15 @@ def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, pre
         )
 
     return max(reversed(largest), key=rank)  # Of equally ranked resources, the last one wins.
+
+
+def _has_same_outages(member: SummaryPair, service: SummaryPair) -> bool:
+    """Return whether a member has the outages of its whole service, which the plot shows, in both sessions."""
+    for own, whole in zip(member, service, strict=True):
+        is_same_length = abs(own.downtime - whole.downtime) <= TOLERANCE_SECONDS
+        if not is_same_length or (own.outages, own.is_healthy) != (whole.outages, whole.is_healthy):
+            return False
+    return True
 
 
 def _prefer_acted_on(
@@ -220,12 +225,14 @@ def _prefer_acted_on(
 
 
 def choose_member(summaries: Mapping[str, SummaryPair], timeline: Timeline, resource: str, preferred: str) -> str:
-    """Return the primitive that represents a resource: the member that differs most."""
+    """Return the primitive that represents a resource: of the members that end down, the one that differs most."""
     members = timeline.configuration.members.get(resource, (resource,))
 
-    def rank(name: str) -> tuple[list[Difference], bool]:
-        largest = list_differences(*summaries[name])[:1]  # An empty list ranks lowest.
-        return largest, name == preferred
+    def rank(name: str) -> tuple[bool, list[Difference], bool]:
+        before, after = summaries[name]
+        ends_down = not (before.is_healthy and after.is_healthy)
+        largest = list_differences(before, after)[:1]  # An empty list ranks lowest.
+        return ends_down, largest, name == preferred
 
     return max(members, key=rank)
 

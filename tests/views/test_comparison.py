@@ -1,6 +1,7 @@
 """Tests of what a comparison says: it agrees with `running` and `downtime`, and credits no setting with chance."""
 
 import re
+from random import Random
 from typing import Any
 
 import pytest
@@ -424,3 +425,60 @@ def test_obstacle_from_a_later_step_is_not_told_as_the_first_difference() -> Non
         session.kill("httpd")
     *_, reason = split_sentences(session.what_if(migration_threshold=4).explanation)
     assert "cli-ban" not in reason or reason.startswith("Later in the original, ")
+
+
+@pytest.mark.slow
+def test_running_address_does_not_stand_for_a_website_that_is_down() -> None:
+    session = Session("tutorial")
+    for _ in range(3):
+        session.kill("httpd")
+    session.power("node2", on=False)
+    comparison = session.what_if(fencing=True)
+    assert (comparison.primitive, comparison.summary()["state"].tolist()) == ("httpd", ["stopped"] * 2)
+    assert "still down" in comparison.explanation
+    assert [patch.get_gid() for patch in comparison.plot().axes[0].patches].count("open-end") == 2
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=3)
+@pytest.mark.parametrize("seed", range(40))
+def test_every_service_that_ends_down_is_named(seed: int) -> None:
+    rng = Random(seed)
+    names = ["web", "db", "mail"]
+    cluster = Cluster(["ash", "elm"], migration_threshold=rng.randint(1, 2))
+    for name in names:
+        cluster.add_resource(name)
+    for name in rng.choices(names, [3, 2, 1], k=6):
+        if cluster.running()[name]:
+            cluster.kill(name)
+    comparison = cluster.what_if(
+        **rng.choice([{"migration_threshold": 3}, {"monitor_interval": 30}, {"fencing": True}])
+    )
+    for name in names:
+        ends_down = not (comparison.original.running()[name] and comparison.alternative.running()[name])
+        assert bool(re.search(rf"\b{name}\b[^.]* still down", comparison.explanation)) == ends_down
+    assert len(comparison.explanation.split()) <= 50
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("timeout", [3600, 7 * 86_400])
+def test_distant_expiry_is_awaited_only_if_it_tells_the_runs_apart(timeout: int) -> None:
+    cluster = Cluster(["a"], migration_threshold=1)
+    cluster.add_resource("web")
+    cluster.kill("web")
+    comparison = cluster.what_if(failure_timeout=timeout)
+    assert comparison.explanation.startswith("Originally, web is still down; with the change, it runs on a.")
+    cluster.configure(failure_timeout=timeout)
+    assert cluster.what_if(stickiness=100).summary()["state"].tolist() == ["stopped"] * 2
+
+
+@pytest.mark.slow
+def test_added_node_has_its_side_of_a_cut_link_named() -> None:
+    cluster = Cluster(["node1", "node2"])
+    cluster.add_resource("web")
+    assert cluster.what_if(node_count=3).notes == ()
+    cluster.fault("cut", between=["node1", "node2"])
+    cluster.settle()
+    comparison = cluster.what_if(node_count=3)
+    assert comparison.notes == ("The added node3 is on node2's side of the network partition.",)
+    assert [comparison.alternative.has_quorum(node) for node in cluster.nodes] == [False, True]

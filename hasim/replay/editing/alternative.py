@@ -179,6 +179,10 @@ class AlternativeBuilder(Generic[ReplayT]):
         The actions that were not possible.
     overrides : dict of SettingChange to str
         The first command of the user that would have overridden each change.
+    added_nodes : list of str
+        The nodes that only the alternative has.
+    joined_sides : list of str
+        The original nodes whose side the added ones took when a link was cut.
 
     Raises
     ------
@@ -202,7 +206,8 @@ class AlternativeBuilder(Generic[ReplayT]):
         self.actions: list[AlignedAction] = []
         self.skipped: list[SkippedAction] = []
         self.overrides: dict[SettingChange, str] = {}
-        self._added_nodes = nodes[len(original.nodes) :]
+        self.joined_sides: list[str] = []
+        self.added_nodes = nodes[len(original.nodes) :]
         self._removed_nodes = original.nodes[len(nodes) :]
         # The primitives, or "" for a property, for which each change has come into force.
         self._in_force_for: dict[SettingChange, set[str]] = {
@@ -448,7 +453,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         if not switches:
             return cib
         for match in find_pairs(switches[0], "instance_attributes", "pcmk_host_map"):
-            missing = [node for node in self._added_nodes if f"{node}:" not in match.value]
+            missing = [node for node in self.added_nodes if f"{node}:" not in match.value]
             outlets = [f"{node}:{self.alternative.nodes.index(node) + 1}" for node in missing]
             host_map = ";".join([match.value, *outlets])
             cib = cib.edit(match.pair, match.pair.with_attributes({"value": host_map}))
@@ -689,8 +694,10 @@ class AlternativeBuilder(Generic[ReplayT]):
         cut_counts = Counter(node for pair in original_cuts for node in pair)
         # Each added node gets the same cuts as this one, which has the fewest.
         best_connected = min(reversed(original.nodes), key=lambda node: cut_counts[node])
+        if original_cuts and self.added_nodes and best_connected not in self.joined_sides:
+            self.joined_sides.append(best_connected)
         for other, node in combinations(session.nodes, 2):
-            if node not in self._added_nodes:
+            if node not in self.added_nodes:
                 continue
             must_be_cut = frozenset((other, best_connected)) in original_cuts
             is_cut = frozenset((other, node)) in session.world.network.links[link_number].cuts

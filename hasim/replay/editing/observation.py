@@ -3,24 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import inf
 from typing import Final
 
 from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.timeline import sum_periods
 from hasim.replay.log.inputs import JOINED_KEY, PAUSE_KEY, SessionInput, SettleAction
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
+from hasim.simulator.stack.daemons.transition_engine import DEFAULT_RECHECK_INTERVAL_MS
 
 STILL_DOWN_SECONDS: Final = 60
 """How much longer both runs are observed if only one of them is still down."""
 _TIMER_SECONDS: Final = 660
-"""How long to wait for a timer to end an outage that both runs have. It covers a failure timeout of ten minutes."""
+"""How long to wait for any timer to end an outage that both runs have. Only failure timeouts can extend it."""
 
 
 def observe_runs(builder: AlternativeBuilder[ReplayT]) -> tuple[ReplayT, ReplayT]:
     """Return copies of the original and the finished alternative that end equally long after the last action.
 
-    They continue until both have come to rest or, if a service is down in both, until a timer soon ends that in one.
+    They continue until both have come to rest or, if a service is down in both, until a timer ends that in one.
     If it is then down in only one of them, they continue for another minute, counted from when that run has been down
     for as long as the other. An outage without an end therefore never has the smaller total.
     """
@@ -77,12 +80,28 @@ def _list_timed_recoveries(runs: Sequence[Replay]) -> list[float]:
     down = [service for service in timelines[0].services if all(each.is_down(service) for each in timelines)]
     if not down or any(map(_is_restless, runs)):
         return []
+    first, second = (_find_recoveries(run, down) for run in runs)
     recoveries = []
-    for run in runs:
-        later = run.fork()
-        _pause(later, _TIMER_SECONDS)
-        ends = [outage.end for outage in later.replay.timeline().select_outages(down)]
-        recoveries += [end - run.time for end in ends if end is not None and end > run.time]
+    for service in down:
+        earlier, later = sorted([first.get(service, inf), second.get(service, inf)])
+        # A distant recovery is worth the wait only if it tells the runs apart.
+        if earlier <= _TIMER_SECONDS or later > earlier + STILL_DOWN_SECONDS:
+            recoveries.append(earlier)
+    return recoveries
+
+
+def _find_recoveries(run: Replay, services: Sequence[str]) -> dict[str, float]:
+    """Return the seconds after which each of some services first recovers by itself, if it does."""
+    later = run.fork()
+    _pause(later, _TIMER_SECONDS)
+    timeout = max(read_setting(run.world, "failure_timeout").values(), default=0)
+    if timeout and any(map(later.replay.timeline().is_down, services)):
+        # Pacemaker 1.1 notices an expiry only at the next recheck.
+        _pause(later, timeout + DEFAULT_RECHECK_INTERVAL_MS / 1000)
+    recoveries: dict[str, float] = {}
+    for outage in later.replay.timeline().select_outages(services):
+        if outage.end is not None and outage.end > run.time:
+            recoveries.setdefault(outage.resource, outage.end - run.time)
     return recoveries
 
 
