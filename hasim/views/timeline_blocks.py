@@ -298,9 +298,10 @@ def accumulate_downtime(timeline: Timeline, client: ClientSeries) -> tuple[StepS
     """Return the running totals of a strip in seconds. See `ServiceBlock.downtime` and `ServiceBlock.duplicated`."""
     outages = [(outage.start, outage.end) for outage in client.list_outages()]
     conflicts = [(each.start, each.end) for each in client.split_outages(timeline.start) if each.state == "conflict"]
+    resource = timeline.configuration.website if client.service == WEBSITE else client.service
     return (
-        _accumulate_periods(timeline, outages, timeline.earlier_downtime.get(client.service, 0)),
-        _accumulate_periods(timeline, conflicts, timeline.earlier_duplicated.get(client.service, 0)),
+        _accumulate_periods(timeline, outages, timeline.earlier_downtime.get(resource, 0)),
+        _accumulate_periods(timeline, conflicts, timeline.earlier_duplicated.get(resource, 0)),
     )
 
 

@@ -8,7 +8,7 @@ from matplotlib.axes import Axes
 
 from hasim import Cluster, Session
 from hasim.i18n.display import format_duration
-from hasim.plotting.failcounts import MAX_PAGE_STEPS
+from hasim.plotting.failcounts import MAX_PAGE_STEPS, build_recent_blocks
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
 from hasim.views.timeline_series import choose_resource
@@ -130,6 +130,16 @@ def test_total_on_board_includes_outages_before_recent_actions(cluster: Cluster)
         cluster.kill(name)
         cluster.cleanup(name)
     assert read_strips(plot_board(cluster)) == read_strips(cluster.plot.failcounts())
+
+
+@pytest.mark.slow
+def test_total_of_the_website_never_shrinks() -> None:
+    session = Session("tutorial")
+    for _ in range(MAX_PAGE_STEPS):
+        session.kill("httpd")
+        session.cleanup("httpd")
+        (block,) = build_recent_blocks(session, "")
+        assert block.downtime.current == pytest.approx(session.downtime()["seconds"].sum())
 
 
 @pytest.mark.slow
