@@ -40,6 +40,11 @@ PAUSED_NOTICE = ".hasim-dock-bar:has-text('is paused')"
 RESTART = """async () => {
   await window.jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart();
 }"""
+IS_COMPLETELY_VISIBLE = """(element) => {
+  const { left, right, top, bottom } = element.getBoundingClientRect();
+  const corners = [left + 3, right - 3].flatMap((x) => [top + 3, bottom - 3].map((y) => [x, y]));
+  return corners.every(([x, y]) => element.contains(document.elementFromPoint(x, y)));
+}"""
 DIAGRAM_IN_VIEW = """() => {
   const board = [...document.querySelectorAll('.hasim-controls')].find((each) => each.offsetParent);
   const box = (name) => board.querySelector(name).getBoundingClientRect();

@@ -5,7 +5,7 @@ import type { Area, ColumnDetails } from "../generated/messages";
 
 const FOCUS_OFFSETS: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1 };
 
-export const toPercent = (fraction: number) => `${100 * fraction}%`;
+const toPercent = (fraction: number) => `${100 * fraction}%`;
 
 /** Position an element over a part of the image. */
 export function cover(element: HTMLElement, { top, right, bottom, left }: Area): void {

@@ -2,7 +2,9 @@
 
 import { createBox, createButton, createElement, createText } from "../dom";
 import type { OutageDetails, TimelinePage } from "../generated/messages";
-import { cover, toPercent } from "./column_layer";
+import { cover } from "./column_layer";
+
+const GAP_PX = 5;
 
 function listCardParts({ title, trigger, responses, phases }: OutageDetails): HTMLElement[] {
   const [bar, key] = [createBox("hasim-outage-bar"), createBox("hasim-outage-key")];
@@ -21,16 +23,27 @@ function listCardParts({ title, trigger, responses, phases }: OutageDetails): HT
   return [heading, createBox("hasim-outage-responses", responses), bar, key];
 }
 
+/** Put the card below an outage, or above it if the window has no room there, at the right edge of the timeline. */
+function placeCard(card: HTMLElement, outage: DOMRect, timeline: DOMRect) {
+  const { width, height } = card.getBoundingClientRect();
+  const below = outage.bottom + GAP_PX;
+  const top = below + height <= innerHeight ? below : outage.top - GAP_PX - height;
+  const left = Math.min(timeline.right, innerWidth) - GAP_PX - width;
+  card.style.top = `${Math.max(0, top)}px`;
+  card.style.left = `${Math.max(0, left)}px`;
+}
+
 export function createOutageLayer(hint: string, signal: AbortSignal) {
-  const card = Object.assign(createBox("hasim-outage-card"), { role: "status", hidden: true });
+  // A popover is not clipped by the plot, which can be lower than the card.
+  const card = Object.assign(createBox("hasim-outage-card"), { role: "status", popover: "manual" });
   const element = createBox("hasim-outages", card);
   let shownPage: TimelinePage | undefined;
   let buttons: HTMLButtonElement[] = [];
 
   /** Close the card, and return whether it was open. */
   function close(): boolean {
-    const wasOpen = !card.hidden;
-    card.hidden = true;
+    const wasOpen = card.matches(":popover-open");
+    if (wasOpen) card.hidePopover();
     for (const button of buttons) button.ariaExpanded = "false";
     return wasOpen;
   }
@@ -41,14 +54,10 @@ export function createOutageLayer(hint: string, signal: AbortSignal) {
       close();
       if (wasOpen) return;
       button.ariaExpanded = "true";
-      card.hidden = false;
+      card.showPopover();
       card.replaceChildren(...listCardParts(outage));
-      // The card opens above a strip if there is no room below it.
-      const cardHeight = card.offsetHeight / (card.offsetParent?.clientHeight ?? Infinity);
-      const below = outage.area.bottom;
-      const above = outage.area.top - cardHeight;
-      const top = below + cardHeight > 1 && above >= 0 ? above : Math.min(below, Math.max(0, 1 - cardHeight));
-      card.style.top = toPercent(top);
+      const timeline = element.parentElement ?? element;
+      placeCard(card, button.getBoundingClientRect(), timeline.getBoundingClientRect());
     });
     Object.assign(button, { title: hint, ariaLabel: outage.title, ariaExpanded: "false" });
     cover(button, outage.area);
@@ -68,5 +77,7 @@ export function createOutageLayer(hint: string, signal: AbortSignal) {
 
   const closeFromOutside = ({ target }: Event) => element.contains(target as Node) || close();
   window.addEventListener("pointerdown", closeFromOutside, { capture: true, signal });
+  const closeIfMoved = ({ target }: Event) => (target as Node).contains(element) && close();
+  document.addEventListener("scroll", closeIfMoved, { capture: true, signal });
   return { element, show, close };
 }

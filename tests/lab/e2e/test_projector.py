@@ -8,6 +8,7 @@ import pytest
 
 from hasim.lab.lesson.demo import list_demos
 from scripts import browser
+from tests.lab.lab_page import IS_COMPLETELY_VISIBLE
 
 pytestmark = pytest.mark.browser
 
@@ -205,6 +206,18 @@ def present_remaining_scenes(lab_page: Any, label: str) -> list[str]:
 
 
 @pytest.mark.exhaustive
+def test_card_of_an_outage_is_not_cut_off_by_the_low_timeline(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size(PROJECTOR)
+    lab_page.open_lab("from hasim.lab import demo")
+    open_demo(lab_page, "01-failover", "en")
+    browser.click(page, ".hasim-fullscreen .hasim-action-kill", skip=True)
+    page.click(".hasim-fullscreen .hasim-outage")
+    lab_page.save_screenshot("projector-outage")
+    assert page.locator(".hasim-outage-card:visible").evaluate(IS_COMPLETELY_VISIBLE)
+
+
+@pytest.mark.exhaustive
 class TestDemos:
     """The demos share a notebook, because opening one takes as long as checking a demo."""
 
@@ -213,3 +226,10 @@ class TestDemos:
         notebook.page.set_viewport_size(PROJECTOR)
         open_demo(notebook, name, lang)
         assert present_remaining_scenes(notebook, f"{name}-{lang}") == []
+
+    @pytest.mark.parametrize("name", ["07-quorum", "08-fencing"])
+    @pytest.mark.parametrize("lang", ["en", "ja"])
+    def test_partitions_fit_on_a_narrow_projector(self, name: str, lang: str, notebook: Any) -> None:
+        notebook.page.set_viewport_size({"width": 1024, "height": 768})
+        open_demo(notebook, name, lang)
+        assert present_remaining_scenes(notebook, f"{name}-{lang}-narrow") == []

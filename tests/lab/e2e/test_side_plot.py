@@ -6,7 +6,7 @@ from contextlib import nullcontext
 import pytest
 
 from scripts import browser
-from tests.lab.lab_page import DIAGRAM_IN_VIEW, LabPage
+from tests.lab.lab_page import DIAGRAM_IN_VIEW, IS_COMPLETELY_VISIBLE, LabPage
 from tests.support.lesson_runner import NOTEBOOKS
 
 pytestmark = pytest.mark.browser
@@ -118,9 +118,22 @@ def test_click_on_an_outage_shows_its_phases(lab_page: LabPage, lang: str, is_da
         page.mouse.click(label["x"] + label["width"] / 2, label["y"] + label["height"] / 2)
         assert phase in card.inner_text()
         lab_page.save_screenshot(f"outage-phases-{lang}")
-        plot, box = page.locator(".hasim-plot").bounding_box(), card.bounding_box()
-        assert box["y"] + box["height"] <= plot["y"] + plot["height"]
+        assert card.evaluate(IS_COMPLETELY_VISIBLE)
         page.keyboard.press("Escape")
         assert card.is_hidden()
         page.keyboard.press("Enter")
         assert card.is_visible()
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_toolbar_is_complete_in_narrow_windows(lab_page: LabPage, lang: str) -> None:
+    page = lab_page.page
+    lab_page.run_cell(next(iter(open_lesson(lab_page, "01", lang))))
+    read_plot(lab_page)
+    for width in (1280, 1220, 1200, 1024):
+        page.set_viewport_size({"width": width, "height": 768})
+        page.wait_for_function("() => document.querySelector('.hasim-dock').getBoundingClientRect().right < innerWidth")
+        controls = page.locator(".hasim-dock .hasim-toolbar > :visible").all()
+        assert [each.inner_text() for each in controls if not each.evaluate(IS_COMPLETELY_VISIBLE)] == []
+    lab_page.save_screenshot(f"narrow-toolbar-{lang}")

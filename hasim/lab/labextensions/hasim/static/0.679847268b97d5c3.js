@@ -88,6 +88,15 @@
   .hasim-toolbar > .hasim-action-terminal { display: flex; align-items: center; font-size: 0; }
   .hasim-toolbar > .jupyter-button.hasim-action-terminal > i { display: block; margin: 0; }
 }
+/* The row breaks at a fixed place, so that a longer label moves no button to the other row. */
+@container hasim-dock (width < 570px) {
+  .hasim-controls:not(.hasim-large) > .hasim-toolbar {
+    flex-wrap: wrap;
+    & > .widget-dropdown { flex: 1 1 4em; max-width: 8em; }
+    &::after { content: ""; flex-basis: 100%; }
+    & > :is(.hasim-action-what_if, .hasim-action-what_if ~ *) { order: 1; }
+  }
+}
 
 .hasim-controls .hasim-panels { z-index: 2; overflow: hidden; background: var(--jp-layout-color1, var(--hasim-background)); }
 .hasim-controls .hasim-panels:empty { display: none; }
@@ -562,7 +571,7 @@
   @keyframes hasim-flow { to { stroke-dashoffset: -16; } }
 }
 `,""]),i.d(e,{},{A:o})},117(a,e,i){var t=i(98),s=i.n(t),r=i(99),o=(i.n(r))()(s());o.push([a.id,`/* The panel that shows the Boards beside a notebook. */
-.hasim-dock { display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
+.hasim-dock { container: hasim-dock / inline-size; display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
 .hasim-dock-split { contain: strict; }
 .hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
 .hasim-dock .hasim-controls.widget-vbox { height: 100%; border: 0; }
@@ -627,6 +636,10 @@
   --hasim-text-width: 34%; --hasim-plots-height: 34vh;
   grid-template: "diagram note" auto "diagram caption" auto "diagram log" minmax(8vh, 1fr) "plots plots" var(--hasim-plots-height)
     "bar bar" auto / minmax(0, 1fr) var(--hasim-text-width) !important;
+  @media (width < 1240px) {
+    &:has(.hasim-nodes > :nth-child(3 of .hasim-node)) { --hasim-text-width: 28%; }
+    & .hasim-nodes:has(> :nth-child(3 of .hasim-node)) { --hasim-vote-lines: 2.6; }
+  }
   &:has(.hasim-nodes > :nth-child(4 of .hasim-node)) { --hasim-text-width: 26%; --hasim-plots-height: 37vh; }
   & .hasim-nodes:has(> :nth-child(4 of .hasim-node)) { --hasim-vote-lines: 2.6; } /* A longer text extends into the gap below. */
   & .hasim-diagram-pane, & .hasim-cluster-view { grid-area: 1 / 1 / 4 / 3; display: grid; grid-template: subgrid / subgrid; contain: none; container-type: normal; }
@@ -827,8 +840,8 @@
 /* The labels of the outages are links to their phases. */
 .hasim-plot [data-gid="duration"] text { text-decoration: underline; }
 .hasim-outage:is(:hover, [aria-expanded="true"]) { box-shadow: 0 0 0 2px var(--hasim-text); }
-.hasim-outage-card { position: absolute; right: 4px; box-sizing: border-box; width: 28em; max-width: 98%; margin-top: 5px; padding: .45em .7em;
-  border: 1px solid var(--hasim-border); border-radius: 5px; font-size: 12px; line-height: 1.35; background: var(--hasim-background);
+.hasim-outage-card { inset: auto; box-sizing: border-box; width: 28em; max-width: 98vw; margin: 0; padding: .45em .7em;
+  border: 1px solid var(--hasim-border); border-radius: 5px; font-size: 12px; line-height: 1.35; color: inherit; background: var(--hasim-background);
   box-shadow: 0 2px 6px rgb(0 0 0 / 25%); }
 .hasim-large :is(.hasim-outage-card, .hasim-column-tip) { font-size: var(--hasim-min-font-size); }
 .hasim-outage-title { margin-right: .7em; font-weight: bold; }
