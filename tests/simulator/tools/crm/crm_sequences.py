@@ -112,6 +112,8 @@ configure primitive z Dummy op monitor interval=10s timeout=10s
 configure monitor z 30s:40s
 configure monitor z:Started 31s
 configure monitor z 10s
+configure monitor z 10000ms
+configure monitor z:Stopped 10
 configure node node3
 configure node node1 attributes foo=bar utilization cpu=4
 configure node node4:remote

@@ -314,9 +314,9 @@ def _add_operation(draft: DraftCib, operation: Element) -> bool:
     if item.kind.keyword != "primitive":
         draft.messages.error(f"{resource} is not a primitive")
         return False
-    name, interval = operation.get("name") or "", operation.get("interval")
-    if find_operation(item.element, name, interval) is not None:
-        draft.messages.error(f"{resource} already has a {name} op with interval {interval}")
+    interval = operation.get("interval")
+    if parse_milliseconds(interval) in _list_monitor_intervals(item.element):
+        draft.messages.error(f"{resource} already has a monitor op with interval {interval}")
         return False
     used = draft.inventory.copy_ids()
     anonymous = operation.with_attributes({"rsc": None, "id": make_id(operation, resource, used)})
@@ -333,10 +333,7 @@ def append_operation(primitive: Element, operation: Element) -> Element:
     return primitive.with_children(children)
 
 
-def find_operation(primitive: Element, name: str, interval: str | None = None) -> Element | None:
-    """Find an operation by name and interval. Without an interval, use the only match or the match with interval 0."""
-    named = [op for block in primitive.all("operations") for op in block.all("op") if op.get("name") == name]
-    if interval is None and len(named) == 1:
-        return named[0]
-    wanted = parse_milliseconds(interval or "0")
-    return next((op for op in named if parse_milliseconds(op.get("interval")) == wanted), None)
+def _list_monitor_intervals(primitive: Element) -> list[int]:
+    """Return the interval of each monitor in milliseconds. crmsh refuses a second one, whatever its unit or role."""
+    monitors = [each for each in primitive.walk() if each.tag == "op" and each.get("name") == "monitor"]
+    return [parse_milliseconds(monitor.get("interval")) for monitor in monitors]
