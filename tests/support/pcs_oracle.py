@@ -20,6 +20,7 @@ from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.cib_file import MemoryFiles, NoClusterConnection
 from tests.support import require_program
 from tests.support.oracle_cache import get_or_compute
+from tests.support.reworded_messages import drop_advice
 
 __all__ = ["PcsOutput", "RealPcs", "run_simulated"]
 
@@ -64,8 +65,8 @@ class PcsOutput:
 
 
 def _normalize(text: str) -> str:
-    """Strip timestamps and help text, which hasim words differently."""
-    text = re.split(r"\n?^Usage: pcs", text, maxsplit=1, flags=re.M)[0]
+    """Strip timestamps, help text and advice, which hasim words differently."""
+    text = re.split(r"\n?^Usage: pcs", drop_advice(text), maxsplit=1, flags=re.M)[0]
     text = re.sub(r"<last_update time=.*/>", "<last_update/>", text)
     return re.sub(r"Last updated: .*", "Last updated: now", text).replace("/cib.xml", "cib.xml").strip("\n")
 

@@ -15,6 +15,7 @@ from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.cib_file import CibFile, MemoryFiles
 from tests.simulator.tools.pacemaker.tool_differences import ToolOutcome
 from tests.simulator.tools.pacemaker.tool_sequences import cib
+from tests.support.reworded_messages import drop_advice
 
 FILES = {"cib.xml": cib()}
 HOME = PurePosixPath("/root")
@@ -23,7 +24,8 @@ ENVIRONMENT = {"TZ": "UTC", "LC_ALL": "C.UTF-8", "USER": "root", "HOME": "/root"
 
 
 def normalize_output(text: str) -> str:
-    """Strip timestamps, XML validator messages, and the assertion messages of the real programs."""
+    """Strip timestamps, advice, XML validator messages, and the assertion messages of the real programs."""
+    text = drop_advice(text)
     text = re.sub(r"(?m)^( *\d+ [< ].*|.*validity error.*| *\d+ |\(log_assertion_as\).*)\n", "", text)
     text = re.sub(r'(Last updated: |last_update time="|last-granted=["\']).*?(?=["\'\n])', r"\1", text)
     return re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(Z| \+00:00)", "DATE", text)

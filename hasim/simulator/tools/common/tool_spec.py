@@ -30,6 +30,7 @@ from hasim.simulator.tools.common.shadow_cib import run_in_shadow
 from hasim.simulator.tools.common.version import build_version_element, format_version
 from hasim.simulator.tools.common.xml_output import render_xml_result
 
+NEEDS_FORCE = "The supplied command is considered dangerous.  It can destroy a cluster, so it runs only with --force."
 _USAGE = 64
 
 

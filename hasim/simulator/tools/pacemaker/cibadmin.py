@@ -20,7 +20,7 @@ from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.common.options import ParsedArgs
-from hasim.simulator.tools.common.tool_spec import load_tool, tool_program
+from hasim.simulator.tools.common.tool_spec import NEEDS_FORCE, load_tool, tool_program
 from hasim.simulator.tools.common.version import get_feature_set, get_newest_schema
 from hasim.simulator.tools.crm.language.schema import SCHEMAS
 
@@ -60,10 +60,6 @@ _STATUS = {
     "File exists": 108,
     "Invalid argument": 70,
 }
-_WARNING = (
-    "The supplied command is considered dangerous."
-    "  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed."
-)
 
 
 @tool_program(TOOL)
@@ -85,7 +81,7 @@ def cibadmin(context: ProgramContext, parsed: ParsedArgs) -> int:
 
 def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
     if command in _DANGEROUS and "force" not in parsed:
-        raise ToolError(_WARNING, 107)
+        raise ToolError(NEEDS_FORCE, 107)
     if command == "empty":
         context.out(write_xml(_print_empty_cib(context, parsed)))
         return 0

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hasim.core.cib.cluster_connection import ClusterMember, NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.options import ParsedArgs
-from hasim.simulator.tools.common.tool_spec import load_tool, tool_program
+from hasim.simulator.tools.common.tool_spec import NEEDS_FORCE, load_tool, tool_program
 
 TOOL = load_tool("crm_node")
 _INT32_MAX = 2**31 - 1
@@ -31,11 +31,7 @@ def _run(context: ProgramContext, command: str, parsed: ParsedArgs) -> int:
         context.out(context.node + "\n")
         return 0
     if command == "remove" and "force" not in parsed:
-        return context.fail(
-            "The supplied command is considered dangerous."
-            "  To prevent accidental destruction of the cluster, the --force flag is required in order to proceed.",
-            64,
-        )
+        return context.fail(NEEDS_FORCE, 64)
     members = context.cluster.members()
     if command == "remove":
         return _remove(context, members, parsed)

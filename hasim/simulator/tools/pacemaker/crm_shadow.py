@@ -12,15 +12,11 @@ from hasim.core.cib.edits.patchset import create_patchset
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.options import ParsedArgs
 from hasim.simulator.tools.common.shadow_cib import get_active_shadow, get_shadow_path
-from hasim.simulator.tools.common.tool_spec import load_tool, tool_program
+from hasim.simulator.tools.common.tool_spec import NEEDS_FORCE, load_tool, tool_program
 from hasim.simulator.tools.common.version import get_feature_set, get_newest_schema
 
 TOOL = load_tool("crm_shadow")
 _COMMANDS = ("which", "display", "diff", "file", "create", "create-empty", "commit", "delete", "reset", "switch")
-_DANGER = (
-    "The supplied command is considered dangerous.  To prevent accidental destruction of the cluster,"
-    " the --force flag is required in order to proceed."
-)
 _UNSET = (
     "Please remember to unset the CIB_shadow variable by pasting the following into your shell:\n  unset CIB_shadow\n"
 )
@@ -35,7 +31,7 @@ def crm_shadow(context: ProgramContext, parsed: ParsedArgs) -> int:
         context.err(TOOL.usage)
         return _USAGE
     if command in ("commit", "delete") and "force" not in parsed:
-        return context.fail(_DANGER, _USAGE)
+        return context.fail(NEEDS_FORCE, _USAGE)
     try:
         if command in ("which", "display", "diff", "file"):
             return _query(context, command)

@@ -168,10 +168,7 @@ class Invocation:
         """Abort unless `--yes` or `--force` is given or the user confirms on the terminal."""
         prefers_yes = self.release is PcsRelease.V0_12
         if prefers_yes and self.force and "--yes" not in self.options:
-            self.warn_deprecated(
-                "Using --force to confirm this action is deprecated and might be removed in a future release, "
-                "use --yes instead"
-            )
+            self.warn_deprecated("Using --force to confirm this action is deprecated; confirm it with --yes")
         if self.is_confirmed:
             return
         if self.context.terminal is None:

@@ -22,9 +22,8 @@ _SCOPES: tuple[str, ...] = (
 _SCOPES += ("resources", "rsc_defaults", "tags")
 
 _OLDER = (
-    "Unable to push to the CIB because pushed configuration is older than existing one. If you are sure you want to "
-    "push this configuration, try to use --config to replace only configuration part instead of whole CIB. Otherwise "
-    "get current configuration by running command 'pcs cluster cib' and update that."
+    "Unable to push to the CIB because pushed configuration is older than existing one. Save a new copy with "
+    "'pcs cluster cib' and repeat your changes there, or add --config to overwrite the current settings anyway."
 )
 
 

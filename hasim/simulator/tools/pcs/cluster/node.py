@@ -173,10 +173,7 @@ def clear(run: Invocation, words: list[str]) -> None:
     run.require_node()
     name = words[0]
     if name in corosync_conf.list_node_names(read_conf(run)):
-        run.error_unless_forced(
-            f"node '{name}' seems to be still in the cluster; this command should be used only with nodes that have "
-            "been removed from the cluster"
-        )
+        run.error_unless_forced(f"node '{name}' seems to be still in the cluster; run 'pcs cluster node remove' first")
         run.raise_if_failed()
     code, text = run.run_program("crm_node", "-R", name, "--force")
     if code:

@@ -204,10 +204,7 @@ def _add_rule_location(run: Invocation, resource: str, words: list[str]) -> None
 def _split_rule(run: Invocation, words: list[str]) -> list[str]:
     """Return the words of a rule, which releases after 0.9 also accept as a single argument."""
     if len(words) > 1 and run.release is PcsRelease.V0_12:
-        run.warn_deprecated(
-            "Specifying a rule as multiple arguments is deprecated and might be removed in a future release, specify "
-            "the rule as a single string instead"
-        )
+        run.warn_deprecated("Specifying a rule as multiple arguments is deprecated; put the whole rule in quotes")
     if len(words) != 1 or run.release is PcsRelease.V0_9:
         return words
     return [quoted or bare for quoted, bare in re.findall(r'"([^"]+)"|(\S+)', words[0])]

@@ -48,10 +48,7 @@ def check_score(text: str) -> None:
 def warn_about_positional_score(run: Invocation) -> None:
     """Warn that 0.12 prefers `score=value` to a bare value."""
     if run.release is PcsRelease.V0_12:
-        run.warn_deprecated(
-            "Specifying score as a standalone value is deprecated and might be removed in a future release, use "
-            "score=value instead"
-        )
+        run.warn_deprecated("Specifying score as a standalone value is deprecated; put score= in front of it")
 
 
 def check_new_id(cib: Cib, id: str, description: str = "constraint id") -> None:

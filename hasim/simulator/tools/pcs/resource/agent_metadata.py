@@ -108,9 +108,8 @@ def resolve_agent_name(run: Invocation, text: str) -> AgentName:
             return split_name(text)
         except PcsUsageError:
             run.fail(
-                f"Invalid resource agent name '{text}'. Use standard:provider:type when standard is 'ocf' or "
-                "standard:type otherwise. List of standards and providers can be obtained by using commands 'pcs "
-                "resource standards' and 'pcs resource providers'.",
+                f"Invalid resource agent name '{text}'. A name looks like ocf:heartbeat:apache or systemd:httpd. "
+                "'pcs resource list' shows the installed agents.",
                 format_agent_hint(text),
             )
     matching = [

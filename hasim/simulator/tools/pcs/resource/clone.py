@@ -84,10 +84,7 @@ def clone_resource(run: Invocation, words: list[str], *, promotable: bool = Fals
 
 def format_stonith_clone_message(device: str) -> str:
     """Return the message that a fence device does not need to be cloned."""
-    return (
-        f"No need to clone stonith resource '{device}', any node can use a stonith resource (unless specifically "
-        "banned) regardless of whether the stonith resource is running on that node or not"
-    )
+    return f"No need to clone stonith resource '{device}', because one instance serves all nodes that do not ban it"
 
 
 def _parse_arguments(words: list[str], promotable: bool) -> tuple[str, dict[str, str]]:

@@ -42,8 +42,8 @@ def create(run: Invocation, words: list[str]) -> None:
     described = parse_operations(groups.get("op", []))
     if ":" in type_:
         run.fail(
-            f"Invalid stonith agent name '{type_}'. Agent name cannot contain the ':' character, do not use the "
-            "'stonith:' prefix. List of agents can be obtained by using command 'pcs stonith list'."
+            f"Invalid stonith agent name '{type_}'. Write it without a colon or a prefix, "
+            "as 'pcs stonith list' shows it."
         )
     agent = resolve_agent(AgentName("stonith", "", type_))
     if agent.agent is None:
