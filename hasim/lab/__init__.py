@@ -1,4 +1,16 @@
-"""The notebook interface: the Board, the cell magics, and the building blocks of lessons."""
+"""The notebook interface: the Board, the cell magics, and the building blocks of lessons.
+
+============= =============================================================
+board         `Board`, which consists of `widgets` and `panels`
+model         `BoardController`, the state that the widgets observe
+lesson        The cards and other building blocks of lessons
+magics        The cell magics
+page          The page's requests, and the complete state that answers them
+record        Sessions and answers in the notebook's metadata
+record_folder The other copies of a record on disk
+private_api   Each use of a private Jupyter API, with its reason
+============= =============================================================
+"""
 
 from typing import TYPE_CHECKING
 

@@ -1,1 +1,11 @@
-"""The replay log: inputs, their application to a world, scenarios, and the session file format."""
+"""The replay log: inputs, their application to a world, scenarios, and the session file format.
+
+========= =============================================================
+log       Inputs, verbs, and the step that applies an input
+scenarios The initial worlds, and the fixed order of the event handlers
+history   What happened
+editing   Changes of settings, now or in an alternative
+terminal  An interactive shell on a node
+files     Stored sessions
+========= =============================================================
+"""
