@@ -60,7 +60,7 @@ class ResourceDependency:
 
     def describe(self, lang: str) -> str:
         """Describe the dependency as a clause."""
-        return translate(f"dependency.{self.key}", lang, resource=self.resource, other=self.other)
+        return translate(f"dependency.{self.key}", lang, resource=self.resource, other=self.other, id=self.id)
 
 
 @dataclass(frozen=True, slots=True)

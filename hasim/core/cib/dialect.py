@@ -99,11 +99,6 @@ class Dialect(StrEnum):
         return self is Dialect.V1_1
 
     @property
-    def has_critical_option(self) -> bool:
-        """Whether resources have the meta-attribute ``critical``, which Pacemaker 2.1.0 introduced."""
-        return self is not Dialect.V1_1
-
-    @property
     def has_reload_agent(self) -> bool:
         """Whether agents follow OCF 1.1, with ``reload-agent``. Earlier, ``reload`` applied non-unique parameters."""
         return self is not Dialect.V1_1

@@ -24,6 +24,7 @@ from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import (
     CandidateGenerator,
     find_constraint,
+    find_ordering_id,
     iter_lineage,
     list_lineage_ids,
     list_referenced_ids,
@@ -636,7 +637,7 @@ class BlockerSearch:
         else:
             kind = "after"
         other_name = other.name if isinstance(other, Primitive) else other.configured_id
-        link = ResourceDependency(kind, leaf.name, other_name)
+        link = ResourceDependency(kind, leaf.name, other_name, find_ordering_id(other, leaf))
         # Blame whatever blocks the other resource, including its promotion if it has one.
         promoted = action.task in ("promote", "promoted") or other.promotable
         for part in other.leaves():

@@ -28,6 +28,7 @@ from hasim.explain.cause import (
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.preference import deprioritize_redundant_bans, explain_absence
 from hasim.explain.explanation import Explanation
+from hasim.explain.remedies.candidates import find_ordering_id
 from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.explain.scheduling.transition_prediction import PredictedResourceRoles, select_instances
 from hasim.explain.scheduling.what_if import WhatIfScheduler
@@ -79,13 +80,15 @@ def _trace_restart(
             break
         cause_row = unseen[0]
         is_on_other_node = cause_row.origin != row.origin
-        if is_on_other_node and _waits_for_all_instances(cluster.resource(row.resource), other):
+        dependent = cluster.resource(row.resource)
+        ordering_id = find_ordering_id(other, dependent) if dependent else ""
+        if is_on_other_node and _waits_for_all_instances(dependent, other):
             key = "after-all"
-        elif _is_same_group(cluster.resource(row.resource), other):
+        elif _is_same_group(dependent, other):
             key = "after-member"
         else:
-            key = "after"
-        links.append(ResourceDependency(key, row.resource, cause_row.resource))
+            key = "after-constraint" if ordering_id else "after"
+        links.append(ResourceDependency(key, row.resource, cause_row.resource, ordering_id))
         seen.add(cause_row.resource)
         row = cause_row
     return row, links

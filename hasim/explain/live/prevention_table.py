@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from hasim.core.cib import Element
 from hasim.core.cib.score import INFINITY, parse_score
 from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.scheduler.ordering.configured import OrderKind, read_order_kind
@@ -19,15 +18,16 @@ from hasim.explain.cause import select_causes
 from hasim.explain.explanation import Explanation
 from hasim.explain.mistakes.dependencies import LOCAL_STORAGE_AGENTS
 from hasim.explain.remedies import RemedyChange, changes
-from hasim.explain.remedies.candidates import list_lineage_ids, list_referenced_ids
+from hasim.explain.remedies.candidates import list_lineage_ids
 from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.transition_prediction import resolve_primitives, strip_instance
 from hasim.replay.history.episodes import Episode
 from hasim.simulator.stack.status.records import MonitorFailureRecord
-from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, STORAGE_AGENTS
+from hasim.simulator.stack.status.service_availability import STORAGE_AGENTS
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 FAILURE_TIMEOUT_SECONDS: Final = 600
+MIGRATION_THRESHOLD: Final = 3
 MIN_STICKINESS: Final = 100
 _DRASTIC_RESPONSES: Final = ("block", "fence", "standby", "stop")
 """The values of ``on-fail`` that do more, or less, than recover the resource."""
@@ -49,13 +49,9 @@ class Evidence(NamedTuple):
 
 
 class Edit(NamedTuple):
-    """A change that may prevent a repeat.
-
-    `sacrifice` is the primitive that the change lets stay down, and `delay_seconds` the time that it takes to help.
-    """
+    """A change that may prevent a repeat, and the time that it takes to help."""
 
     change: RemedyChange
-    sacrifice: str = ""
     delay_seconds: int = 0
 
 
@@ -72,45 +68,27 @@ def _expire_failures(evidence: Evidence) -> Iterator[Edit]:
                 yield Edit(change, delay_seconds=FAILURE_TIMEOUT_SECONDS)
 
 
-def _release_primary(evidence: Evidence) -> Iterator[Edit]:
-    """Keep a dependent resource that has failed from dragging its primary to another node."""
-    primary = evidence.leaf
-    # An address or storage exists for its dependents, so it should follow them.
-    if primary is None or primary.type in ADDRESS_AGENTS or _is_storage(primary):
-        return
-    if not evidence.episode.before.dialect.has_critical_option:
-        return
-    for cause in select_causes(evidence.explanation.causes, *categories.COUNTED_FAILURE):
-        dependent = strip_instance(cause.fields["resource"])
-        if dependent != primary.configured_id and any(link.key == "dependent" for link in cause.links):
-            yield Edit(changes.set_meta_attribute(dependent, "critical", "false"), sacrifice=dependent)
-
-
 def _interleave_clone(evidence: Evidence) -> Iterator[Edit]:
     """Make each instance of a clone wait only for the instance of another clone on its own node."""
     leaf = evidence.leaf
     if leaf is None or not isinstance(leaf.top, Clone) or leaf.top.interleave:
         return
-    if any(isinstance(first.top, Clone) for _, first in _list_deciding_orderings(evidence)):
+    if any(isinstance(first.top, Clone) for first in _list_affected_predecessors(evidence, leaf)):
         yield Edit(changes.set_meta_attribute(leaf.top.id, "interleave", "true"))
 
 
-def _relax_ordering(evidence: Evidence) -> Iterator[Edit]:
-    """Make an ordering optional, unless it makes a resource wait for storage."""
-    for constraint, first in _list_deciding_orderings(evidence):
-        # The commands write a plain ordering, so any other option would be lost.
-        options = {value for name, value in constraint.attributes.items() if name.endswith(("-action", "symmetrical"))}
-        if options <= {"start", "true"} and not _leads_to_storage(evidence.cluster, first):
-            yield Edit(changes.make_optional(constraint))
-
-
 def _restart_on_failure(evidence: Evidence) -> Iterator[Edit]:
-    """Recover from a failed monitor with a restart. The response to a failure of storage protects data, and stays."""
+    """Recover from a failed monitor with a restart. The response to a failure of storage protects data, and stays.
+
+    Without a finite ``migration-threshold``, a resource that keeps failing would never leave its node.
+    """
     for failure in evidence.episode.select(MonitorFailureRecord):
         for leaf in resolve_primitives(evidence.cluster, strip_instance(failure.resource))[:1]:
             monitor = leaf.operation_by_key.get(("monitor", failure.interval))
             if monitor is not None and monitor.get("on-fail") in _DRASTIC_RESPONSES and not _is_storage(leaf):
-                yield Edit(changes.restart_on_failure(leaf.configured_id, monitor))
+                has_threshold = 0 < leaf.migration_threshold < INFINITY
+                threshold = leaf.migration_threshold if has_threshold else MIGRATION_THRESHOLD
+                yield Edit(changes.restart_on_failure(leaf.configured_id, monitor, threshold))
 
 
 def _add_stickiness(evidence: Evidence) -> Iterator[Edit]:
@@ -148,8 +126,6 @@ def _start_at_boot(evidence: Evidence) -> Iterator[Edit]:
 EDITS: Final[tuple[Callable[[Evidence], Iterator[Edit]], ...]] = (
     _restart_on_failure,
     _interleave_clone,
-    _relax_ordering,
-    _release_primary,
     _add_stickiness,
     _expire_failures,
     _start_at_boot,
@@ -157,11 +133,10 @@ EDITS: Final[tuple[Callable[[Evidence], Iterator[Edit]], ...]] = (
 """The functions that each recognize one cause and yield its edits. Those that avoid the harm altogether come first."""
 
 
-def _list_deciding_orderings(evidence: Evidence) -> Iterator[tuple[Element, Resource]]:
-    """Yield each mandatory ordering of the explained primitive after a resource that the episode has affected."""
-    leaf = evidence.leaf
+def _list_affected_predecessors(evidence: Evidence, leaf: Primitive) -> Iterator[Resource]:
+    """Yield each resource that a primitive must start after, if the episode has affected both."""
     affected = {outcome.resource for outcome in evidence.episode.outcomes}
-    if leaf is None or leaf.configured_id not in affected:
+    if leaf.configured_id not in affected:
         return
     for constraint in evidence.cluster.cib.constraints.all("rsc_order"):
         first = evidence.cluster.resource(constraint.get("first") or "")
@@ -169,22 +144,7 @@ def _list_deciding_orderings(evidence: Evidence) -> Iterator[tuple[Element, Reso
         if first is None or not is_own or read_order_kind(constraint) is not OrderKind.MANDATORY:
             continue
         if any(other.configured_id in affected for other in first.leaves()):
-            yield constraint, first
-
-
-def _leads_to_storage(cluster: WorkingSet, first: Resource) -> bool:
-    """Return whether a resource is storage, or starts after storage through a group or further orderings."""
-    tops = [first.top]
-    for top in tops:  # A breadth-first search: the loop also visits the resources that it appends.
-        if any(map(_is_storage, top.leaves())):
-            return True
-        own_ids = {part.configured_id for part in top.walk()}
-        for constraint in cluster.cib.constraints.all("rsc_order"):
-            names = list_referenced_ids(constraint)
-            if names & own_ids and constraint.get("first") not in own_ids:
-                others = (other for other in cluster.resources if any(part.id in names for part in other.walk()))
-                tops += [other for other in others if other not in tops]
-    return False
+            yield first
 
 
 def _is_storage(leaf: Primitive) -> bool:

@@ -162,12 +162,9 @@ def _select_warning_fixes(explanation: Explanation, world: World) -> list[Remedy
 
 
 def _does_less_harm(incident: Incident, edit: Edit) -> bool:
-    """Return whether an edit avoids some of the harm of a fault, and adds none except to what it sacrifices."""
+    """Return whether an edit avoids some of the harm of a fault, and adds none."""
     harm = incident.repeat(TrialStep(edit.change.node, edit.change.low), edit.delay_seconds)
-    if harm is None:
-        return False
-    accepted = {damage for damage in harm | incident.harm if edit.sacrifice and damage.resource == edit.sacrifice}
-    return harm - accepted < incident.harm - accepted
+    return harm is not None and harm < incident.harm
 
 
 def _stops_anything(world: World, cib: Cib, change: RemedyChange) -> bool:

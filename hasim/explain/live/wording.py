@@ -179,7 +179,7 @@ class ReactionWriter:
         if is_past:
             # Of the past causes, only a preference for a node adds anything to the trigger.
             return text if cause.key == "preferred" else ""
-        # The diagram shows groups, so only a dependency through a constraint is named. An ordering has no id here.
+        # The diagram shows groups, so only a dependency through a constraint is named. An ordering may lack an id.
         link = cause.dependency
         if link and (link.id or link.key in ("after", "depends")) and not link.is_implicit:
             return join_clauses([link.describe(self.lang), text], self.lang)

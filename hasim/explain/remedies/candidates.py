@@ -418,6 +418,17 @@ def find_constraint(cib: Cib, id: str) -> Element | None:
     return None
 
 
+def find_ordering_id(first: Resource, then: Resource) -> str:
+    """Return the id of an ordering constraint that names two resources, or their groups or clones, or ""."""
+    first_ids = list_lineage_ids(first)
+    then_ids = list_lineage_ids(then)
+    for ordering in first.cluster.cib.constraints.all("rsc_order"):
+        named = list_referenced_ids(ordering)
+        if named & (first_ids - then_ids) and named & (then_ids - first_ids):
+            return ordering.id
+    return ""
+
+
 def list_referenced_ids(constraint: Element) -> set[str | None]:
     """Return the id of an ordering or colocation and all ids that it references, including in resource sets."""
     return {element.get(name) for element in constraint.walk() for name in ("first", "then", "rsc", "with-rsc", "id")}

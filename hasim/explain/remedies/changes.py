@@ -262,7 +262,6 @@ _META_KEYS = {
     "promoted-node-max": "promoted-max",
     "clone-node-max": "clone-node-max",
     "failure-timeout": "prevent.failure-timeout",
-    "critical": "prevent.critical",
     "interleave": "prevent.interleave",
 }
 
@@ -599,26 +598,18 @@ def delay_fencing(device: str, name: str, value: str) -> RemedyChange:
     return _build("prevent.race", "remedy.device-parameter", keep_cib, fields, target=device, pair=f"{name}={value}")
 
 
-def make_optional(ordering: Element) -> RemedyChange:
-    """Replace a mandatory ordering of two starts with an optional one."""
-    first = ordering.get("first") or ""
-    then = ordering.get("then") or ""
-    element = Element("rsc_order", {"id": ordering.id, "first": first, "then": then, "kind": "Optional"})
-    edit = partial(cib_edits.put_constraint, constraint=element)
-    fields = {"id": ordering.id, "resource": then, "other": first}
-    return _build("prevent.optional", "remedy.optional-order", edit, fields, target=then, xml=write_xml_line(element))
-
-
-def restart_on_failure(resource: str, monitor: Element) -> RemedyChange:
-    """Set ``on-fail`` of a monitor operation to its default."""
+def restart_on_failure(resource: str, monitor: Element, threshold: int) -> RemedyChange:
+    """Set ``on-fail`` of a monitor operation to its default, and the resource's ``migration-threshold``."""
 
     def edit(cib: Cib) -> Cib:
         element = cib.by_id(monitor.id)
         return cib if element is None else cib.edit(element, element.with_attributes({"on-fail": "restart"}))
 
-    fields = {"resource": resource, "value": monitor.get("on-fail") or ""}
+    fields = {"resource": resource, "value": monitor.get("on-fail") or "", "limit": str(threshold)}
     xml = write_xml_line(Element("op", {"id": monitor.id, "on-fail": "restart"}))
-    return _build("prevent.on-fail", "remedy.modify", edit, fields, xml=xml)
+    limit = set_meta_attribute(resource, "migration-threshold", str(threshold))
+    restart = _build("prevent.on-fail", "remedy.modify", edit, fields, xml=xml)
+    return _join_steps("prevent.on-fail", [limit, restart], fields)
 
 
 UNSAFE_PROPERTIES = {

@@ -42,22 +42,15 @@ def count_stops(session: Session, name: str) -> int:
 @pytest.mark.parametrize(
     ("key", "lines"),
     [
-        ("optional", [A, B, ORDER]),
         ("interleave", [A, B, "clone as a", "clone bs b", "order o Mandatory: as bs"]),
         ("on-fail", [f"{A} on-fail=standby", B, "group g b a"]),
-        ("critical", [f"{A} {FRAGILE}", B, "colocation c inf: a b"]),
-        ("critical", [f"{A} {FRAGILE}", B, "group g b a"]),
     ],
 )
 def test_prevention_spares_the_bystander(key: str, lines: list[str], tools: str, dialect: str) -> None:
     healthy = build(*lines, dialect=dialect)
     session = healthy.fork()
     kill(session, "a")
-    preventions = list_preventions(session, "b")
-    if (key, dialect) == ("critical", "1.1"):
-        assert preventions == []
-        return
-    (prevention,) = preventions
+    (prevention,) = list_preventions(session, "b")
     assert prevention.changes[0].key == f"prevent.{key}"
     assert "Trade-off" in str(session.why("b")).partition("To prevent a repeat:")[2]
     assert type_remedy(session, prevention, tools).running() == session.running()
@@ -94,24 +87,34 @@ def test_node_that_stays_out_after_a_reboot_is_enabled(tools: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "lines",
+    ("lines", "constraint"),
     [
-        ["primitive a ocf:pacemaker:Stateful op monitor interval=10s", "clone as a meta promotable=true"],
-        [A, "primitive fs Filesystem params device=tmpfs directory=/srv fstype=tmpfs", "group as fs a"],
-        [
-            A,
-            "primitive fs Filesystem params device=tmpfs directory=/srv fstype=tmpfs",
-            "group as a",
-            "order p Mandatory: fs as",
-        ],
+        ([A, B, "order a-first Mandatory: a b"], "a-first"),
+        ([A, B, "order a-first Mandatory: a b", "colocation together inf: b a"], "a-first"),
+        ([f"{A} {FRAGILE}", B, "order a-first Mandatory: a b", "location pin a -inf: node2"], "a-first"),
+        ([f"{A} {FRAGILE}", B, "colocation together inf: a b"], "together"),
     ],
 )
-def test_ordering_after_storage_stays_mandatory(lines: list[str]) -> None:
-    session = build(*lines, B, "order o Mandatory: as b")
-    assert session.running()["b"]
-    session.stop("as")
-    assert not session.running()["b"]
-    assert list_preventions(session, "b") == []
+def test_constraint_that_passed_a_failure_on_is_named_but_not_weakened(lines: list[str], constraint: str) -> None:
+    session = build(*lines)
+    kill(session, "a")
+    explanation = session.why("b")
+    assert "a was killed" in explanation.summary
+    assert constraint in " ".join([explanation.summary, *explanation.evidence])
+    assert {remedy.changes[0].key for remedy in list_preventions(session, "b")} <= {"prevent.failure-timeout"}
+
+
+@pytest.mark.parametrize(("meta", "threshold"), [("", 3), ("meta migration-threshold=2", 2)])
+def test_restart_on_failure_keeps_the_failover(meta: str, threshold: int) -> None:
+    healthy = build(f"{A} on-fail=standby {meta}", B, "group g b a")
+    session = healthy.fork()
+    kill(session, "a")
+    (prevention,) = list_preventions(session, "b")
+    assert f"migration-threshold={threshold}" in str(prevention)
+    protected = type_remedy(healthy, prevention, "crm")
+    protected.fault("crash-loop", node="node1", resource="a")
+    protected.wait(120)
+    assert protected.running()["a"] == ["node2"]
 
 
 def test_address_keeps_following_its_server() -> None:
