@@ -1933,9 +1933,9 @@ class Session(Replay):
     ) -> list[Remedy]:
         """Suggest changes that would let a resource run, and one that would keep its problem from recurring.
 
-        Each remedy has been run on a copy of the cluster, where it worked and stopped nothing else. A manual repair
-        cannot be tried, so only the steps before it have commands. A change with ``is_prevention`` comes last. With
-        it, the same fault did less harm on a copy.
+        Each remedy has been run on a copy of the cluster, where it worked, stopped nothing else, and fenced no healthy
+        node. A manual repair cannot be tried, so only the steps before it have commands. A change with
+        ``is_prevention`` comes last. With it, the same fault did less harm on a copy.
 
         Parameters
         ----------

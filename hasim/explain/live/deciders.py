@@ -423,7 +423,7 @@ class DeciderFinder(ReactionWriter):
         if has_fenced_back:
             return self._build_clause("fenced.both", setting="no-quorum-policy", **names)
         if loser is None:
-            return None  # The fenced node made no request, so there was no race.
+            return None  # The fenced node made no request that could have succeeded, so there was no race.
         delay = _find_deciding_delay(winner, loser)
         if delay:
             option, delay_ms = delay

@@ -12,6 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from hasim.core.cib import Cib
+from hasim.explain.cause import list_cause_nodes
 from hasim.explain.causes.unnoticed_failure import read_enabled_units
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.fence_race import find_fence_race, has_fencing
@@ -48,6 +49,13 @@ def add_prevention(
 
     `episodes` and `steps` are the history that has led to `world`.
     """
+    extended = _add_other_prevention(explanation, world, episodes, steps)
+    return replace(extended, find_remedies=partial(_list_with_fencing_delay, extended, world, episodes))
+
+
+def _add_other_prevention(
+    explanation: Explanation, world: World, episodes: Sequence[Episode], steps: Sequence[Step]
+) -> Explanation:
     keys = {statement.key for statement in explanation.statements}
     if "hazard.enabled" in keys:
         return replace(explanation, find_remedies=partial(_list_with_disabled_unit, explanation, world))
@@ -186,13 +194,8 @@ def _adapt_to_tools(change: RemedyChange, world: World, cib: Cib, admin_node: st
     return replace(change, crm=crm or pcs or change.low, pcs=pcs or crm or change.low)
 
 
-def find_fencing_prevention(
-    world: World, records: Sequence[EventRecord], names: Collection[str]
-) -> RemedyChange | None:
-    """Return the change that prevents the last fencing of a node, if `names` has that node or the resource behind it.
-
-    The fencing must be due to a stop that timed out, or to a fence race.
-    """
+def find_stop_timeout(world: World, records: Sequence[EventRecord], names: Collection[str]) -> RemedyChange | None:
+    """Return a longer timeout for a stop that got its node fenced, if `names` has that node or the resource."""
     stops = (item for item in records if isinstance(item, OperationRecord) and item.operation == "stop")
     last_stops = {(strip_instance(item.resource), item.node): item for item in stops}
     fencings = {fencing.node: fencing for fencing in list_fencings(records)}
@@ -201,14 +204,34 @@ def find_fencing_prevention(
         has_caused_fencing = stop.status == TIMED_OUT and node in fencings and fencings[node].time > stop.time
         if has_caused_fencing and (resource in names or node in names):
             return _find_longer_timeout(_restore_cluster(world), resource, node)
-
-    for node, fencing in fencings.items():
-        was_race = fencing.rival is not None
-        if was_race and node in names:
-            delay = _find_fencing_delay(_restore_cluster(world), node)
-            if delay:
-                return delay
     return None
+
+
+def _suggest_fencing_delay(explanation: Explanation, world: World, episodes: Sequence[Episode]) -> RemedyChange | None:
+    """Return the delay that decides a fence race, if the explained node, or one that is missed, has lost one."""
+    viewpoint = find_viewpoint(world)
+    members = viewpoint.members if viewpoint else ()
+    missing = {node for node in list_cause_nodes(explanation.causes) if node not in members}
+    last_fencings = {fencing.node: fencing for episode in episodes for fencing in episode.fencings}
+    for node, fencing in last_fencings.items():
+        if fencing.rival is not None and node in {explanation.subject, *missing}:
+            return _find_fencing_delay(_restore_cluster(world), node)
+    return None
+
+
+def _list_with_fencing_delay(explanation: Explanation, world: World, episodes: Sequence[Episode]) -> list[Remedy]:
+    """Return the remedies, and the delay that decides a fence race unless there is another prevention."""
+    remedies = list(explanation.remedies)
+    viewpoint = find_viewpoint(world)
+    if viewpoint is None or any(remedy.is_prevention for remedy in remedies):
+        return remedies
+    delay = _suggest_fencing_delay(explanation, world, episodes)
+    if delay is None:
+        return remedies
+    change = _adapt_to_tools(delay, world, viewpoint.cib, viewpoint.node)
+    if viewpoint.is_partitioned:
+        change = replace(change, node=viewpoint.node)
+    return [*remedies, Remedy((change,), lang=explanation.lang, is_prevention=True)]
 
 
 def _find_fencing_delay(world: World, node: str) -> RemedyChange | None:

@@ -27,7 +27,7 @@ from hasim.explain.live.installation import suggest_power_switch
 from hasim.explain.live.outage import explain_outage, is_website_up
 from hasim.explain.live.plan_verification import PLANS, verify_plan
 from hasim.explain.live.ranking import assess_trial, list_restarts, sort_remedies
-from hasim.explain.live.recurrence import find_fencing_prevention, find_split_brain_prevention, repair_network
+from hasim.explain.live.recurrence import find_split_brain_prevention, find_stop_timeout, repair_network
 from hasim.explain.live.retest import Retest, convert_cleanup, retest_failure
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 from hasim.explain.live.timers import forecast_resource
@@ -44,7 +44,7 @@ from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, SideEffect, changes
 from hasim.explain.remedies.candidates import CandidateGenerator
 from hasim.explain.remedies.search import find_side_effects
-from hasim.explain.runtime_facts import collect_runtime_facts
+from hasim.explain.runtime_facts import collect_runtime_facts, unpack_now
 from hasim.explain.scheduling.transition_prediction import is_active_on, strip_instance
 from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.situations import Situation
@@ -376,9 +376,9 @@ class Verifier:
         if self._find_second_copy(name, view):  # Earlier failures have nothing to do with a split brain.
             remedies.sort(key=lambda remedy: remedy.changes[0].key == "cleanup")
             return self._end_split_brain(name, view) + remedies
-        # Look for a change that prevents a related fencing from recurring, such as a longer stop timeout.
+        # Look for a longer stop timeout that keeps a related fencing from recurring.
         missing = {node for node in list_cause_nodes(explanation.causes) if node not in view.members}
-        prevention = find_fencing_prevention(self._world, self._records, {explanation.subject, name, *missing})
+        prevention = find_stop_timeout(self._world, self._records, {explanation.subject, name, *missing})
         if prevention is None:
             return remedies
         # A node that is merely brought back would be fenced again, so the first repair follows the prevention.
@@ -433,18 +433,34 @@ class Verifier:
         return changes.advise("reconnect", fields | _name_network_repair(self._world, nodes, view.members), keep_cib)
 
     def _suggest_reconnecting(self, explanation: Explanation) -> list[Remedy]:
-        """Return the repair of the network if nodes are missing because of it, and that solves the problem."""
+        """Return the repair of the network if nodes are missing because of it, and that solves the problem.
+
+        A node that is down is started only afterward. While it is cut off, it cannot join, and may fence the others.
+        """
         view = self._viewpoint
         world = self._world
-        if view is None or not explanation.is_problem or explanation.cause_keys.isdisjoint(categories.PARTITION):
+        if view is None or not explanation.is_problem:
             return []
-        outsiders = [node for node in world.nodes if world.stacks[node].corosync and node not in view.members]
+        outsiders = [node for node in world.nodes if node not in view.members]
         cut_off = [node for node in outsiders if not world.network.is_connected(view.node, node)]
-        if not cut_off:
+        suggested = dict.fromkeys(list_cause_changes(explanation.causes))
+        starts = [change for change in suggested if set(changes.list_started_nodes([change])).intersection(cut_off)]
+        if starts:
+            reconnected = Verifier(repair_network(world), self._records, self._lang, view.node)
+            candidate = Remedy(changes.adapt_changes(starts, view.cib), lang=self._lang)
+            found = reconnected._select_working(
+                [candidate], partial(self._is_solved, explanation), explanation.primitive
+            )
+            repair = self._advise_reconnecting(changes.list_started_nodes(starts), view)
+            if found:
+                return [replace(found[0], changes=(repair, *found[0].changes))]
+
+        running = [node for node in cut_off if world.stacks[node].corosync]
+        if not running or explanation.cause_keys.isdisjoint(categories.PARTITION):
             return []
-        remedy = Remedy((self._advise_reconnecting(cut_off, view),), lang=self._lang)
+        remedy = Remedy((self._advise_reconnecting(running, view),), lang=self._lang)
         trial = run_trial(repair_network(world), steps=[])
-        if not self._is_solved(explanation, remedy, trial):
+        if not self._is_solved(explanation, remedy, trial) or self._fences_healthy_node(trial):
             return []
         return [replace(remedy, assessment=assess_trial(self._run(()), trial, explanation.primitive, self._lang))]
 
@@ -566,7 +582,7 @@ class Verifier:
             if remedy.changes[0].key == "timeout" and has_timeout_remedy:
                 continue  # A shorter timeout was enough.
             if remedy.is_manual:
-                kept.append(self._try_until_manual(remedy))
+                kept += self._try_until_manual(remedy)
                 continue
             attempt = self._try_tools(remedy, is_safe_success)
             if attempt:
@@ -584,14 +600,19 @@ class Verifier:
         effects = find_side_effects(before, after, own_primitives.difference(interrupted))
         return (*effects, *list_restarts(self._run(()), trial))
 
-    def _try_until_manual(self, remedy: Remedy) -> Remedy:
-        """Try the steps before a remedy's first manual step. Return the remedy with only the commands that worked."""
+    def _try_until_manual(self, remedy: Remedy) -> list[Remedy]:
+        """Try the steps before a remedy's first manual step.
+
+        Return the remedy with only the commands that worked, or nothing if they fence a healthy node.
+        """
         automatic = tuple(takewhile(lambda change: not change.is_manual, remedy.changes))
         verified: tuple[RemedyChange, ...] = ()
         if automatic:
             attempt = self._try_tools(replace(remedy, changes=automatic), goal=_accept_any)
             if attempt:
-                tried, _ = attempt
+                tried, trial = attempt
+                if self._fences_healthy_node(trial):
+                    return []
                 verified = tried.changes
         unverified = [_remove_commands(change) for change in remedy.changes[len(verified) :]]
         afterward = []
@@ -600,7 +621,7 @@ class Verifier:
                 afterward.append(change)
             elif change.category in changes.CLEANUPS:  # The description of a manual repair ends with a cleanup.
                 afterward.append(changes.clean_up_everywhere(change.fields["resource"]))
-        return replace(remedy, changes=(*verified, *unverified), effects=(), afterward=tuple(afterward))
+        return [replace(remedy, changes=(*verified, *unverified), effects=(), afterward=tuple(afterward))]
 
     def _try_tools(self, remedy: Remedy, goal: Goal) -> tuple[Remedy, Trial] | None:
         """Try a remedy with each tool, and return it with the command lines that reached the goal, and their trial.
@@ -672,7 +693,9 @@ class Verifier:
         return self._run(()).world
 
     def _does_harm(self, trial: Trial) -> bool:
-        """Return whether a trial stops the website or an enabled resource, or makes a resource run twice."""
+        """Return whether a trial fences a healthy node, stops what should run, or makes a resource run twice."""
+        if self._fences_healthy_node(trial):
+            return True
         before = find_running(self._baseline)
         after = find_running(trial.world)
         for name, nodes in before.items():
@@ -683,6 +706,14 @@ class Verifier:
             if has_more_copies and _must_run_once(trial.world, name):
                 return True
         return is_website_up(self._baseline) and not is_website_up(trial.world)
+
+    def _fences_healthy_node(self, trial: Trial) -> bool:
+        """Return whether a trial fences or resets a node that is online, and would otherwise be left alone."""
+        victims = trial.find_reset_nodes() - self._run(()).find_reset_nodes()
+        if not victims or self._viewpoint is None:
+            return False
+        nodes = unpack_now(self._viewpoint.cib, self._world).nodes
+        return any(node.name in victims and node.online and not node.unclean for node in nodes)
 
     def _is_meant_to_run(self, name: str) -> bool:
         """Return whether a resource is enabled, and the scheduler does not want to stop it anyway."""

@@ -12,10 +12,11 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision, schedule
 from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.transition_prediction import resolve_primitives, strip_instance
+from hasim.replay.history.episodes import list_fencings
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World, apply_fault, settle
 from hasim.simulator.stack.agents import ocf
-from hasim.simulator.stack.status.records import OperationResultRecord
+from hasim.simulator.stack.status.records import OperationResultRecord, PanicRecord, WatchdogRecord
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.tools.runtime.shell_runner import run_line
 from hasim.util.execution_budget import BudgetExceeded, limit_execution
@@ -60,6 +61,12 @@ class Trial:
     def list_failures(self, resource: str, node: str = "") -> list[OperationResultRecord]:
         """Return the failed operations of a primitive on one node, or on all of them."""
         return list(filter(is_failure, self.list_results(resource, node)))
+
+    def find_reset_nodes(self) -> set[str]:
+        """Return the nodes that were fenced, or that reset themselves."""
+        records = self.world.records
+        self_resets = {record.node for record in records if isinstance(record, PanicRecord | WatchdogRecord)}
+        return self_resets.union(fencing.node for fencing in list_fencings(records))
 
     def list_results(self, resource: str, node: str = "") -> list[OperationResultRecord]:
         """Return the results of a primitive's operations on one node, or on all of them."""

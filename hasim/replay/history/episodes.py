@@ -114,7 +114,7 @@ class Fencing:
     decision : TransitionRecord or None
         The transition that made the request. None if a command did.
     rival : FenceRequestRecord or None
-        The node's own pending request to fence the requester, if there was a fence race.
+        The node's own pending request to fence the requester, if there was a fence race that it could have won.
     """
 
     node: str
@@ -397,7 +397,8 @@ def list_fencings(events: Iterable[EventRecord]) -> Iterator[Fencing]:
         elif isinstance(record, records.FenceRequestRecord) and record.action != "on":
             decision = last_transitions.get(record.asker) if is_requested_by_cluster(record) else None
             requested[record.target] = Fencing(record.target, record.time, request=record, decision=decision)
-            pending[record.asker, record.target] = record
+            if record.can_succeed:  # It is only a race if both sides could win it.
+                pending[record.asker, record.target] = record
         elif isinstance(record, records.FenceResultRecord) and record.action != "on":
             fencing = requested.pop(record.target, Fencing(record.target, record.time))
             asker = fencing.request.asker if fencing.request else ""

@@ -81,12 +81,35 @@ def test_fence_race_gets_a_delay(dialect: str, name: str) -> None:
     session = build(DEVICE, ADDRESS, dialect=dialect)
     session.partition(["node1"], ["node2"])
     (loser,) = (record.node for record in session.records() if record.kind == "fenced")
-    remedy = session.remedies(loser)[0]
+    remedy = session.remedies(loser)[-1]
+    assert remedy.is_prevention
     assert name in str(remedy)
     fixed = type_remedy(session, remedy, "pcs")
     assert not any(name in str(remedy) for remedy in fixed.remedies(loser))
     fixed.heal()
     assert find_fence_race(fixed.world) is None
+
+
+def test_node_that_cannot_reach_the_fence_device_has_lost_no_race() -> None:
+    session = build(DEVICE, ADDRESS, "!unplug node1")
+    assert count_fencings(session) == 1
+    text = str(session.why("node1"))
+    assert "asked to fence" not in text
+    assert "pcmk_delay" not in text
+
+
+@pytest.mark.parametrize("subject", ["node2", "job"])
+def test_link_is_repaired_before_a_fenced_node_is_powered_on(subject: str) -> None:
+    session = play(Session("tutorial"), ["crm configure primitive job Dummy", "crm resource ban job node1"])
+    session.configure(fencing=True)
+    session.partition(["node1"], ["node2"])
+    session.wait(60)
+    offers = [[change.key for change in remedy.changes] for remedy in session.remedies(subject)]
+    assert [keys for keys in offers if "power-on" in keys] == [["reconnect", "power-on"]]
+    session.heal()
+    session.power("node2", on=True)
+    assert session.running()["job"] == ["node2"]
+    assert count_fencings(session) == 1
 
 
 @pytest.mark.exhaustive(sample=1)

@@ -111,11 +111,12 @@ class MembershipExplainer(Explainer):
             yield self._say("fenced.not", node=node)
 
     def _find_fencing(self, node: str) -> Reaction | None:
-        """Explain the fencing of a node after the question or, if it won a fence race, that of the loser."""
+        """Explain the fencing of a node after the question or, if it fenced its challenger instead, that one."""
         for episode in self.episodes:
+            was_target = any(request.target == node for request in episode.select(records.FenceRequestRecord))
+            has_survived = was_target and node not in self.actual  # `actual` lists the fenced nodes.
             for fencing in episode.fencings:
-                # `actual` lists the fenced nodes. `rival` is the competing request that lost the race.
-                has_won = node not in self.actual and fencing.rival is not None and fencing.rival.target == node
+                has_won = has_survived and fencing.request is not None and fencing.request.asker == node
                 if fencing.time > self.before.world.time and (fencing.node == node or has_won):
                     return ReactionExplainer([episode], self.world, self.lang).explain_fencing(fencing.node)
         return None

@@ -125,12 +125,32 @@ def request(
     store_operation(sim, owner, operation)
     text = f"{node} requested fencing ({action}) of {target}"
     delays = _list_delays(sim, operation)
-    sim.record(FenceRequestRecord(sim.time, target, text, target, action, client, asker=node, delays=delays))
+    can_succeed = _has_working_level(sim, operation)
+    sim.record(FenceRequestRecord(sim.time, target, text, target, action, client, node, delays, can_succeed))
     must_query_devices = any(
         device.check in ("dynamic-list", "status") for device in list_configured_devices(sim, owner)
     )
     sim.schedule(QUERY_MS + (LIST_MS if must_query_devices else 0), events.FenceQueryCompleted(id=operation_id), owner)
     return operation
+
+
+def _has_working_level(sim: Simulation, operation: FenceOperation) -> bool:
+    """Return whether some level of an operation has, for each of its steps, a device that answers now."""
+
+    def answers(peer: str, name: str) -> bool:
+        device = find_device(sim, peer, name)
+        if device is None or device.agent is None:
+            return False
+        return not device.agent.find_problem(build_call(sim, peer, device, operation.target))
+
+    level, steps = plan_next_level(sim, operation)
+    while steps:
+        if all(any(answers(attempt.peer, attempt.device) for attempt in step) for step in steps):
+            return True
+        if not level:  # There is no topology.
+            break
+        level, steps = plan_next_level(sim, operation, level)
+    return False
 
 
 def _list_delays(sim: Simulation, operation: FenceOperation) -> tuple[tuple[str, int], ...]:

@@ -222,7 +222,10 @@ class AttributeRecord(EventRecord):
 
 @dataclass(frozen=True, slots=True)
 class FenceRequestRecord(EventRecord):
-    """The node ``asker`` requested fencing. ``delays`` lists each option that postpones it, with its share in ms."""
+    """The node ``asker`` requested fencing. ``delays`` lists each option that postpones it, with its share in ms.
+
+    ``can_succeed`` is False if no fence device would have answered at that time.
+    """
 
     kind = "fencing"
     target: str
@@ -230,6 +233,7 @@ class FenceRequestRecord(EventRecord):
     client: str
     asker: str
     delays: tuple[tuple[str, int], ...] = ()
+    can_succeed: bool = True
 
 
 @dataclass(frozen=True, slots=True)
