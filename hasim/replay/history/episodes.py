@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import Final, NamedTuple, TypeVar
 
 from hasim.core.cib import Cib
+from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
 from hasim.replay.history.effects import MAX_COMMAND_MS, Effect, classify_reset, list_effects
@@ -370,8 +371,8 @@ def _describe_start(name: str, start: EventRecord, decision: records.TransitionR
 def _list_planned_operations(row: ResourceRow) -> Iterator[tuple[str, str, str]]:
     """Yield the (primitive, node, operation) triples that a row of a transition summary can involve.
 
-    For example, "Move web (node1 -> node2)" can involve a stop and a demotion on node1, and a start and a promotion on
-    node2.
+    For example, "Move web (node1 -> node2)" can involve a stop and a demotion on node1, and a start on node2. It
+    involves a promotion only if it ends in that role.
     """
     name = strip_instance_number(row.resource)
     if row.origin:
@@ -379,6 +380,7 @@ def _list_planned_operations(row: ResourceRow) -> Iterator[tuple[str, str, str]]
         yield name, row.origin, "demote"
     if row.verb != "Stop":
         yield name, row.destination or row.origin, "start"
+    if row.next_role is Role.PROMOTED:
         yield name, row.destination or row.origin, "promote"
 
 

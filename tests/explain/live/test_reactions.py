@@ -164,3 +164,22 @@ def test_reason_to_stay_is_named_after_unmove(lang: str, word: str) -> None:
     session.unmove("web")
     for name in ("web", "vip", "httpd"):
         assert word in session.why(name).summary
+
+
+def test_promotion_is_explained_by_the_transition_that_planned_it() -> None:
+    lines = [
+        "property stonith-enabled=false",
+        "primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s",
+        "clone dbs db meta promotable=true",
+        "primitive app ocf:pacemaker:Dummy",
+        "colocation together inf: app dbs:Promoted",
+        "location home app 50: node1",
+    ]
+    session = Session("two-servers", configure="\n".join(lines))
+    session.standby("node1")
+    session.online("node1")
+    assert session.running()["app"] == ["node1"]
+    summary = session.why("dbs").summary
+    assert "promoted db on node1" in summary
+    assert "constraint home" in summary
+    assert "promotion score" not in summary
