@@ -10,6 +10,7 @@ from hasim.core.resource import Primitive
 from hasim.core.scheduler.actions.action import Action
 from hasim.explain.cause import ResourceDependency, join_clauses
 from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.ordering_cycle import find_ordering_cycle
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.live.trial import Trial, list_leaves, run_trial
@@ -83,10 +84,13 @@ def _has_happened(plan: str, name: str, node: str, trial: Trial) -> bool:
 
 
 def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[str]:
-    """Describe what fails or cannot run among the actions of a primitive and those that they wait for."""
+    """Describe a cycle, or what fails or cannot run, among the actions of a primitive and those that they wait for."""
     search = BlockerSearch(context.decision, context.facts)
     lang = context.lang
     own_leaves = select_instances(search.cluster, name)
+    for leaf in own_leaves:
+        for cause in find_ordering_cycle(context.decision, leaf, context.scheduler.try_schedule):
+            yield cause.describe(lang)
     own_actions = [action for action in search.decision.actions if action.resource in own_leaves]
     for action in _list_awaited(own_actions):
         leaf = action.resource

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from hasim import Session
+from hasim import Cluster, Session
 from hasim.importers import parse_config
 
 pytestmark = pytest.mark.slow
@@ -106,3 +106,15 @@ def test_networkx_is_imported_only_for_cycles(monkeypatch: pytest.MonkeyPatch) -
     assert "apart" in str(acyclic.why("b"))
     with pytest.raises(ImportError, match="networkx"):
         standby(CYCLE_CONFIG.replace("first-a", "uncached")).why("a")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("subject", ["a", "b"])
+def test_cycle_that_stalls_a_recovery_is_named(subject: str) -> None:
+    cluster = Cluster(["node1", "node2"])
+    cluster.add_resource("a")
+    cluster.add_resource("b")
+    cluster.add_order("a", "b")
+    cluster.add_order("b", "a")
+    cluster.kill("a")
+    assert "ordering cycle (order-a-b, order-b-a)" in cluster.why(subject).summary
