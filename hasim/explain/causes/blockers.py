@@ -663,6 +663,20 @@ def _blame_colocation(
     return Cause(key, fields, removal.edit, nodes, remedies=(removal,), elements=(element,), depth=depth)
 
 
+def blame_influence(cib: Cib, colocation: Colocation) -> Cause:
+    """Return the option that keeps a resource from moving its primary. Being a choice, it has no remedy."""
+    dependent = colocation.dependent.configured_id
+    constraint = find_constraint(cib, colocation.id)
+    if constraint is not None and constraint.get("influence"):
+        option = "influence"
+        edit = partial(cib_edits.put_constraint, constraint=constraint.with_attributes({option: "true"}))
+    else:
+        option = "critical"
+        edit = partial(cib_edits.set_meta_attribute, resource=dependent, name=option, value="true")
+    fields = {"resource": dependent, "other": colocation.primary.configured_id, "name": option}
+    return Cause("no-influence", fields, edit, elements=(colocation.id,), depth=CauseDepth.RULE, settings=(option,))
+
+
 def _classify_anti_colocation(colocation: Colocation) -> str:
     """Return the message key for a colocation with a negative score."""
     if colocation.score > -INFINITY:

@@ -18,7 +18,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, list_cause_changes, merge_causes, select_causes
 from hasim.explain.causes.activity import Activity, note_operations, rank_activity
-from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.blockers import BlockerSearch, blame_influence
 from hasim.explain.causes.counterfactual import CounterfactualRunner, StatePredicate, prove_causes
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
 from hasim.explain.causes.placement import explain_placement
@@ -26,6 +26,7 @@ from hasim.explain.evidence import EvidenceFinder
 from hasim.explain.explanation import Explanation, add_statements
 from hasim.explain.mistakes.checks import add_mistakes, find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
+from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.remedies.changes import adapt_changes, assess_risk, combine_edits
 from hasim.explain.remedies.remedy import prefer_safe_remedies
 from hasim.explain.remedies.search import find_side_effects
@@ -327,6 +328,8 @@ class ResourceExplainer:
         if situation == "stopping" and "stop" not in status.state.tasks:
             situation = "stopping.impossible"
             causes = self._find_cycle() or self._find_stop_holders() or causes
+        if situation == "stopped":
+            causes += self._find_missing_influence()
         # Every instance runs already, so only the promotion has to wait.
         if situation == "waiting" and status.state.promoted and not status.state.new_nodes:
             situation = "waiting.promotion"
@@ -394,6 +397,16 @@ class ResourceExplainer:
         if not is_due or "stop" in status.state.tasks:
             return []
         return list(find_ordering_cycle(self._decision, status.leaf, self._scheduler.try_schedule))
+
+    def _find_missing_influence(self) -> list[Cause]:
+        """Return the colocation whose primary would move for a stopped resource, if the resource had influence."""
+        lineage = set(iter_lineage(self._status.leaf))
+        for colocation in self._decision.cluster.colocations:
+            if colocation.dependent in lineage and colocation.score > 0 and not colocation.influence:
+                cause = blame_influence(self._scheduler.cib, colocation)
+                if self._changes_outcome(cause.edit):
+                    return [cause]
+        return []
 
     def _find_stop_holders(self) -> list[Cause]:
         """Return why another resource, which has to stop first, does not. Removing that must let this one stop."""

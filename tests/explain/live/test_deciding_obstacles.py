@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from hasim import Cluster, Session
@@ -56,3 +58,23 @@ def test_remedy_is_found_although_the_scheduler_cannot_foresee_a_promotion() -> 
     ]
     session = Session("two-servers", configure="\n".join(lines))
     assert type_remedy(session, session.remedies("a")[0], "crm").running()["a"]
+
+
+@pytest.mark.parametrize(
+    ("meta", "line", "option"),
+    [
+        ("critical=false", "crm configure colocation together inf: web vip", "critical=false"),
+        ("critical=false", "crm configure group site vip web", "critical=false"),
+        ("", "pcs constraint colocation add web with vip influence=false", "influence=false"),
+        ("critical=false", "crm configure colocation together inf: web vip; crm node standby node2", ""),
+    ],
+)
+def test_missing_influence_is_named_if_it_prevents_the_failover(meta: str, line: str, option: str) -> None:
+    cluster = Cluster(["node1", "node2"], stickiness=100)
+    cluster.add_resource("vip")
+    cluster.run("node1", f"crm configure primitive web Dummy op monitor interval=10s meta migration-threshold=1 {meta}")
+    cluster.run("node1", line)
+    cluster.settle()
+    cluster.kill("web")
+    assert cluster.running()["web"] == []
+    assert re.findall(r"(?:critical|influence)=false", cluster.why("web").summary) == ([option] if option else [])
