@@ -12,8 +12,8 @@ from hasim.i18n import translate
 from hasim.replay.log import inputs
 from hasim.replay.log.board_actions import get_resource
 from hasim.replay.log.inputs import FaultAction
-from hasim.simulator.linux.storage.disks import SHARED_DISKS
 from hasim.simulator.stack import World
+from hasim.simulator.stack.sbd.disk import ALL_SHARED_DISKS
 
 _KEYWORDS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(inputs.NODE_FAULTS, ("node",)),
@@ -34,7 +34,7 @@ def build_fault(world: World, kind: str, where: Mapping[str, Any], lang: str) ->
     check_name("fault", kind, _KEYWORDS, lang)
     for keyword in where:
         check_name("keyword", keyword, _KEYWORDS[kind], lang)
-    choices = {"node": world.machines, "host": _list_hosts(world, kind), "disk": SHARED_DISKS, "link": (0, 1)}
+    choices = {"node": world.machines, "host": _list_hosts(world, kind), "disk": ALL_SHARED_DISKS, "link": (0, 1)}
     for keyword in _KEYWORDS[kind]:
         if keyword not in where and keyword != "link":  # Only "link" is optional.
             raise SessionError(translate("session.missing_keyword", lang, fault=kind, name=keyword))

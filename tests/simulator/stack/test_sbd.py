@@ -57,6 +57,15 @@ def test_reset_message_on_disk_resets_node() -> None:
     assert run_command(session, f"sbd -d {DISK} list").splitlines()[1] == "1\tnode2\tclear\t"
 
 
+def test_disk_can_be_lost_and_found_by_one_node() -> None:
+    session = Session("two-servers")
+    session.run("node1", "sbd -d /dev/sde create")
+    session.fault("disk-lost", node="node1", disk="/dev/sde")
+    assert [session.run(node, "sbd -d /dev/sde list").exit for node in session.nodes] == [1, 0]
+    session.fault("disk-found", node="node1", disk="/dev/sde")
+    assert session.run("node1", "sbd -d /dev/sde list").exit == 0
+
+
 def test_stable_name_refers_to_the_same_disk() -> None:
     session = create_sbd_cluster(2, STABLE_NAME)
     assert run_command(session, f"readlink {STABLE_NAME}", "node2") == "../../sde\n"

@@ -13,6 +13,7 @@ from hasim.simulator.linux.power import power_off, power_on
 from hasim.simulator.linux.storage.disks import SHARED_DISKS
 from hasim.simulator.linux.storage.mounting import save
 from hasim.simulator.stack.faults.crash_loops import CrashDue
+from hasim.simulator.stack.sbd.disk import ALL_SHARED_DISKS
 from hasim.simulator.stack.status.records import FaultRecord
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
@@ -92,8 +93,8 @@ def _make_network_fault(
 
 def _read_disk(sim: Simulation, where: Mapping[str, Any]) -> tuple[str, str]:
     disk = where.get("disk", SHARED_DISKS[0])
-    if disk not in SHARED_DISKS:
-        raise ValueError(f"unknown shared disk {disk!r}; choose from: {', '.join(SHARED_DISKS)}")
+    if disk not in ALL_SHARED_DISKS:
+        raise ValueError(f"unknown shared disk {disk!r}; choose from: {', '.join(ALL_SHARED_DISKS)}")
     return _read_node(sim, where), str(disk)
 
 

@@ -1,8 +1,8 @@
 """The shared SBD disks, each with a header that holds the timeouts and one message slot per node.
 
-Each disk is on a separate network storage host, as with iSCSI. The ``unreachable`` and ``unplug`` faults disconnect
-one node from a disk, and ``host-down`` disconnects all nodes. Disks for file systems and volume groups are in
-:mod:`hasim.simulator.linux.storage`.
+Each disk is on a separate network storage host, as with iSCSI. The ``disk-lost``, ``unreachable`` and ``unplug``
+faults disconnect one node from a disk, and ``host-down`` disconnects all nodes. Disks for file systems and volume
+groups are in :mod:`hasim.simulator.linux.storage`.
 """
 
 from __future__ import annotations
@@ -27,6 +27,8 @@ STORAGE_HOSTS: Final[Mapping[str, str]] = {
     "/dev/sdg": "192.168.0.243",
 }
 """The storage host address of each shared SBD disk. Every world has these disks."""
+ALL_SHARED_DISKS: Final = (*SHARED_DISKS, *STORAGE_HOSTS)
+"""The data disks and the SBD disks."""
 SLOT_COUNT: Final = 255
 CLEAR, TEST, RESET, OFF, EXIT, CRASHDUMP = "clear", "test", "reset", "off", "exit", "crashdump"
 MESSAGES: Final = (CLEAR, TEST, RESET, OFF, EXIT, CRASHDUMP)
