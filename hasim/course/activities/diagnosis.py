@@ -28,6 +28,8 @@ from hasim.explain import categories
 from hasim.explain.cause import Cause
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.changing_commands import is_changing_command
+from hasim.explain.live.retest import retest_failure
+from hasim.explain.runtime_facts import is_running
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import format_list, join_sentences, split_sentences, translate
 from hasim.replay.log.inputs import RunAction
@@ -177,7 +179,24 @@ class AttemptDiagnoser:
         if self._solved:
             known += self._list_clue_keys(self._solved)
         for finding in findings:
-            yield from (clue for clue in self._list_clues(finding, session.world) if clue.key not in known)
+            own = self._omit_shared_faults(finding)
+            if own is not None:
+                yield from (clue for clue in self._list_clues(own, session.world) if clue.key not in known)
+
+    def _omit_shared_faults(self, finding: Explanation) -> Explanation | None:
+        """Remove from a finding what the sample solution has too, although no diagnosis of it says so.
+
+        Return None for a stopped resource that the solution also leaves stopped, in whichever way.
+        """
+        if self._solved is None or not finding.primitive:
+            return finding
+        worlds = self._session.replay.initial_world, self._solved.world
+        is_part_of_task = any(finding.primitive in _list_resources(world) for world in worlds)
+        if finding.situation == "stopped" and is_part_of_task and not is_running(self._solved.world, finding.primitive):
+            return None
+        # A fault such as a short timeout shows only once its operation runs.
+        shared = [error for error in select_statements(finding, AGENT_ERROR) if _has_error(self._solved.world, error)]
+        return replace(finding, statements=tuple(item for item in finding.statements if item not in shared))
 
     @cached_property
     def _solved(self) -> Session | None:
@@ -286,7 +305,11 @@ class AttemptDiagnoser:
         stray_copies = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
         is_requested = finding.cause_keys <= categories.REQUESTED  # Such as target-role or standby.
         is_intended = is_requested and not finding.symptom and not stray_copies
-        if finding.is_problem and not is_intended:
+        if finding.situation == "blocked" and "stop-unfenced" in finding.cause_keys:
+            # Stopping, deleting, or cleaning up the resource would only repeat the failed stop.
+            text = translate("clue.blocked", self._lang, resource=finding.primitive)
+            yield Clue(text, text)
+        elif finding.is_problem and not is_intended:
             cause_keys = [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
             # `cause` renders the finding as text, so first remove the parts that the clue leaves out.
             text = replace(finding, statements=stray_copies, reaction=None).cause
@@ -513,6 +536,16 @@ def _list_words(value: object) -> Iterator[str]:
 
 def _has_statement(finding: Explanation, *prefixes: str) -> bool:
     return any(statement.key.startswith(prefixes) for statement in finding.statements)
+
+
+def _has_error(world: World, error: Statement) -> bool:
+    """Return whether starting and stopping the resource of an agent's error gives the same kind of error in a world."""
+    viewpoint = find_viewpoint(world)
+    if viewpoint is None:
+        return False
+    resource = str(error.fields.get("resource"))
+    retest = retest_failure(world, viewpoint, resource, str(error.fields.get("node")), must_stop=True)
+    return retest is not None and retest.error is not None and error.key == f"hidden_cause.{retest.error.kind}"
 
 
 def _rename(data: dict[str, Any], names: Mapping[str, str]) -> dict[str, Any]:

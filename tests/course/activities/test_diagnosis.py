@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from hasim.course import TaskAttempt, load_task
+from hasim.course import ExerciseResult, TaskAttempt, load_task
 from hasim.course.lessons.registry import list_ids
 from hasim.course.solutions import is_wait, list_items
 from hasim.replay.sandbox import simulate
@@ -257,3 +257,26 @@ def test_expired_move_is_no_obstacle_to_a_failover() -> None:
     lines = ("crm resource clear web", "crm node online node1", "crm resource move web node1 PT1H")
     assert not attempt_task("maintenance/restore", *lines).check().done
     assert attempt_task("maintenance/restore", *lines, {"wait": 3700}).check().done
+
+
+def check_after(task: str, *lines: str) -> ExerciseResult:
+    attempt = load_task(task)
+    for line in lines:
+        attempt.session.run("node1", line)
+        attempt.session.settle()
+    return attempt.check()
+
+
+@pytest.mark.parametrize("timeout", ["10s", "5s"])
+def test_timeout_that_the_task_asks_for_is_no_fault(timeout: str) -> None:
+    create = f"crm configure primitive slow ocf:pacemaker:Dummy params op_sleep=15 op stop timeout={timeout}"
+    hint = check_after("failures/create-slow", create, "crm -w resource stop slow", "crm configure delete slow").hint
+    assert "too short" not in hint
+    assert "Start over" in hint
+
+
+@pytest.mark.parametrize("line", ["crm resource stop vip", "crm resource ban web node1; crm resource ban web node2"])
+def test_stopped_resource_is_no_fault_if_the_solution_stops_it(line: str) -> None:
+    result = check_after("building/stop-all", line)
+    assert not result.is_diagnosed
+    assert "ping" in result.hint
