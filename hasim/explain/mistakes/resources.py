@@ -125,8 +125,8 @@ def check_locations(cluster: WorkingSet) -> Iterator[Mistake]:
         # A move or ban with a lifetime ends by itself. Any other stays until the resource is cleared.
         expires = any(item.tag == "date_expression" for item in constraint.walk())
         if is_clearable(constraint) and not expires:
-            fields = {"resource": resource, "element": name}
             fix = changes.unmove(constraint, cib)
+            fields = {"resource": resource, "element": name, "command": fix.crm}
             yield Mistake(f"constraint:{name} leftover", name, related, "check.error.leftover", fields, fix=fix)
         if node and cluster.node(node) is None:
             fields = {"node": node}

@@ -219,7 +219,9 @@ def unmove(constraint: Element, cib: Cib) -> RemedyChange:
     if constraint.id not in ids:
         return remove_constraint(constraint)
     edit = compose_edits(*(partial(cib_edits.remove_element, id=id_) for id_ in ids))
-    return _build("remove-cli-constraint", "remedy.clear", edit, {"id": ", ".join(ids)}, target=resource)
+    change = _build("remove-cli-constraint", "resource.clear", edit, {"id": ", ".join(ids)}, target=resource)
+    # Older releases of crmsh have only unmove, which newer ones call deprecated.
+    return replace(change, crm=get_verb("resource.clear").format(CRM, {"target": resource}, infer_dialect(cib)))
 
 
 def prefer_node(resource: str, node: str, score: str, is_taken: Callable[[str], bool]) -> RemedyChange:

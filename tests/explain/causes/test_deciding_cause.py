@@ -58,7 +58,7 @@ def test_why_follows_colocation_to_promotion() -> None:
         "colocation c inf: ip dbs:Promoted\nlocation cli-prefer-dbs dbs role=Promoted inf: n2"
     )
     assert "cli-prefer-dbs, left by a move or ban command, makes db prefer n2" in str(session.why("ip"))
-    assert "crm resource unmove dbs" in session.remedies("ip", "n1")[0].commands
+    assert "crm resource clear dbs" in session.remedies("ip", "n1")[0].commands
 
 
 @pytest.mark.parametrize("stickiness", ["0", "100"])

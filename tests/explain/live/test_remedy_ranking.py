@@ -40,7 +40,7 @@ def test_leftovers_of_a_move_are_removed_first() -> None:
     for _ in range(3):
         session.kill("httpd")
     unmove, cleanup, _ = session.remedies("httpd")
-    assert unmove.commands == ("crm resource unmove web",)
+    assert unmove.commands == ("crm resource clear web",)
     assert "httpd is at its migration threshold on node2" in unmove.list_remarks("en")[-1]
     assert "ban keeps web off node1" in cleanup.list_remarks("en")[-1]
 

@@ -41,7 +41,7 @@ MOUNTS = "".join(f"primitive fs{n} Filesystem params device=/dev/sdb directory=/
         (VIP + WEB + "order o Mandatory: vip web", "No colocation keeps web with vip"),
         (VIP + WEB + "order o Mandatory: web vip", "No colocation keeps vip with web"),
         (VIP + WEB, "Clients cannot reach web through vip"),
-        (APP + "location cli-prefer-app app role=Started inf: b", "crm resource unmove app"),
+        (APP + "location cli-prefer-app app role=Started inf: b", "crm resource clear app"),
         ("primitive app Dummy", "No recurring monitor"),
         (f"primitive db ocf:pacemaker:Stateful {OP}\nms dbs db", "promoted role"),
         (MOUNTS, "the same device, /dev/sdb"),

@@ -25,10 +25,14 @@ def test_remedy_clears_cli_constraints(made: str, dialect: str, tools: str) -> N
         session.run("node1", "pkill -9 httpd")
         session.settle()
     assert session.running()["httpd"] == []
-    words = {"crm": "crm resource unmove web", "pcs": "pcs resource clear web"}[tools]
+    verb = "unmove" if dialect == "1.1" else "clear"
+    words = {"crm": f"crm resource {verb} web", "pcs": "pcs resource clear web"}[tools]
     (found,) = [remedy for remedy in session.why("httpd").remedies if words in (*remedy.commands, *remedy.pcs)]
     assert "cli-ban-web-on-node2" in found.describe("en")
-    assert session.run("node1", words).exit == 0
+    assert any(words in warning for finding in session.diagnose() for warning in finding.format_lines())
+    result = session.run("node1", words)
+    assert result.exit == 0
+    assert "deprecated" not in str(result)
     session.settle()
     assert session.running()["httpd"] == ["node2"]
     assert "cli-" not in session.run("node1", "cibadmin -Q -o constraints").stdout
