@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from functools import partial
 from typing import Any, Final, NamedTuple, TypeVar
@@ -410,9 +411,13 @@ class ComparisonWriter:
     def _is_about_change(self, reason: reasons.Reason) -> bool:
         """Return whether a reason is about the Pacemaker option of a changed setting, or one that a command names."""
         specs = get_alternative_settings()
-        changes = self._builder.changes
-        options = " ".join(change.value if change.name == COMMAND else specs[change.name].option for change in changes)
-        return any(setting and setting in options for setting in reason.settings)
+        options: set[str] = set()
+        for change in self._builder.changes:
+            if change.name == COMMAND:
+                options.update(re.findall(r"[\w-]+", change.value))
+            else:
+                options.add(specs[change.name].option)
+        return not options.isdisjoint(reason.settings)
 
     def _tell(self, finding: _Finding, event: str, reason: str) -> str:
         """Return a sentence about the run of a finding, with an event, a reason, or both."""

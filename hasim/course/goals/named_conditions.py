@@ -24,6 +24,7 @@ from hasim.course.goals.queries import (
     iter_records,
 )
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay, read_fence_delays
+from hasim.replay.log.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
@@ -292,11 +293,18 @@ def has_simulated_after(session: Session, pattern: str) -> bool:
     """
     has_matched = False
     for step in session.history:
-        text = str(step.input.to_json())
-        has_matched = has_matched or bool(re.search(pattern, text))
-        if has_matched and "simulate" in text and not step.result.exit:
+        has_matched = has_matched or bool(re.search(pattern, str(step.input.to_json())))
+        action = step.input.action
+        if has_matched and isinstance(action, RunAction) and _runs_simulation(action) and not step.result.exit:
             return True
     return False
+
+
+def _runs_simulation(action: RunAction) -> bool:
+    """Return whether a command line, or a reply to its prompt, calls crm_simulate or crm's command for it."""
+    text = " ".join([action.line, *map(str, action.typed or ())])
+    names = {word.rpartition("/")[2] for word in re.findall(r"[\w./-]+", text)}
+    return "crm_simulate" in names or ("crm" in names and not names.isdisjoint(("ptest", "simulate")))
 
 
 def recovers_in_order(session: Session, first: str, then: str) -> bool:

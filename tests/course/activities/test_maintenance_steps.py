@@ -33,6 +33,11 @@ CASES = {
     "started-by-hand": ("manage", ["httpd -k start", "crm resource cleanup httpd"], False),
     "short-options": ("dry-run", [SAVE, EDIT_COPY, SIMULATE, PREFER], True),
     "one-simulated": ("dry-run", [SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE, PREFER], False),
+    "only-named-simulate": (
+        "dry-run",
+        [SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE, PREFER, "cibadmin --query > simulate.xml"],
+        False,
+    ),
     "simulated-late": ("dry-run", [PREFER, SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE], True),
     "shadow": (
         "dry-run",
