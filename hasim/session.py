@@ -1854,10 +1854,10 @@ class Session(Replay):
         >>> Session("tutorial").why("httpd").nodes
         ('node1',)
         """
+        from hasim.explain.advice.preventions import add_prevention
+        from hasim.explain.answer import AnswerBuilder
         from hasim.explain.causes.machine_facts import add_boot_facts
         from hasim.explain.live.reactions import add_reaction
-        from hasim.explain.live.recurrence import add_prevention
-        from hasim.explain.live.remedy_trials import Verifier
         from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 
         lang = self._choose_language(lang)
@@ -1867,21 +1867,21 @@ class Session(Replay):
         world = steps[-1].world if steps else self._state.initial_world
         records = [record for step in (*self._state.setup_steps, *steps) for record in step.records]
         viewpoint = _require_subject(world, resource, node, seen_from, lang)
-        verifier = Verifier(world, records, lang, seen_from)
+        builder = AnswerBuilder(world, records, lang, seen_from)
         if node is not None:
             if viewpoint is None:
                 raise SessionError(translate("session.cluster_down", lang))
             breakdown = _break_down_score(world, records, viewpoint, resource, node, lang)
             return replace(breakdown, lang=lang, seen_from=viewpoint.label)
         if viewpoint is None:
-            return verifier.verify(explain_stopped_cluster(world, resource, lang, records)).with_tools(
+            return builder.complete(explain_stopped_cluster(world, resource, lang, records)).with_tools(
                 self.replay.tools
             )
-        explanation = verifier.verify(explain_subject(world, records, resource, lang, seen_from))
+        explanation = builder.complete(explain_subject(world, records, resource, lang, seen_from))
         episodes = self._list_episodes(moment)
         explanation = add_boot_facts(add_reaction(explanation, episodes, world), world, records)
-        explanation = add_prevention(explanation, world, episodes, steps)
-        return verifier.add_move_remedies(explanation).with_tools(self.replay.tools)
+        explanation = add_prevention(explanation, world, viewpoint, episodes, steps)
+        return builder.advisor.add_move_remedies(explanation).with_tools(self.replay.tools)
 
     def diagnose(self, *, seen_from: str | None = None, lang: str = "") -> list[Explanation]:
         """Explain the problems that hasim finds in the cluster.
@@ -1909,7 +1909,7 @@ class Session(Replay):
         >>> Session("tutorial").diagnose()
         []
         """
-        from hasim.explain.live.diagnose import diagnose_cluster
+        from hasim.explain.diagnose import diagnose_cluster
         from hasim.explain.live.reactions import add_reaction
         from hasim.explain.live.refusals import PastCommand
 
@@ -1965,7 +1965,7 @@ class Session(Replay):
         >>> session.remedies("httpd")[0].commands
         ('crm resource meta web set target-role Started',)
         """
-        from hasim.explain.live.remedy_trials import Verifier
+        from hasim.explain.advice.repairs import RepairAdvisor
         from hasim.explain.live.subject import needs_setup
 
         lang = self._choose_language(lang)
@@ -1975,7 +1975,7 @@ class Session(Replay):
         if node is None or needs_setup(self.world, self.records(), viewpoint, node):
             remedies = list(self.why(node or resource, seen_from=seen_from, lang=lang).remedies)
         else:
-            remedies = Verifier(self.world, self.records(), lang, seen_from).suggest_placement(resource, node)
+            remedies = RepairAdvisor(self.world, self.records(), lang, seen_from).suggest_placement(resource, node)
         return [replace(remedy, seen_from=viewpoint.label, tools=self.replay.tools) for remedy in remedies]
 
     def _choose_language(self, lang: str) -> str:

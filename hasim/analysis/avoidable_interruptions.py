@@ -19,7 +19,7 @@ from hasim.core.cib import Cib, Element
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.score import parse_score
 from hasim.core.cib.value_parsing import is_true
-from hasim.explain.live.preventions import prevent_with, run_commands
+from hasim.explain.advice.propose_safeguards import prevent_with, run_commands
 from hasim.explain.remedies import changes
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import format_seconds

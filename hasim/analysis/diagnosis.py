@@ -13,11 +13,11 @@ from hasim.analysis.fault_injection import ServiceOutcome, ServiceVerdict, injec
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
 from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.explain.advice import propose_safeguards
+from hasim.explain.advice.propose_safeguards import run_commands
 from hasim.explain.causes.unnoticed_failure import find_enabled_unit
 from hasim.explain.explanation import Explanation
-from hasim.explain.live import preventions
 from hasim.explain.live.fence_race import has_fencing
-from hasim.explain.live.preventions import run_commands
 from hasim.explain.live.subject import explain_subject
 from hasim.explain.mistakes.dependencies import check_storage
 from hasim.explain.remedies import changes
@@ -211,25 +211,25 @@ class TraceDiagnoser:
             for description, lines in _iter_remedies(self._explanation, self._lang):
                 yield description, partial(run_commands, lines=lines)
 
-    def _iter_preventions(self) -> Iterator[preventions.Prevention]:
+    def _iter_preventions(self) -> Iterator[propose_safeguards.Prevention]:
         """Yield the entries of the catalog that fit the outage and its last event."""
         before, after = self._worlds[-2:]
         verdict, event, cib = self._trace.outcomes[0].verdict, self._trace.events[-1], get_current_cib(before)
         if verdict is ServiceVerdict.MULTIPLE_ACTIVE:
-            yield from preventions.prevent_split_brain(before)
+            yield from propose_safeguards.prevent_split_brain(before)
             return
         if verdict is ServiceVerdict.FLAPPING:
-            yield preventions.prevent_fencing_loop()
+            yield propose_safeguards.prevent_fencing_loop()
         if event.kind == "unplug" and after.network.second is not None:
             services = [outcome.service for outcome in self._trace.outcomes]
-            yield preventions.prevent_with(changes.add_ping(before.network.gateway, services))
+            yield propose_safeguards.prevent_with(changes.add_ping(before.network.gateway, services))
         if event.kind == "broken" and has_fencing(before):
-            yield preventions.prevent_failed_fencing(before)
+            yield propose_safeguards.prevent_failed_fencing(before)
         if self._unmonitored_resource and cib is not None:
             monitor = changes.add_monitor(cib, self._unmonitored_resource, promoted=self._was_promoted)
-            yield preventions.prevent_with(monitor)
+            yield propose_safeguards.prevent_with(monitor)
         if any(not status.quorate for status in read_statuses(after).values()):
-            yield preventions.prevent_quorum_loss(before)
+            yield propose_safeguards.prevent_quorum_loss(before)
 
 
 def _explain_missing_constraint(explanation: Explanation, world: World, lang: str) -> str:

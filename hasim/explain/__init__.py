@@ -1,7 +1,8 @@
 """Explanations of scores, and of the state of resources and nodes.
 
-`causes` explains a CIB, `live` adds facts that require a running simulation, `mistakes` checks a configuration, and
-`remedies` finds changes that help. The package exports only the score breakdown, which keeps its import cheap.
+`causes` explains a CIB, `live` adds facts that require a running simulation, and `mistakes` checks a configuration.
+`advice` proposes, tries, and ranks the changes that `remedies` defines. `answer` and `diagnose` put an explanation and
+its advice together. The package exports only the score breakdown, which keeps its import cheap.
 """
 
 from hasim.core.breakdown import ScoreBreakdown, describe_fact, describe_score_cause

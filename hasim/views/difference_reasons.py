@@ -9,11 +9,11 @@ from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
+from hasim.explain.answer import AnswerBuilder
 from hasim.explain.explanation import Explanation, Reaction
 from hasim.explain.live.history import describe_fencing_reason
 from hasim.explain.live.plan_verification import PLANS
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
-from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import explain_subject
 from hasim.explain.live.wording import Clause
 from hasim.i18n import format_list, join_sentences, translate
@@ -49,7 +49,7 @@ def _explain_present(session: Replay, resource: str, lang: str) -> Explanation |
         return None
     # If it announces an action, such as a start, test on a copy of the world whether that would happen.
     if explanation.situation in PLANS:
-        return Verifier(session.world, records, lang).verify(explanation)
+        return AnswerBuilder(session.world, records, lang).complete(explanation)
     return explanation
 
 

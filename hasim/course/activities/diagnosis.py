@@ -25,10 +25,10 @@ from hasim.course.goals.queries import list_inputs
 from hasim.course.solutions import is_wait
 from hasim.course.variants import Table
 from hasim.explain import categories
+from hasim.explain.advice.try_cleanups import retest_failure
 from hasim.explain.cause import Cause
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.changing_commands import is_changing_command
-from hasim.explain.live.retest import retest_failure
 from hasim.explain.runtime_facts import is_running
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import format_list, join_sentences, split_sentences, translate

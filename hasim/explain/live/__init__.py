@@ -1,1 +1,1 @@
-"""Explanations that need a running simulation: its machines, history, and commands."""
+"""Explanations that need a running simulation: its machines, history, and commands. Advice is in `advice`."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -11,15 +11,17 @@ from hasim.core.scheduler.actions.action import Action
 from hasim.explain.cause import ResourceDependency, join_clauses
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
+from hasim.explain.cluster_copy import Trial, list_leaves, run_trial
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements
-from hasim.explain.live.trial import Trial, list_leaves, run_trial
 from hasim.explain.scheduling.transition_prediction import is_active_on, select_instances
 from hasim.explain.situations import Situation
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n import translate
+from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_status import read_cib_status
-from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
+from hasim.simulator.stack.world import World
 
 PLANS: Final[dict[Situation, str]] = {
     **dict.fromkeys(("stopping", "stopping.unknown", "instance.stops", "instance.leaves", "moves.instance"), "stop"),
@@ -39,11 +41,15 @@ _OPERATIONS: Final = {
 """The operations that complete an action, if they differ from its name."""
 
 
-def verify_plan(explanation: Explanation, context: Context) -> Explanation:
+def verify_plan(
+    explanation: Explanation, world: World, records: Sequence[EventRecord], viewpoint: Viewpoint | None
+) -> Explanation:
     """Continue a copy of the simulation. If the announced action does not happen, say so and name any obstacle."""
-    plan = PLANS[explanation.situation]  # Such as "start" or "promote".
-    lang = context.lang
-    trial = run_trial(context.world, steps=[])
+    plan = PLANS.get(explanation.situation)  # Such as "start" or "promote".
+    if plan is None or viewpoint is None:
+        return explanation
+    lang = explanation.lang
+    trial = run_trial(world, steps=[])
     missed_nodes = [node for node in explanation.targets if not _has_happened(plan, explanation.primitive, node, trial)]
     if not missed_nodes:
         return explanation
@@ -51,6 +57,7 @@ def verify_plan(explanation: Explanation, context: Context) -> Explanation:
     # Reword the explanation as "The cluster plans to ACTION, but cannot: OBSTACLE."
     fields = {"subject": explanation.subject, "nodes": missed_nodes}
     action = Statement(ACTUAL_STATE, f"plan.{plan}", fields).describe(lang)
+    context = Context(world, records, viewpoint, lang)
     obstacle = next(_describe_obstacles(explanation.primitive, context, trial), "")
     # Why the cluster wants the action becomes a statement of its own.
     reason = explanation.fields.get("reason")

@@ -143,6 +143,15 @@ class RemedyChange:
         """
         return self.pcs if tools == PCS else self.crm
 
+    def without_commands(self) -> RemedyChange:
+        """Return a copy that is only described.
+
+        Returns
+        -------
+        RemedyChange
+        """
+        return replace(self, crm="", pcs="", low="")
+
     @property
     def is_manual(self) -> bool:
         """Whether the change needs more than a command or the power switch."""

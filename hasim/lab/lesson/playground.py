@@ -11,7 +11,7 @@ from IPython.core.error import UsageError
 
 from hasim.core.cib import CibError
 from hasim.course.lessons.notebooks import language
-from hasim.explain.live.preventions import QUORUM_DEVICE
+from hasim.explain.advice.propose_safeguards import QUORUM_DEVICE
 from hasim.host_files import read_allowed_mode, read_text
 from hasim.i18n import translate
 from hasim.lab.board import Board

@@ -6,8 +6,8 @@ from html import escape
 
 import ipywidgets as widgets
 
+from hasim.explain.advice.repairs import RepairAdvisor
 from hasim.explain.causes.resource import suggest_corrections
-from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
@@ -75,8 +75,8 @@ class RemedyPicker:
             zone = get_timezone(session.world.timezone)
             found = find_remedies(cib, now, self._resource, self._node.value, zone=zone)
             corrections = suggest_corrections(cib, now, self._resource, self._node.value, zone=zone)
-            verifier = Verifier(session.world, session.records(), self._lang)
-            remedies = verifier.verify_placement((*corrections, *found.remedies), self._resource, self._node.value)
+            advisor = RepairAdvisor(session.world, session.records(), self._lang)
+            remedies = advisor.verify_placement((*corrections, *found.remedies), self._resource, self._node.value)
             self._search_result = replace(found, remedies=tuple(remedies))
         remedy_count = len(self._search_result.remedies) if self._search_result is not None else 0
         set_options(self._remedy_number, tuple((str(number), number) for number in range(1, remedy_count + 1)))

@@ -7,7 +7,7 @@ import re
 import pytest
 
 from hasim import Cluster, Session
-from tests.explain.live.test_recurrence import A, B, build
+from tests.explain.live.test_prevention_table import A, B, build
 from tests.explain.live.test_remedy_trials import play, type_remedy
 
 pytestmark = pytest.mark.slow

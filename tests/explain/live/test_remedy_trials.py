@@ -8,7 +8,7 @@ from functools import cache
 import pytest
 
 from hasim import Session
-from hasim.explain.live.trial import MAX_FAILURES, TrialStep, run_trial
+from hasim.explain.cluster_copy import MAX_FAILURES, TrialStep, run_trial
 from hasim.explain.remedies import Remedy
 
 pytestmark = pytest.mark.slow

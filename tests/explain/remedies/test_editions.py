@@ -10,7 +10,7 @@ from functools import cache
 import pytest
 
 from hasim.core.cib import Cib, Element
-from hasim.explain.live.remedy_trials import Verifier
+from hasim.explain.advice.repairs import RepairAdvisor
 from hasim.explain.remedies import Remedy, RemedyChange, changes
 from hasim.session import Session
 from tests.support.pcs_oracle import RealPcs
@@ -139,5 +139,5 @@ def test_real_pcs_makes_the_described_edit(real: RealPcs, name: str) -> None:
 def test_command_that_works_in_another_way_is_not_offered(name: str, line: str, tool: str) -> None:
     session = get_cluster("2.1")
     remedy = Remedy((replace(CHANGES[name](session.cib()), **{tool: line}),))
-    (verified,) = Verifier(session.world, (), "en").verify_placement([remedy], "job", "elm")
+    (verified,) = RepairAdvisor(session.world, (), "en").verify_placement([remedy], "job", "elm")
     assert line not in (*verified.commands, *verified.pcs)

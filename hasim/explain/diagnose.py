@@ -12,6 +12,7 @@ from hasim.core.cib.score import parse_score
 from hasim.core.moves import PREFERENCE_PREFIX, is_from_move
 from hasim.core.resource import Primitive
 from hasim.explain import categories
+from hasim.explain.answer import AnswerBuilder
 from hasim.explain.cause import select_causes
 from hasim.explain.causes.fencing_loop import find_fencing_loop
 from hasim.explain.causes.machine_facts import state_boot_settings
@@ -20,15 +21,14 @@ from hasim.explain.causes.protection import find_missing_protection
 from hasim.explain.causes.resource import find_unsettled_resources
 from hasim.explain.causes.storage import find_storage_faults
 from hasim.explain.causes.unnoticed_failure import find_hidden_cause, find_unnoticed_failure
+from hasim.explain.cluster_copy import TrialStep, run_scheduler, run_trial
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
 from hasim.explain.live.changing_commands import mentions_any
 from hasim.explain.live.history import find_last_placement
 from hasim.explain.live.outage import explain_outage, find_outage, is_website_up
 from hasim.explain.live.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
-from hasim.explain.live.remedy_trials import Verifier
 from hasim.explain.live.subject import add_root_cause, explain_in_context, explain_problems, explain_stopped_cluster
-from hasim.explain.live.trial import TrialStep, run_scheduler, run_trial
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.mistakes.hazards import find_hazards, merge_hazards
 from hasim.explain.mistakes.options import find_unknown_parameters
@@ -103,8 +103,8 @@ def diagnose_cluster(
         explanations[0] = _mention_machines(explanations[0], world, records)
 
     # Test the explanations and their remedies on copies of the world.
-    verifier = Verifier(world, records, lang, viewpoint.node if viewpoint else None)
-    return [verifier.verify(item, explanations) for item in explanations]
+    builder = AnswerBuilder(world, records, lang, viewpoint.node if viewpoint else None)
+    return [builder.complete(item, explanations) for item in explanations]
 
 
 def _lead_with_symptom(findings: Sequence[Finding]) -> list[Explanation]:

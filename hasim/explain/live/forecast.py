@@ -10,9 +10,9 @@ from hasim.core.cib.score import INFINITY
 from hasim.core.failcount import get_fail_count
 from hasim.core.resource import Primitive
 from hasim.explain.cause import format_names, join_clauses
+from hasim.explain.cluster_copy import Trial, is_failure, list_leaves, run_scheduler, run_until
 from hasim.explain.explanation import Explanation
 from hasim.explain.live.history import format_time
-from hasim.explain.live.trial import Trial, is_failure, list_leaves, run_scheduler, run_until
 from hasim.explain.scheduling.transition_prediction import resolve_primitives, strip_instance
 from hasim.i18n import join_sentences, translate
 from hasim.simulator.engine.events import ScheduledEvent

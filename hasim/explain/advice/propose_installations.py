@@ -1,4 +1,4 @@
-"""Changes that add what the simulated machines lack: a package or a fence device."""
+"""Propose the changes that add what the simulated machines lack: a package or a fence device."""
 
 from __future__ import annotations
 

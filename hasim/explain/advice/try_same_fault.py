@@ -1,4 +1,4 @@
-"""The repetition of a user's own fault on a copy of the cluster, and the harm that it does."""
+"""Repeat a user's own fault on a copy of the cluster, and measure the harm that it does."""
 
 from __future__ import annotations
 
@@ -9,9 +9,11 @@ from typing import Final, Literal, NamedTuple
 
 from hasim.core.resource import Clone
 from hasim.core.roles import Role
+from hasim.explain.cluster_copy import TrialStep, is_failure, list_leaves, run_trial
 from hasim.explain.live.outage import is_website_up
-from hasim.explain.live.trial import TrialStep, is_failure, list_leaves, run_trial
-from hasim.explain.scheduling.transition_prediction import strip_instance
+from hasim.explain.scheduling.transition_prediction import (
+    strip_instance,
+)
 from hasim.replay.history.episodes import Episode, list_episodes, list_fencings
 from hasim.replay.log.steps import Step, run_step
 from hasim.simulator.engine import EventRecord
@@ -35,7 +37,7 @@ class Damage(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Incident:
+class RepeatableFault:
     """An episode that began with a fault or a command, and the steps that are repeated to reproduce it."""
 
     episode: Episode
@@ -75,9 +77,9 @@ class Incident:
         return _assess_harm(self.episode.before, records, world)
 
 
-def find_incident(
+def find_repeatable_fault(
     episode: Episode, episodes: Sequence[Episode], steps: Sequence[Step], *, is_lasting: bool
-) -> Incident | None:
+) -> RepeatableFault | None:
     """Return an episode with its own steps or, if its harm has lasted, with the steps since."""
     ends = {id(step.world): count for count, step in enumerate(steps, 1)}
     first = ends.get(id(episode.before), 0)
@@ -91,7 +93,7 @@ def find_incident(
         repeated.append(step)
     if not episode.triggers or not repeated or not is_only_monitoring(Simulation(repeated[-1].world)):
         return None  # The harm is not known until the cluster has reacted.
-    return Incident(episode, repeated)
+    return RepeatableFault(episode, repeated)
 
 
 def _list_triggers(episodes: Sequence[Episode]) -> set[tuple[object, ...]]:

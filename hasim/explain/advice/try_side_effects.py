@@ -1,18 +1,16 @@
-"""The order of remedies, which follows from what each has done in its trial."""
+"""What the trial of a repair has done besides solving the problem, which decides its rank."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
-from functools import partial
-from typing import NamedTuple
-
 from hasim.core.moves import is_from_move
-from hasim.explain.cause import join_clauses, merge_by_kind
+from hasim.explain.cause import (
+    join_clauses,
+    merge_by_kind,
+)
 from hasim.explain.causes.resource import ResourceExplainer
-from hasim.explain.live.trial import Trial, list_leaves
+from hasim.explain.cluster_copy import Trial, list_leaves
 from hasim.explain.mistakes.dependencies import LOCAL_STORAGE_AGENTS
-from hasim.explain.remedies import Assessment, Remedy, RemedyChange, SideEffect
-from hasim.explain.remedies.changes import OVERRIDES
+from hasim.explain.remedies import Assessment, SideEffect
 from hasim.explain.remedies.cib_edits import override_node_attribute
 from hasim.explain.runtime_facts import NO_FACTS
 from hasim.explain.scheduling.what_if import WhatIfScheduler
@@ -21,42 +19,6 @@ from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, MONITORING_AGENTS
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import World
-
-
-class RemedyRank(NamedTuple):
-    """What speaks against a remedy, starting with the worst. The smallest value comes first."""
-
-    risks_data: bool
-    disables_safeguard: bool
-    leaves_mistake: bool
-    is_untried: bool
-    interrupts_service: bool
-    leftover_count: int
-    prevents_failover: bool
-    override_count: int
-
-
-def sort_remedies(remedies: Iterable[Remedy], corrections: Collection[RemedyChange] = ()) -> list[Remedy]:
-    """Return the remedies, most advisable first. Those of equal rank keep their order.
-
-    `corrections` are the fixes of the mistake that decides the problem. A remedy without one only works around it.
-    """
-    return sorted(remedies, key=partial(_rank_remedy, corrections=corrections))
-
-
-def _rank_remedy(remedy: Remedy, corrections: Collection[RemedyChange]) -> RemedyRank:
-    result = remedy.assessment or Assessment()
-    targets = {change.target for change in remedy.changes}
-    return RemedyRank(
-        risks_data=remedy.is_destructive or remedy.risk == "data",
-        disables_safeguard=bool(remedy.risk),
-        leaves_mistake=bool(corrections) and all(fix.target not in targets for fix in corrections),
-        is_untried=remedy.assessment is None,
-        interrupts_service=bool(result.interrupted),
-        leftover_count=len(result.leftovers),
-        prevents_failover=bool(result.failover_obstacle),
-        override_count=sum(change.category in OVERRIDES for change in remedy.changes),
-    )
 
 
 def assess_trial(baseline: Trial, trial: Trial, resource: str, lang: str) -> Assessment:

@@ -1,4 +1,4 @@
-"""Trials of command lines on a copy of a simulated cluster."""
+"""Run commands, faults, and time on a copy of a simulated cluster. Explanations and advice both use this."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from hasim.replay.history.episodes import list_fencings
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World, apply_fault, settle
 from hasim.simulator.stack.agents import ocf
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.records import OperationResultRecord, PanicRecord, WatchdogRecord
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.tools.runtime.shell_runner import run_line
@@ -133,6 +134,32 @@ def run_until(world: World, time_ms: int, *, should_settle: bool = False) -> Tri
         if should_settle:
             settle(sim, quick=True)
     return Trial(sim.freeze(), has_succeeded=True)
+
+
+def repair_network(world: World) -> World:
+    """Return the world at the moment when all cables and links have been repaired."""
+    sim = Simulation(world)
+    for node in sorted(world.network.unplugged):
+        apply_fault(sim, "plug", {"node": node})
+    for pair in sorted(map(sorted, world.network.cuts)):
+        apply_fault(sim, "heal", {"between": pair})
+    return sim.freeze()
+
+
+def restore_cluster(world: World) -> World:
+    """Return the world after the network has been repaired, and the missing nodes have been started."""
+    without_pacemaker = (node for node in list_cluster_nodes(world) if world.stacks[node].launcher is None)
+    steps = [step for node in without_pacemaker for step in list_start_steps(node)]
+    return run_trial(repair_network(world), steps).world
+
+
+def isolate_node(world: World, node: str) -> World:
+    """Return the world after a node has been cut off from the others."""
+    sim = Simulation(world)
+    for other in world.nodes:
+        if other != node:
+            apply_fault(sim, "cut", {"between": [node, other]})
+    return run_trial(sim.freeze(), steps=[]).world
 
 
 def _wait_for_boot(sim: Simulation, node: str) -> None:

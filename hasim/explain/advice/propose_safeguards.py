@@ -1,4 +1,4 @@
-"""The catalog of changes that keep a fault from causing harm, which remedies and ``hasim check`` share.
+"""Propose fencing, quorum, and other safeguards for a whole cluster, which Why? and ``hasim check`` share.
 
 These are candidates. A caller applies one to a copy of the world and repeats the fault before it offers the change.
 """

@@ -1,10 +1,11 @@
-"""Tests of whether the fault behind a recorded failure still exists."""
+"""Try the cleanup of a recorded failure, which shows whether its fault still exists and what would repair it."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from shlex import quote
 
 from hasim.core.cib import Cib, Element
@@ -14,17 +15,18 @@ from hasim.core.node import Node
 from hasim.core.resource import Group, Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.explain.advice.propose_installations import suggest_installation
 from hasim.explain.causes.agent_error import read_logged_error
 from hasim.explain.causes.failed_operation import list_missing_constraints
-from hasim.explain.live.installation import suggest_installation
-from hasim.explain.live.trial import Trial, TrialStep, run_trial
+from hasim.explain.cluster_copy import Trial, TrialStep, is_failure, run_trial
 from hasim.explain.mistakes.dependencies import find_later_storage
 from hasim.explain.remedies import RemedyChange, changes
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.reason_text import AGENT_MISSING, NOT_INSTALLED, TIMED_OUT, describe_result
-from hasim.explain.scheduling.transition_prediction import resolve_primitives, select_instances
+from hasim.explain.scheduling.transition_prediction import resolve_primitives, select_instances, strip_instance
 from hasim.explain.scheduling.what_if import keep_cib
+from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.agents import ocf
 from hasim.simulator.stack.agents.base import find_agent
 from hasim.simulator.stack.observation import Observation
@@ -48,6 +50,34 @@ class Retest:
 
     repairs: tuple[RemedyChange, ...] = ()
     error: Observation | None = None
+
+
+class CleanupTester:
+    """Retests the failures of one world, each at most once."""
+
+    def __init__(self, world: World, records: Sequence[EventRecord], viewpoint: Viewpoint | None) -> None:
+        self._world = world
+        self._records = records
+        self._viewpoint = viewpoint
+        self._retests: dict[tuple[str, str], Retest | None] = {}
+
+    @cached_property
+    def simulated_failures(self) -> set[tuple[str, str]]:
+        """The failures that happened in the simulation. An imported one says nothing about the simulated machines."""
+        records = (*self._world.setup_transitions, *self._records)
+        failed = (item for item in records if isinstance(item, OperationResultRecord) and is_failure(item))
+        return {(strip_instance(item.resource), item.node) for item in failed}
+
+    def retest(self, change: RemedyChange) -> Retest | None:
+        """Test the failure that a change cleans up. Return None for other changes, and if the test tells nothing."""
+        resource = change.fields.get("resource", "")
+        node = change.fields.get("node", "")
+        is_testable = change.key in changes.CLEANUPS and (resource, node) in self.simulated_failures
+        if not is_testable or self._viewpoint is None:
+            return None
+        if (resource, node) not in self._retests:
+            self._retests[resource, node] = retest_failure(self._world, self._viewpoint, resource, node)
+        return self._retests[resource, node]
 
 
 def retest_failure(

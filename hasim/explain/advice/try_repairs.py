@@ -1,0 +1,397 @@
+"""Try repairs on copies of a simulated cluster.
+
+A repair passes if its commands succeed, the problem is gone once the cluster has settled, nothing that worked has
+stopped, and no healthy node has been fenced. A repair with a manual step is tried only up to that step.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
+from functools import cached_property
+from itertools import takewhile
+from typing import Final
+
+from hasim.core.resource import Primitive
+from hasim.core.roles import Role
+from hasim.explain import categories
+from hasim.explain.advice.try_side_effects import assess_trial, list_restarts
+from hasim.explain.cluster_copy import (
+    Trial,
+    TrialStep,
+    list_leaves,
+    list_start_steps,
+    repair_network,
+    run_scheduler,
+    run_trial,
+)
+from hasim.explain.context import Context
+from hasim.explain.explanation import NODE_SITUATIONS, Explanation
+from hasim.explain.live.outage import explain_outage, is_website_up
+from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
+from hasim.explain.mistakes.checks import find_config_errors
+from hasim.explain.remedies import Remedy, RemedyChange, SideEffect, changes
+from hasim.explain.remedies.search import find_side_effects
+from hasim.explain.runtime_facts import unpack_now
+from hasim.explain.scheduling.transition_prediction import (
+    is_active_on,
+)
+from hasim.explain.situations import Situation
+from hasim.simulator.engine import EventRecord
+from hasim.simulator.stack.status.cluster_status import find_running
+from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
+from hasim.simulator.stack.world import World
+
+MIN_GAIN_MS = 1000
+"""The time that a cleanup must save to be better than waiting for the cluster."""
+_MEMBERSHIP_SITUATIONS: Final[set[Situation]] = {
+    *NODE_SITUATIONS,
+    "no-cluster",
+    "no-cluster.starting",
+    "electing",
+    "electing.blocked",
+}
+
+Goal = Callable[[Remedy, Trial], bool]
+"""A test of whether a remedy has done its job in a trial."""
+
+
+class RepairTester:
+    """Tries repairs on copies of one world, and runs each sequence of commands only once."""
+
+    def __init__(self, world: World, records: Sequence[EventRecord], viewpoint: Viewpoint | None, lang: str) -> None:
+        self._world = world
+        self._records = records
+        self._viewpoint = viewpoint
+        self._lang = lang
+        self._trials: dict[tuple[TrialStep, ...], Trial] = {}
+
+    def select_working(self, remedies: Iterable[Remedy], goal: Goal, resource: str) -> list[Remedy]:
+        """Return the manual remedies, and those that reach the goal, with their side effects."""
+
+        def is_safe_success(remedy: Remedy, trial: Trial) -> bool:
+            return goal(remedy, trial) and not self.does_harm(trial)
+
+        kept: list[Remedy] = []
+        for remedy in remedies:
+            has_timeout_remedy = any(item.changes[0].key == "timeout" for item in kept)
+            if remedy.changes[0].key == "timeout" and has_timeout_remedy:
+                continue  # A shorter timeout was enough.
+            if remedy.is_manual:
+                kept += self._try_until_manual(remedy)
+                continue
+            attempt = self.try_tools(remedy, is_safe_success)
+            if attempt:
+                tried, trial = attempt
+                assessment = assess_trial(self._run(()), trial, resource, self._lang)
+                effects = self._list_side_effects(trial, resource, assessment.interrupted)
+                kept.append(replace(tried, effects=effects, assessment=assessment))
+        return kept
+
+    def select_placing(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
+        """Return the remedies that leave a resource running on a node, without their needless changes."""
+
+        def is_placed(_: Remedy, trial: Trial) -> bool:
+            leaves = list_leaves(trial.world, resource)
+            is_reported = is_active_on(leaves, node)
+            # For bundles and fence devices, the cluster's report is enough. Others must really run there.
+            if any(leaf.bundle is not None or leaf.is_fence_device for leaf in leaves):
+                return is_reported
+            running = find_running(trial.world)
+            return is_reported and all(node in running.get(leaf.configured_id, ()) for leaf in leaves)
+
+        own_primitives = {leaf.configured_id for leaf in list_leaves(self._world, resource)}
+        # Different remedies may shrink to the same changes. Keep the first of each.
+        shortest: dict[frozenset[RemedyChange], Remedy] = {}
+        for remedy in self.select_working(remedies, is_placed, resource):
+            shortened = self._shorten(remedy, is_placed, resource)
+            # The move of the resource itself is the purpose.
+            effects = tuple(effect for effect in shortened.effects if effect.resource not in own_primitives)
+            shortest.setdefault(frozenset(shortened.changes), replace(shortened, effects=effects))
+        return list(shortest.values())
+
+    def try_reconnecting(self, explanation: Explanation, remedy: Remedy) -> list[Remedy]:
+        """Return a remedy that only repairs the network, with its assessment, if that solves an explained problem."""
+        trial = run_trial(repair_network(self._world), steps=[])
+        if not self.is_solved(explanation, remedy, trial) or self._fences_healthy_node(trial):
+            return []
+        return [replace(remedy, assessment=assess_trial(self._run(()), trial, explanation.primitive, self._lang))]
+
+    def is_needless_cleanup(self, remedy: Remedy, name: str) -> bool:
+        """Return whether a remedy only cleans up a primitive that starts in the same place, and as soon, without it."""
+        if any(change.key != "cleanup" for change in remedy.changes):
+            return False
+        unaided_ms = _find_last_start(self._run(()), name)
+        attempt = self.try_tools(remedy, goal=accept_any) if unaided_ms else None
+        if attempt is None:
+            return False
+        _, trial = attempt
+        is_sooner = _find_last_start(trial, name) < unaided_ms - MIN_GAIN_MS
+        return not is_sooner and find_running(trial.world) == find_running(self._baseline)
+
+    def _shorten(self, remedy: Remedy, goal: Goal, resource: str) -> Remedy:
+        """Drop each change without which a verified remedy still reaches its goal.
+
+        The scheduler cannot foresee what follows from a change, such as the attribute that a ping resource will set.
+        """
+        if remedy.is_manual or len(remedy.changes) == 1 or self._viewpoint is None:
+            return remedy
+        for change in remedy.changes:
+            if change.key == "remove-cli-constraint":
+                continue  # Overriding the constraint works too, but would leave it behind.
+            rest = tuple(other for other in remedy.changes if other is not change)
+            shorter = replace(remedy, changes=rest, risk=changes.assess_risk(self._viewpoint.cib, rest))
+            verified = self.select_working([shorter], goal, resource)
+            if verified:
+                return self._shorten(verified[0], goal, resource)
+        return remedy
+
+    def _list_side_effects(self, trial: Trial, resource: str, interrupted: Sequence[str]) -> tuple[SideEffect, ...]:
+        """Return how a trial differs from doing nothing. Of `resource` itself, only an interruption counts."""
+        before = _read_placement(self._baseline)
+        after = _read_placement(trial.world)
+        own_primitives = {leaf.configured_id for leaf in list_leaves(self._world, resource)}
+        effects = find_side_effects(before, after, own_primitives.difference(interrupted))
+        return (*effects, *list_restarts(self._run(()), trial))
+
+    def _try_until_manual(self, remedy: Remedy) -> list[Remedy]:
+        """Try the steps before a remedy's first manual step.
+
+        Return the remedy with only the commands that worked, or nothing if they fence a healthy node.
+        """
+        automatic = tuple(takewhile(lambda change: not change.is_manual, remedy.changes))
+        verified: tuple[RemedyChange, ...] = ()
+        if automatic:
+            attempt = self.try_tools(replace(remedy, changes=automatic), goal=accept_any)
+            if attempt:
+                tried, trial = attempt
+                if self._fences_healthy_node(trial):
+                    return []
+                verified = tried.changes
+        unverified = [change.without_commands() for change in remedy.changes[len(verified) :]]
+        afterward = []
+        for change in remedy.changes[len(automatic) :]:
+            if change.crm:
+                afterward.append(change)
+            elif change.category in changes.CLEANUPS:  # The description of a manual repair ends with a cleanup.
+                afterward.append(changes.clean_up_everywhere(change.fields["resource"]))
+        return [replace(remedy, changes=(*verified, *unverified), effects=(), afterward=tuple(afterward))]
+
+    def try_tools(self, remedy: Remedy, goal: Goal) -> tuple[Remedy, Trial] | None:
+        """Try a remedy with each tool, and return it with the command lines that reached the goal, and their trial.
+
+        If the lines of crmsh or pcs fail, those of the other tool replace them. The low-level tools, such as
+        crm_resource, are only tried if both fail. Return None if all fail.
+        """
+        if remedy.is_manual:
+            return None
+        with_crm = self._try_tool(remedy, "crm", goal)
+        with_pcs = self._try_tool(remedy, "pcs", goal)
+        best = with_crm or with_pcs or self._try_tool(remedy, "low", goal)
+        if best is None:
+            return None
+        crm_lines, trial = best
+        pcs_lines, _ = with_pcs or best
+        steps = (
+            replace(change, node=self._choose_node(change), crm=crm, pcs=pcs)
+            for change, crm, pcs in zip(remedy.changes, crm_lines, pcs_lines, strict=True)
+        )
+        return replace(remedy, changes=tuple(steps)), trial
+
+    def _try_tool(self, remedy: Remedy, tool: str, goal: Goal) -> tuple[list[str], Trial] | None:
+        """Return one tool's command lines for a remedy and their trial, if they reach the goal.
+
+        `tool` is an attribute of `RemedyChange`: "crm", "pcs", or "low" for the low-level tools.
+        """
+        lines = [getattr(change, tool) or change.low for change in remedy.changes]
+        steps: list[TrialStep] = []
+        for change, line in zip(remedy.changes, lines, strict=True):
+            steps += self._list_steps(change, line)
+        trial = self._run(tuple(steps))
+        if trial.has_succeeded and self._is_as_described(remedy, trial) and goal(remedy, trial):
+            return lines, trial
+        return None
+
+    def _is_as_described(self, remedy: Remedy, trial: Trial) -> bool:
+        """Return whether a trial has left the location constraints that a remedy describes."""
+        before = self._viewpoint
+        after = find_viewpoint(trial.world)
+        if before is None or after is None or after.is_partitioned:  # Another partition has not seen the commands.
+            return True
+        return changes.has_described_locations(remedy.changes, before.cib, after.cib)
+
+    def _choose_node(self, change: RemedyChange) -> str:
+        """Return the node for a change's command, or "" if every node would do."""
+        view = self._viewpoint
+        world = self._world
+        has_command = bool(change.crm)
+        if change.node or not has_command or view is None:
+            return change.node
+        # The node matters if the cluster is split, or if a running machine has no Pacemaker.
+        has_idle_node = any(world.machines[node].on and world.stacks[node].launcher is None for node in world.nodes)
+        return view.node if view.is_partitioned or has_idle_node else ""
+
+    def _list_steps(self, change: RemedyChange, line: str) -> list[TrialStep]:
+        if change.key == "power-on":
+            return list_start_steps(change.fields["node"])
+        return [TrialStep(self._choose_node(change), line)]
+
+    def _run(self, steps: tuple[TrialStep, ...]) -> Trial:
+        if steps not in self._trials:
+            self._trials[steps] = run_trial(self._world, steps)
+        return self._trials[steps]
+
+    @cached_property
+    def _baseline(self) -> World:
+        """The world that results from changing nothing."""
+        return self._run(()).world
+
+    # -- harm --
+
+    def does_harm(self, trial: Trial) -> bool:
+        """Return whether a trial fences a healthy node, stops what should run, or makes a resource run twice."""
+        if self._fences_healthy_node(trial):
+            return True
+        before = find_running(self._baseline)
+        after = find_running(trial.world)
+        for name, nodes in before.items():
+            if nodes and not after.get(name) and self._is_meant_to_run(name):
+                return True
+        for name, nodes in after.items():
+            has_more_copies = len(nodes) > max(1, len(before.get(name, ())))
+            if has_more_copies and must_run_once(trial.world, name):
+                return True
+        return is_website_up(self._baseline) and not is_website_up(trial.world)
+
+    def _fences_healthy_node(self, trial: Trial) -> bool:
+        """Return whether a trial fences or resets a node that is online, and would otherwise be left alone."""
+        victims = trial.find_reset_nodes() - self._run(()).find_reset_nodes()
+        if not victims or self._viewpoint is None:
+            return False
+        nodes = unpack_now(self._viewpoint.cib, self._world).nodes
+        return any(node.name in victims and node.online and not node.unclean for node in nodes)
+
+    def _is_meant_to_run(self, name: str) -> bool:
+        """Return whether a resource is enabled, and the scheduler does not want to stop it anyway."""
+        leaves = list_leaves(self._baseline, name)
+        return any(leaf.target_role is not Role.STOPPED and not self._is_leaving(leaf) for leaf in leaves)
+
+    def _is_leaving(self, leaf: Primitive) -> bool:
+        """Return whether the scheduler already wants to stop a resource, which something prevents."""
+        if any(node.shutting_down for node in leaf.active_on):
+            return True
+        decision = run_scheduler(self._baseline)
+        if decision is None:
+            return False
+        return any(row.resource == leaf.id and row.verb == "Stop" for row in decision.summary.resources)
+
+    # -- goals --
+
+    def explain_again(self, explanation: Explanation, trial: Trial, *, is_outage: bool = False) -> Explanation | None:
+        """Explain the same subject, or the outage, after a trial. Return None if it no longer exists."""
+        world = trial.world
+        lang = self._lang
+        name = explanation.primitive or explanation.subject
+        records = [*self._records, *world.records]
+        viewpoint = find_viewpoint(world)
+        if viewpoint is None:
+            return explain_stopped_cluster(world, name, lang)
+        if is_outage:
+            return explain_outage(Context(world, records, viewpoint, lang))
+        is_known = name in world.nodes or list_leaves(world, name)
+        return explain_subject(world, records, name, lang) if is_known else None
+
+    def is_solved(self, explanation: Explanation, remedy: Remedy, trial: Trial) -> bool:
+        """Return whether a resource works again or, for other findings, whether what the remedy addresses is gone."""
+        # Causes are compared as (key, node) pairs.
+        addressed = _list_addressed_causes(explanation, remedy)
+        after = self.explain_again(explanation, trial)
+        remaining = _collect_cause_pairs(after) if after else set()
+        # A node must have joined.
+        if explanation.situation in _MEMBERSHIP_SITUATIONS:
+            return _have_nodes_joined(remedy, trial.world) and remaining.isdisjoint(addressed)
+        # A resource with a problem must have recovered.
+        if explanation.situation == "stopping.impossible" and explanation.cause_keys <= categories.UNMANAGED:
+            return after is None or after.situation != explanation.situation  # It only has to stop.
+        if explanation.primitive and explanation.is_problem:
+            # A cycle may also block a stop, so the resource does not have to run once the cycle is gone.
+            if any(key == "ordering-cycle" for key, _ in addressed):
+                return all(key != "ordering-cycle" for key, _ in remaining)
+            return after is not None and _has_recovered(explanation, after, trial)
+        # For other findings, such as mistakes, the remedy's correction must no longer be needed.
+        needed_fixes = _list_fixes(trial.world)
+        if any((change.key, change.fields) in needed_fixes for change in remedy.changes):
+            return False
+        has_new_problem = after is not None and explanation.primitive and after.is_problem
+        return remaining.isdisjoint(addressed) and not has_new_problem
+
+
+def accept_any(_remedy: Remedy, _trial: Trial) -> bool:
+    return True
+
+
+def ends_outage(_: Remedy, trial: Trial) -> bool:
+    return is_website_up(trial.world)
+
+
+def collect_obstacles(explanation: Explanation) -> set[tuple[str, object, str]]:
+    """Return the key, the failure if any, and each node or "" of the causes. No cause at all counts as one."""
+    obstacles: set[tuple[str, object, str]] = set()
+    for cause in explanation.causes:
+        failure = cause.fields.get("resource"), cause.fields.get("result")
+        obstacles |= {(cause.key, failure, node) for node in (*cause.nodes, "")}
+    return obstacles or {("", "", "")}
+
+
+def must_run_once(world: World, name: str) -> bool:
+    return any(not (leaf.in_clone or leaf.bundle or leaf.is_fence_device) for leaf in list_leaves(world, name))
+
+
+def _find_last_start(trial: Trial, name: str) -> int:
+    """Return the simulated milliseconds at which a primitive last started in a trial, or 0 if it did not."""
+    starts = (result for result in trial.list_results(name) if result.operation == "start" and not result.failed)
+    return max((start.time for start in starts), default=0)
+
+
+def _list_addressed_causes(explanation: Explanation, remedy: Remedy) -> set[tuple[str, str]]:
+    """Return the key and the node, or "", of each cause that one of a remedy's changes is meant to remove."""
+    applied = {(change.key, change.fields.get("node")) for change in remedy.changes}
+    addressed = set()
+    for cause in explanation.causes:
+        for change in cause.remedies:
+            if (change.key, change.fields.get("node")) in applied:
+                node = change.fields.get("node", "")
+                addressed.add((cause.key, node if cause.applies_to(node) else ""))
+    return addressed
+
+
+def _have_nodes_joined(remedy: Remedy, world: World) -> bool:
+    """Return whether every node that a remedy starts is a member and runs Pacemaker."""
+    view = find_viewpoint(world)
+    members = view.members if view else ()
+    return all(node in members and world.stacks[node].launcher for node in changes.list_started_nodes(remedy.changes))
+
+
+def _has_recovered(before: Explanation, after: Explanation, trial: Trial) -> bool:
+    """Return whether a resource that had a problem has reached its intended state and does not keep failing."""
+    if before.situation == "blocked" and after.cause_keys == {"target-role"}:
+        return after.situation == "stopped"  # The stop that was requested has succeeded.
+    failed_monitors = [item for item in trial.list_failures(after.primitive) if item.interval]
+    return after.situation == "running" and len(failed_monitors) < 2
+
+
+def _collect_cause_pairs(explanation: Explanation) -> set[tuple[str, str]]:
+    """Return the key of each cause, paired with each of its nodes and with ""."""
+    return {(key, node) for key, _, node in collect_obstacles(explanation)}
+
+
+def _list_fixes(world: World) -> list[tuple[str, object]]:
+    """Return the corrections that the configuration still needs."""
+    decision = run_scheduler(world)
+    if decision is None:
+        return []
+    return [(error.fix.key, error.fix.fields) for error in find_config_errors(decision) if error.fix]
+
+
+def _read_placement(world: World) -> dict[str, tuple[str, ...]]:
+    return {name: tuple(nodes) for name, nodes in find_running(world).items()}
