@@ -20,7 +20,7 @@ from hasim.core.scheduler.actions.flags import (
 from hasim.core.scheduler.actions.plan import clear, set_reason
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.ordering.graph_inputs import is_eligible
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from tests.support.scheduler_inputs import NOW, cib, collective, history, operation, primitive
 
 MONITOR = '<operations><op id="{0}-m" name="monitor" interval="10s"/></operations>'
@@ -55,7 +55,7 @@ def test_connect_skips_duplicate_edges() -> None:
 
 def test_set_reason_keeps_first_reason_unless_overwritten() -> None:
     given = action(1)
-    first, second, third = (Reason(ReasonKind.REQUIRED, resource, "start") for resource in "abc")
+    first, second, third = (ActionReason(ReasonKind.REQUIRED, resource, "start") for resource in "abc")
     for reason, overwrite in ((first, False), (second, False), (None, True)):
         set_reason(given, reason, overwrite=overwrite)
         assert given.reason is first

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from hasim.core.cib.status import HistoryEntry
     from hasim.core.node import Node
     from hasim.core.resource import Primitive
-    from hasim.core.scheduler.reason import Reason
+    from hasim.core.scheduler.reason import ActionReason
 
 NO_FENCE_DEVICE = (
     "Resource start-up disabled since no STONITH resources have been defined",
@@ -44,7 +44,7 @@ class FencingDiagnostic:
     """A diagnostic that a node needs fencing for ``reason``. ``is_possible`` is false if it cannot be fenced."""
 
     node: Node
-    reason: Reason
+    reason: ActionReason
     is_possible: bool
 
 

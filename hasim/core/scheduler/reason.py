@@ -59,7 +59,7 @@ class ReasonKind(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Reason:
+class ActionReason:
     """The reason for an action, which may refer to another resource and operation."""
 
     kind: ReasonKind

@@ -17,7 +17,7 @@ from hasim.core.scheduler.actions.primitive import find_main_node
 if TYPE_CHECKING:
     from hasim.core.node import Node
     from hasim.core.scheduler.actions.plan import ActionPlan
-    from hasim.core.scheduler.reason import Reason
+    from hasim.core.scheduler.reason import ActionReason
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,7 +26,7 @@ class FencingRow:
 
     node: str
     operation: str
-    reason: Reason
+    reason: ActionReason
     launcher: str = ""
     """The resource whose recovery fences a guest node."""
 
@@ -44,7 +44,7 @@ class ResourceRow:
     destination: str
     role: Role
     next_role: Role
-    reason: Reason | None = None
+    reason: ActionReason | None = None
     runnable: bool = True
     """Whether the action that makes this change is runnable."""
 

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 from hasim.core.cib import is_number
 
 if TYPE_CHECKING:
-    from hasim.core.scheduler.reason import Reason
+    from hasim.core.scheduler.reason import ActionReason
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ class GraphAction:
     """Ids of the nodes that are down once this action has succeeded."""
     maintenance: tuple[tuple[str, bool], ...] = ()
     """(node id, in maintenance) pairs, for ``maintenance_nodes`` only."""
-    reason: Reason | None = None
+    reason: ActionReason | None = None
     """The reason for the action, or None if it needs no explanation."""
 
     @property

@@ -8,12 +8,12 @@ from __future__ import annotations
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.diagnostics import FencingDiagnostic
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind, WorkingSet
 
 
 def request_fencing(
-    cluster: WorkingSet, node: Node, reason: Reason, *, priority_delay: bool = False
+    cluster: WorkingSet, node: Node, reason: ActionReason, *, priority_delay: bool = False
 ) -> RequestedAction | None:
     """Mark `node` as unclean and request its fencing because of `reason`.
 
@@ -29,7 +29,7 @@ def request_fencing(
     return request
 
 
-def mark_unclean(cluster: WorkingSet, node: Node, reason: Reason) -> bool:
+def mark_unclean(cluster: WorkingSet, node: Node, reason: ActionReason) -> bool:
     """Mark `node` as unclean, and return whether it needs a fencing action.
 
     A cluster node that is already unclean needs no new action. A guest node is fenced by recovering its launcher, so
@@ -70,7 +70,7 @@ def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:
     """Request a stop of `resource` on `node`, and the fencing of the node if the stop cannot be run there."""
     cluster.requested_actions.append(RequestedAction(RequestedActionKind.STOP, resource, node))
     if resource.managed and not node.online and not node.unclean and not is_unstarted_guest(node):
-        request_fencing(cluster, node, Reason(ReasonKind.STOP_UNRUNNABLE))
+        request_fencing(cluster, node, ActionReason(ReasonKind.STOP_UNRUNNABLE))
 
 
 def is_unstarted_guest(node: Node) -> bool:

@@ -20,7 +20,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import OnFail
 from hasim.core.scheduler.diagnostics import Diagnostic
-from hasim.core.scheduler.reason import Reason
+from hasim.core.scheduler.reason import ActionReason
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scores import CauseDetail, CauseKind, ScoreCause, ScoreRecord
 
@@ -52,7 +52,7 @@ class RequestedAction:
     task: str = ""
     interval: int = 0
     """The interval in milliseconds."""
-    reason: Reason | None = None
+    reason: ActionReason | None = None
     key: str = ""
     """The operation key, for recurring operations only."""
     priority_delay: bool = False

@@ -12,7 +12,7 @@ from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.actions.action import Action
-from hasim.core.scheduler.reason import Reason
+from hasim.core.scheduler.reason import ActionReason
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, join_clauses, merge_causes, select_causes
 from hasim.explain.causes.blockers import BlockerSearch
@@ -183,7 +183,7 @@ class PlannedAction:
 
     name: str
     node: str
-    reason: Reason | None
+    reason: ActionReason | None
     waits_for: tuple[str, ...]
     is_runnable: bool
 

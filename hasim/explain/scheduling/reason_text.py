@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.i18n import has_message, translate
 from hasim.simulator.stack.agents.ocf import find_result_text
 
@@ -27,15 +27,15 @@ def describe_result(rc: int, status: int, reason: str = "") -> str:
     return f"{text}: {reason}" if reason else text
 
 
-def get_reason_key(reason: Reason) -> str:
+def get_reason_key(reason: ActionReason) -> str:
     """Return the message key that explains a reason, or "" if there is none."""
-    if reason == Reason(ReasonKind.REQUIRED, task="stonith"):
+    if reason == ActionReason(ReasonKind.REQUIRED, task="stonith"):
         return "reason.unfencing"
     key = f"reason.{reason.kind.name.lower().replace('_', '-')}"
     return key if has_message(key) else ""
 
 
-def describe_reason(reason: Reason, lang: str) -> str:
+def describe_reason(reason: ActionReason, lang: str) -> str:
     """Explain a reason and quote Pacemaker's phrase, so that learners can find it in the logs."""
     key = get_reason_key(reason)
     if not key:

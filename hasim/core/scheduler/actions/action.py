@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from hasim.core.cib.element import Element
     from hasim.core.node import Node
     from hasim.core.resource import Resource
-    from hasim.core.scheduler.reason import Reason
+    from hasim.core.scheduler.reason import ActionReason
 
 
 class OrderingEdge:
@@ -50,7 +50,7 @@ class Action:
     needs: Requires = Requires.NOTHING
     meta: dict[str, str] = field(default_factory=dict)
     """Meta-attributes set during scheduling, which take precedence over the configuration."""
-    reason: Reason | None = None
+    reason: ActionReason | None = None
     priority: int = 0
     cancel_task: str = ""
     """The task of the recurring operation to cancel."""

@@ -25,7 +25,7 @@ from hasim.core.scheduler.history.parameter_changes import (
     is_addressed_by_host,
     merge_operation_parameters,
 )
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 
 if TYPE_CHECKING:
     from hasim.core.cib.element import Element
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 _DIGEST_CHECKED_TASKS = frozenset({"monitor", "start", "promote", "migrate_from"})
 _START_EQUIVALENT_TASKS = frozenset({"migrate_from", "promote"})
-DEFINITION_CHANGE = Reason(ReasonKind.DEFINITION)
+DEFINITION_CHANGE = ActionReason(ReasonKind.DEFINITION)
 
 
 class DigestComparison(Enum):
@@ -82,7 +82,7 @@ def _compare_history(plan: ActionPlan, resource: Primitive, node: Node, history:
         return
     agent_changed = _has_agent_changed(resource, history.element)
     if agent_changed and resource.is_fence_device and plan.cluster.unfencing_used:
-        trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_DEFINITION))
+        trigger_unfencing(plan, node, ActionReason(ReasonKind.DEVICE_DEFINITION))
     if node not in resource.active_on:
         if agent_changed:
             clean_up(plan, resource, node, optional=False)
@@ -168,16 +168,16 @@ def _apply_change(
     needs_unfencing = resource.is_fence_device and plan.cluster.unfencing_used
     if change is DigestComparison.ALL and interval > 0:
         if needs_unfencing:
-            trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_RESCHEDULED))
+            trigger_unfencing(plan, node, ActionReason(ReasonKind.DEVICE_RESCHEDULED))
         plan.get(resource, task, node, optional=True, interval=interval).flags |= RESCHEDULE
     # Only an agent that can reload has a separate digest of the parameters that need a restart.
     elif change is DigestComparison.ALL and "op-restart-digest" in operation.other:
         if needs_unfencing:
-            trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_RELOADED))
+            trigger_unfencing(plan, node, ActionReason(ReasonKind.DEVICE_RELOADED))
         reload(plan, resource, node)
     else:
         if needs_unfencing:
-            trigger_unfencing(plan, node, Reason(ReasonKind.DEVICE_PARAMETERS))
+            trigger_unfencing(plan, node, ActionReason(ReasonKind.DEVICE_PARAMETERS))
         _force_restart(plan, resource, task, interval)
 
 

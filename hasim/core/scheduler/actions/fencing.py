@@ -25,7 +25,7 @@ from hasim.core.scheduler.actions.flags import (
 )
 from hasim.core.scheduler.actions.notify import notify_fencing
 from hasim.core.scheduler.actions.plan import set_reason
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import can_fence
 
 if TYPE_CHECKING:
@@ -51,7 +51,7 @@ def fence_and_shut_down(plan: ActionPlan) -> None:
             continue
         if node.unclean and any_managed and can_fence(cluster, node):
             fence = plan.get_fencing(node, optional=False)
-            set_reason(fence, Reason(ReasonKind.UNCLEAN))
+            set_reason(fence, ActionReason(ReasonKind.UNCLEAN))
             _order_around_fencing(plan, node, fence)
             if node.is_dc:
                 dc_down, dc_fenced = fence, True
@@ -75,7 +75,7 @@ def _fence_guest(plan: ActionPlan, node: Node) -> None:
     stop = plan.find_newest(launcher, "stop") if launcher is not None else None
     restarts = launcher is not None and plan.find_newest(launcher, "start") is not None
     fence = plan.get_fencing(
-        node, optional=False, reason=Reason(ReasonKind.GUEST_UNCLEAN), operation="reboot" if restarts else "off"
+        node, optional=False, reason=ActionReason(ReasonKind.GUEST_UNCLEAN), operation="reboot" if restarts else "off"
     )
     fence.flags |= PSEUDO | RUNNABLE
     if stop is not None and stop.flags & PSEUDO and stop.node is not None:

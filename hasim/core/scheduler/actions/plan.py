@@ -19,7 +19,7 @@ from hasim.core.scheduler.actions.flags import MIGRATABLE, ON_DC, OPTIONAL, PSEU
 from hasim.core.scheduler.actions.migration import add_migration_orderings
 from hasim.core.scheduler.configured_operations import find_operation
 from hasim.core.scheduler.history.parameter_changes import compute_device_digests
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import can_fence, is_unstarted_guest, mark_unclean
 
 if TYPE_CHECKING:
@@ -148,7 +148,7 @@ class ActionPlan:
             action.flags &= ~RUNNABLE
             # Fencing is the only way to stop a resource on a node that cannot be reached.
             if resource.managed and action.task == "stop" and not node.unclean:
-                self.mark_for_fencing(node, Reason(ReasonKind.STOP_UNRUNNABLE))
+                self.mark_for_fencing(node, ActionReason(ReasonKind.STOP_UNRUNNABLE))
         elif not action.flags & ON_DC and node.pending:
             action.flags &= ~RUNNABLE
         elif action.needs is Requires.NOTHING:
@@ -165,12 +165,12 @@ class ActionPlan:
         policy = self.get_quorum_policy(resource)
         if policy == "stop":
             action.flags &= ~RUNNABLE
-            set_reason(action, Reason(ReasonKind.NO_QUORUM), overwrite=True)
+            set_reason(action, ActionReason(ReasonKind.NO_QUORUM), overwrite=True)
         elif policy == "freeze":
             # A frozen partition may recover what it already runs, but not start or promote anything else.
             if not resource.is_active(fully=True) or resource.effective_next_role > resource.current_role:
                 action.flags &= ~RUNNABLE
-                set_reason(action, Reason(ReasonKind.QUORUM_FREEZE), overwrite=True)
+                set_reason(action, ActionReason(ReasonKind.QUORUM_FREEZE), overwrite=True)
         else:
             action.flags |= RUNNABLE
 
@@ -190,12 +190,14 @@ class ActionPlan:
             return "ignore"
         return policy
 
-    def mark_for_fencing(self, node: Node, reason: Reason) -> None:
+    def mark_for_fencing(self, node: Node, reason: ActionReason) -> None:
         """Mark a node as unclean and schedule its fencing, unless it is already marked."""
         if mark_unclean(self.cluster, node, reason):
             self.get_fencing(node, optional=True, reason=reason)
 
-    def get_fencing(self, node: Node, *, optional: bool, reason: Reason | None = None, operation: str = "") -> Action:
+    def get_fencing(
+        self, node: Node, *, optional: bool, reason: ActionReason | None = None, operation: str = ""
+    ) -> Action:
         """Return the action that fences a node. `operation` defaults to the cluster's fencing-action."""
         operation = operation or self.cluster.options.fencing_action
         key = f"stonith-{node.name}-{operation}"
@@ -247,7 +249,7 @@ def _get_requirement(resource: Primitive) -> Requires:
     return Requires.FENCING if resource.needs_fencing else resource.requires
 
 
-def set_reason(action: Action, reason: Reason | None, *, overwrite: bool = False) -> None:
+def set_reason(action: Action, reason: ActionReason | None, *, overwrite: bool = False) -> None:
     """Set an action's reason. An existing reason is replaced only if `overwrite` is true."""
     if reason is not None and (overwrite or action.reason is None):
         action.reason = reason
@@ -266,5 +268,5 @@ def clear(action: Action, flag: int, because: Action) -> bool:
     action.flags &= ~flag
     if action.resource is not because.resource and flag in _REASON_BY_FLAG:
         resource_id = because.resource.id if because.resource is not None else ""
-        set_reason(action, Reason(_REASON_BY_FLAG[flag], resource_id, because.task))
+        set_reason(action, ActionReason(_REASON_BY_FLAG[flag], resource_id, because.task))
     return True

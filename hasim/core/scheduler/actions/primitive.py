@@ -26,7 +26,7 @@ from hasim.core.scheduler.actions.migration import can_migrate, create_migration
 from hasim.core.scheduler.actions.plan import set_reason
 from hasim.core.scheduler.actions.recurring import create_recurring
 from hasim.core.scheduler.actions.unfencing import get_unfence_action, order_unfencing
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
@@ -218,9 +218,9 @@ def _stop(plan: ActionPlan, resource: Primitive, *, optional: bool) -> None:
             optional = False
         stop = plan.get(resource, "stop", node, optional=optional)
         if resource.assigned is None:
-            set_reason(stop, Reason(ReasonKind.NODE_AVAILABILITY), overwrite=True)
+            set_reason(stop, ActionReason(ReasonKind.NODE_AVAILABILITY), overwrite=True)
         elif resource in plan.restarting and resource in plan.stop_unexpected:
-            set_reason(stop, Reason(ReasonKind.MULTIPLY_ACTIVE), overwrite=True)
+            set_reason(stop, ActionReason(ReasonKind.MULTIPLY_ACTIVE), overwrite=True)
         if not resource.managed:
             stop.flags &= ~RUNNABLE
         if resource.requires is Requires.UNFENCING:

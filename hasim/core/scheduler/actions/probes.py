@@ -20,7 +20,7 @@ from hasim.core.scheduler.actions.flags import (
 from hasim.core.scheduler.actions.remote_connection import is_failed_remote
 from hasim.core.scheduler.actions.unfencing import order_unfencing
 from hasim.core.scheduler.history.result_codes import AgentStatus
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.remote import find_guest_connection
 from hasim.core.scores import ResourceDiscovery
 
@@ -35,7 +35,7 @@ def create_probes(plan: ActionPlan) -> None:
         return
     for node in plan.cluster.nodes:
         if not node.online and is_failed_remote(node):
-            plan.mark_for_fencing(node, Reason(ReasonKind.CONNECTION_BEFORE_PROBES))
+            plan.mark_for_fencing(node, ActionReason(ReasonKind.CONNECTION_BEFORE_PROBES))
         if not node.online or node.unclean or not node.probes_allowed:
             continue
         for resource in plan.cluster.resources:

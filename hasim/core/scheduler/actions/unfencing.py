@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from hasim.core.roles import Requires
 from hasim.core.scheduler.actions.action import connect
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.actions.plan import ActionPlan
 
 
-def get_unfence_action(plan: ActionPlan, node: Node, *, optional: bool, reason: Reason | None = None) -> Action:
+def get_unfence_action(plan: ActionPlan, node: Node, *, optional: bool, reason: ActionReason | None = None) -> Action:
     """Return the action that unfences a node."""
     return plan.get_fencing(node, optional=optional, reason=reason, operation="on")
 
@@ -34,10 +34,10 @@ def order_unfencing(plan: ActionPlan, resource: Primitive, node: Node | None, ac
     connect(unfence, action, flags)
     never_unfenced = node.attributes.get("#node-unfenced", "0") in ("", "0")
     if never_unfenced:
-        trigger_unfencing(plan, node, Reason(ReasonKind.REQUIRED_BY, resource.id, action.task))
+        trigger_unfencing(plan, node, ActionReason(ReasonKind.REQUIRED_BY, resource.id, action.task))
 
 
-def trigger_unfencing(plan: ActionPlan, node: Node, reason: Reason) -> None:
+def trigger_unfencing(plan: ActionPlan, node: Node, reason: ActionReason) -> None:
     """Schedule the unfencing of a node, unless it is offline, unclean, or shutting down."""
     if node.online and not node.unclean and not node.shutting_down:
         get_unfence_action(plan, node, optional=False, reason=reason)

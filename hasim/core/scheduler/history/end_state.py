@@ -10,7 +10,7 @@ from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.ban_scores import ban
 from hasim.core.scheduler.history.evaluation import HistoryState
 from hasim.core.scheduler.history.mark_active import add_running
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import request_fencing, request_stop
 from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind
 from hasim.core.scores import CauseDetail, CauseKind
@@ -67,7 +67,7 @@ def _fence_offline_node(state: HistoryState) -> None:
     elif node.is_remote and node.connection is not None and not node.connection.failed:
         node.remote_state_unknown = True
         kind = ReasonKind.REMOTE_ACTIVE
-    request_fencing(cluster, node, Reason(kind, resource.id))
+    request_fencing(cluster, node, ActionReason(kind, resource.id))
 
 
 def _mark_known(state: HistoryState) -> None:
@@ -86,7 +86,7 @@ def _apply_on_fail(state: HistoryState, on_fail: OnFail) -> None:
             resource.failed = True
             cluster.requested_actions.append(RequestedAction(RequestedActionKind.DEMOTE, resource, node))
         case OnFail.FENCE:
-            request_fencing(cluster, node, Reason(ReasonKind.FAILED_THERE, resource.id))
+            request_fencing(cluster, node, ActionReason(ReasonKind.FAILED_THERE, resource.id))
         case OnFail.STANDBY:
             node.standby = node.standby_on_fail = True
         case OnFail.BLOCK:
@@ -119,7 +119,7 @@ def _reset_remote(state: HistoryState) -> None:
     remote = cluster.node(resource.id)
     if cluster.options.fencing_enabled and remote is not None and remote.is_remote and not remote.is_guest:
         if not remote.remote_was_fenced:
-            request_fencing(cluster, remote, Reason(ReasonKind.CONNECTION))
+            request_fencing(cluster, remote, ActionReason(ReasonKind.CONNECTION))
     if resource.role > Role.STOPPED:
         request_stop(cluster, resource, state.node)
     if resource.reconnect_interval:

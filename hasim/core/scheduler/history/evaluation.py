@@ -28,7 +28,7 @@ from hasim.core.scheduler.history.result_codes import (
     read_result,
 )
 from hasim.core.scheduler.history.sorting import find_active_range
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import can_fence, request_stop
 from hasim.core.scheduler.working_set import (
     FailedOperation,
@@ -135,7 +135,7 @@ def _request_clearing(resource: Primitive, node: Node, reason: ReasonKind) -> No
     cluster = resource.cluster
     if (resource, node) not in cluster.clearing:
         cluster.clearing.add((resource, node))
-        request = RequestedAction(RequestedActionKind.CLEAR_FAILCOUNT, resource, node, reason=Reason(reason))
+        request = RequestedAction(RequestedActionKind.CLEAR_FAILCOUNT, resource, node, reason=ActionReason(reason))
         cluster.requested_actions.append(request)
 
 

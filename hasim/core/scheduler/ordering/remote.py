@@ -19,7 +19,7 @@ from hasim.core.scheduler.actions.flags import (
     UNRUNNABLE_FIRST_BLOCKS,
 )
 from hasim.core.scheduler.actions.remote_connection import ConnectionState, get_connection_state
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 
 if TYPE_CHECKING:
     from hasim.core.scheduler.actions.plan import ActionPlan
@@ -68,7 +68,7 @@ def _order_on_guest(plan: ActionPlan, action: Action, connection: Primitive) -> 
     assert launcher is not None
     assert node is not None
     if launcher.failed:
-        plan.mark_for_fencing(node, Reason(ReasonKind.LAUNCHER_FAILED))
+        plan.mark_for_fencing(node, ActionReason(ReasonKind.LAUNCHER_FAILED))
     if action.task in ("start", "promote"):
         # Restarting the guest restarts everything in it.
         _order_after_start(plan, launcher, action, FIRST_IMPLIES_THEN)
@@ -106,7 +106,7 @@ def _order_stop(plan: ActionPlan, action: Action, connection: Primitive, state: 
     if state is ConnectionState.ALIVE:
         _order_before_stop(plan, action, connection, THEN_IMPLIES_FIRST)
     elif state is ConnectionState.FAILED:
-        plan.mark_for_fencing(action.node, Reason(ReasonKind.CONNECTION_OF_ACTIVE))
+        plan.mark_for_fencing(action.node, ActionReason(ReasonKind.CONNECTION_OF_ACTIVE))
     elif connection.next_role is Role.STOPPED:
         _order_before_stop(plan, action, connection, THEN_IMPLIES_FIRST)
     else:
@@ -117,7 +117,7 @@ def _order_one_off(plan: ActionPlan, action: Action, connection: Primitive, stat
     """Order a probe, notification, or cleanup on a remote node."""
     assert action.node is not None
     if action.task == "monitor" and state is ConnectionState.FAILED:
-        plan.mark_for_fencing(action.node, Reason(ReasonKind.CONNECTION_OF_UNKNOWN))
+        plan.mark_for_fencing(action.node, ActionReason(ReasonKind.CONNECTION_OF_UNKNOWN))
     if connection.current_node is not None and state is ConnectionState.STOPPED:
         _order_before_stop(plan, action, connection, UNRUNNABLE_FIRST_BLOCKS)
     else:

@@ -16,7 +16,7 @@ from hasim.core.scheduler.actions.collective_flags import COMPLETION, get_orderi
 from hasim.core.scheduler.actions.flags import IF_ON_SAME_NODE, NONE, OPTIONAL, RUNNABLE, THEN_CANCELS_FIRST
 from hasim.core.scheduler.actions.plan import ActionPlan, set_reason
 from hasim.core.scheduler.ordering.propagation import FIRST_CHANGED, THEN_CHANGED, propagate
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
@@ -135,7 +135,7 @@ class ActionUpdater:
             if candidate.task != task or not candidate.flags & RUNNABLE:
                 continue
             candidate.flags &= ~RUNNABLE
-            set_reason(candidate, Reason(ReasonKind.COLOCATION, action.resource.id))
+            set_reason(candidate, ActionReason(ReasonKind.COLOCATION, action.resource.id))
             self.block_colocated(candidate)
             self.update(candidate)
         for child in dependent.children:

@@ -9,7 +9,7 @@ from hasim.core.cib.element import Element
 from hasim.core.cib.score import INFINITY
 from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.node import Node
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import mark_unclean, request_fencing
 from hasim.core.scheduler.unpack.nodes import read_attributes
 from hasim.core.scheduler.working_set import WorkingSet
@@ -28,7 +28,7 @@ def unpack_node_state(cluster: WorkingSet, node: Node, state: Element) -> None:
     _Membership(cluster, node, state).decide()
     _set_default_score(cluster, node)
     if node.online and not cluster.quorate and cluster.options.no_quorum_policy == "fence":
-        request_fencing(cluster, node, Reason(ReasonKind.NO_MEMBERSHIP_QUORUM))
+        request_fencing(cluster, node, ActionReason(ReasonKind.NO_MEMBERSHIP_QUORUM))
 
 
 def _set_default_score(cluster: WorkingSet, node: Node) -> None:
@@ -68,7 +68,7 @@ class _Membership:
             and self.expected == "member"
             and not node.shutting_down
         ):
-            mark_unclean(self.cluster, node, Reason(ReasonKind.UNEXPECTEDLY_DOWN))
+            mark_unclean(self.cluster, node, ActionReason(ReasonKind.UNEXPECTEDLY_DOWN))
 
     def _decide_with_fencing(self) -> None:
         """Fence a node that is not where the cluster expects it to be, because it may still be running resources."""
@@ -113,7 +113,7 @@ class _Membership:
         return self.cluster.now >= self.member_since + timeout
 
     def _fence(self, kind: ReasonKind, *, priority_delay: bool = False) -> None:
-        request_fencing(self.cluster, self.node, Reason(kind), priority_delay=priority_delay)
+        request_fencing(self.cluster, self.node, ActionReason(kind), priority_delay=priority_delay)
 
 
 def _parse_since(text: str | None, now: int) -> int:

@@ -11,7 +11,7 @@ from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler.ban_scores import ban_everywhere
 from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.unclean_nodes import request_fencing
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseDetail, CauseKind
@@ -75,7 +75,7 @@ def _apply_loss_policy(cluster: WorkingSet, leaf: Primitive, constraint: TicketC
         case "fence" if has_role:
             _ban(leaf, constraint)
             for node in leaf.active_on:
-                request = request_fencing(cluster, node, Reason(ReasonKind.TICKET))
+                request = request_fencing(cluster, node, ActionReason(ReasonKind.TICKET))
                 if request is not None:
                     # Create the action in the order of the constraints, so that its ID matches Pacemaker's.
                     cluster.constraint_log.append(cluster.requested_actions.pop())

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from hasim.core.failcount import parse_name
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
-from hasim.core.scheduler.reason import Reason, ReasonKind
+from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.core.scheduler.transition import GraphAction
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.agents.ocf import ERROR
@@ -211,7 +211,7 @@ def _clear_failcount(sim: Simulation, dc: str, run: ActiveTransition, action: Gr
     confirm(sim, dc, run.number, action.id)
 
 
-def _find_clearing_cause(sim: Simulation, dc: str, name: str, reason: Reason | None) -> str:
+def _find_clearing_cause(sim: Simulation, dc: str, name: str, reason: ActionReason | None) -> str:
     """Return why the scheduler clears a resource's failures: "expired", "deleted", or "reconfigured"."""
     if reason is not None and reason.kind in (ReasonKind.EXPIRED, ReasonKind.RECONNECT):
         return "expired"
