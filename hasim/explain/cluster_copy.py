@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from hasim.core.resource import Primitive
-from hasim.core.scheduler import Decision, schedule
-from hasim.explain.runtime_facts import unpack_now
+from hasim.core.scheduler import Decision
+from hasim.explain.mistakes.checks import Mistake, find_config_errors
+from hasim.explain.runtime_facts import create_scheduler, unpack_now
 from hasim.explain.scheduling.transition_prediction import resolve_primitives, strip_instance
 from hasim.replay.history.episodes import list_fencings
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World, apply_fault, settle
 from hasim.simulator.stack.agents import ocf
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
@@ -38,7 +38,13 @@ def run_scheduler(world: World) -> Decision | None:
     view = find_viewpoint(world)
     if view is None:
         return None
-    return schedule(view.cib, int(world.now), zone=get_timezone(world.timezone))
+    return create_scheduler(view.cib, world).schedule()
+
+
+def list_mistakes(world: World) -> list[Mistake]:
+    """Return the mistakes in the present CIB, or [] if no node runs the cluster."""
+    decision = run_scheduler(world)
+    return find_config_errors(decision) if decision else []
 
 
 def list_leaves(world: World, resource: str) -> list[Primitive]:

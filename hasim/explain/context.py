@@ -6,11 +6,9 @@ from collections.abc import Sequence
 from functools import cached_property
 
 from hasim.core.scheduler import Decision
-from hasim.explain.runtime_facts import RuntimeFacts, collect_runtime_facts, unpack_now
-from hasim.explain.scheduling.what_if import WhatIfScheduler
+from hasim.explain.runtime_facts import RuntimeFacts, collect_runtime_facts, create_scheduler, unpack_now
 from hasim.replay.history.episodes import Fencing, Outcome, list_fencings, list_outcomes
 from hasim.simulator.engine import EventRecord
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import read_cib_status
 from hasim.simulator.stack.status.viewpoint import Viewpoint
 from hasim.simulator.stack.world import World
@@ -25,10 +23,10 @@ class Context:
         self.viewpoint = viewpoint
         self.lang = lang
         self.cib = viewpoint.cib
-        self.zone = get_timezone(world.timezone)
         self.cluster = unpack_now(self.cib, world)
         self.status = read_cib_status(self.cib, int(world.now), world.timezone)
-        self.scheduler = WhatIfScheduler(self.cib, int(world.now), self.zone)
+        self.scheduler = create_scheduler(self.cib, world)
+        self.zone = self.scheduler.zone
 
     @cached_property
     def decision(self) -> Decision:

@@ -9,9 +9,11 @@ from functools import partial
 from hasim.core.cib import Cib
 from hasim.core.scheduler.working_set import FailedOperation, WorkingSet
 from hasim.explain.scheduling.transition_prediction import strip_instance
+from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.filesystem import FileContent
 from hasim.simulator.linux.network.reachability import can_ping, resolve
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents.node_attributes import find_external_attributes, list_resource_stubs
 from hasim.simulator.stack.corosync.totem import can_communicate, find_mismatch, is_listed
 from hasim.simulator.stack.corosync.votequorum import has_tie_breaker
@@ -96,6 +98,11 @@ class RuntimeFacts:
 
 
 NO_FACTS = RuntimeFacts()
+
+
+def create_scheduler(cib: Cib, world: World) -> WhatIfScheduler:
+    """Return a scheduler for a CIB at the present time of a world."""
+    return WhatIfScheduler(cib, int(world.now), get_timezone(world.timezone))
 
 
 def unpack_now(cib: Cib, world: World) -> WorkingSet:
@@ -246,6 +253,10 @@ def find_fencing_obstacle(sim: Simulation, node: str, target: str) -> FencingPro
     return _diagnose_levels(levels.values(), matching) or _diagnose_executors(sim, peers, matching)
 
 
+def _list_ids(devices: Iterable[FenceDevice]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(device.id for device in devices))
+
+
 def _select_matching_devices(
     sim: Simulation, devices: Iterable[FenceDevice], peers: Sequence[str], target: str
 ) -> list[FenceDevice]:
@@ -269,9 +280,9 @@ def _diagnose_executors(sim: Simulation, peers: Sequence[str], devices: Sequence
     """Return a problem if each of the devices is banned from each peer or lacks its agent there."""
     allowed = [(peer, device) for device in devices for peer in peers if peer not in device.banned]
     if not allowed:
-        return FencingProblem("banned", tuple(device.id for device in devices))
+        return FencingProblem("banned", _list_ids(devices))
     if all(is_fence_agent_missing(sim, peer, device.type) for peer, device in allowed):
-        return FencingProblem("no-agent", tuple(dict.fromkeys(device.id for _, device in allowed)))
+        return FencingProblem("no-agent", _list_ids(device for _, device in allowed))
     return None
 
 
@@ -286,7 +297,7 @@ def _diagnose_unmatched(sim: Simulation, node: str, devices: Sequence[FenceDevic
         reason = device.agent.find_problem(build_call(sim, node, device))
         if reason:
             return FencingProblem("unanswered", (device.id,), reason)
-    return FencingProblem("unknown", tuple(device.id for device in devices))
+    return FencingProblem("unknown", _list_ids(devices))
 
 
 def _diagnose_fencing(sim: Simulation, node: str, target: str) -> FencingProblem | None:
@@ -320,7 +331,7 @@ def _diagnose_failed_attempt(sim: Simulation, node: str, target: str, reason: st
     if not options:
         return None
     may_work = any(peer != target and not find_device_problem(sim, peer, device) for peer, device in options)
-    names = tuple(dict.fromkeys(device.id for _, device in options))
+    names = _list_ids(device for _, device in options)
     return FencingProblem("failed", names, reason, may_work)
 
 
@@ -330,7 +341,7 @@ def _diagnose_untried_devices(sim: Simulation, node: str, target: str) -> Fencin
     reasons = [find_device_problem(sim, peer, device) for peer, device in options]
     if not options or not all(reasons):
         return None
-    names = tuple(dict.fromkeys(device.id for _, device in options))
+    names = _list_ids(device for _, device in options)
     return FencingProblem("unusable", names, reasons[0])
 
 
@@ -352,7 +363,7 @@ def infer_runtime_facts(cib: Cib, now: int) -> RuntimeFacts:
         return RuntimeFacts()
     names = [node.get("uname") or node.id for node in cib.nodes.all("node")]
     uncovered = [name for name in names if not any(_may_fence(device, name) for device in devices)]
-    problem = FencingProblem("unknown", tuple(device.id for device in devices))
+    problem = FencingProblem("unknown", _list_ids(devices))
     return RuntimeFacts(fencing=dict.fromkeys(uncovered, problem))
 
 

@@ -12,10 +12,9 @@ from hasim.explain.advice.try_same_fault import Damage, RepeatableFault, find_re
 from hasim.explain.cause import (
     list_cause_nodes,
 )
-from hasim.explain.cluster_copy import restore_cluster, run_scheduler
+from hasim.explain.cluster_copy import list_mistakes, restore_cluster
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.fence_race import has_fencing
-from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy
 from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.transition_prediction import (
@@ -121,8 +120,7 @@ class FaultHistory:
         explanation = self.explanation
         if self.episode is None or explanation.is_problem or not explanation.warnings:
             return []
-        decision = run_scheduler(self.world)
-        errors = find_config_errors(decision) if decision else ()
+        errors = list_mistakes(self.world)
         deciding = select_statements(explanation, MISTAKE)
         targets = {error.fix.target for error in errors if error.fix and error.to_statement() not in deciding}
         fixes = [remedy for remedy in explanation.remedies if {change.target for change in remedy.changes} <= targets]

@@ -10,8 +10,7 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from hasim.core.cib.score import INFINITY, parse_score
-from hasim.core.resource import Clone, Primitive, Resource
-from hasim.core.scheduler.ordering.configured import OrderKind, read_order_kind
+from hasim.core.resource import Clone, Primitive
 from hasim.explain import categories
 from hasim.explain.advice.fault_history import FaultHistory
 from hasim.explain.advice.propose_safeguards import Prevention, prevent_fence_race, prevent_split_brain
@@ -22,7 +21,7 @@ from hasim.explain.cause import (
 from hasim.explain.causes.unnoticed_failure import read_enabled_units
 from hasim.explain.mistakes.dependencies import LOCAL_STORAGE_AGENTS
 from hasim.explain.remedies import Remedy, RemedyChange, changes
-from hasim.explain.remedies.candidates import list_lineage_ids
+from hasim.explain.remedies.candidates import find_ordering_id
 from hasim.explain.runtime_facts import unpack_now
 from hasim.explain.scheduling.transition_prediction import (
     resolve_primitives,
@@ -98,7 +97,9 @@ def _interleave_clone(history: FaultHistory, fault: RepeatableFault) -> Iterator
     leaf = history.leaf
     if leaf is None or not isinstance(leaf.top, Clone) or leaf.top.interleave:
         return
-    if any(isinstance(first.top, Clone) for first in _list_affected_predecessors(history, fault, leaf)):
+    affected = {outcome.resource for outcome in fault.episode.outcomes}
+    others = (other for other in history.cluster.leaves() if other.configured_id in affected and other.in_clone)
+    if leaf.configured_id in affected and any(find_ordering_id(other, leaf) for other in others):
         yield Edit(changes.set_meta_attribute(leaf.top.id, "interleave", "true"))
 
 
@@ -144,20 +145,6 @@ def _start_at_boot(history: FaultHistory, _fault: RepeatableFault) -> Iterator[E
     """Start the cluster services at boot on a node that came back without them."""
     for statement in history.select_statements("hidden_cause.not-enabled"):
         yield Edit(changes.enable_at_boot(str(statement.fields["node"])))
-
-
-def _list_affected_predecessors(history: FaultHistory, fault: RepeatableFault, leaf: Primitive) -> Iterator[Resource]:
-    """Yield each resource that a primitive must start after, if the episode has affected both."""
-    affected = {outcome.resource for outcome in fault.episode.outcomes}
-    if leaf.configured_id not in affected:
-        return
-    for constraint in history.cluster.cib.constraints.all("rsc_order"):
-        first = history.cluster.resource(constraint.get("first") or "")
-        is_own = constraint.get("then") in list_lineage_ids(leaf)
-        if first is None or not is_own or read_order_kind(constraint) is not OrderKind.MANDATORY:
-            continue
-        if any(other.configured_id in affected for other in first.leaves()):
-            yield first
 
 
 def _is_storage(leaf: Primitive) -> bool:

@@ -6,9 +6,8 @@ from collections.abc import Collection, Iterable
 from functools import partial
 from typing import NamedTuple
 
-from hasim.explain.cluster_copy import run_scheduler
+from hasim.explain.cluster_copy import list_mistakes
 from hasim.explain.explanation import Explanation, select_statements
-from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Assessment, Remedy, RemedyChange
 from hasim.explain.remedies.changes import OVERRIDES
 from hasim.explain.statement import MISTAKE
@@ -54,6 +53,5 @@ def _rank_remedy(remedy: Remedy, corrections: Collection[RemedyChange]) -> Remed
 def list_corrections(explanation: Explanation, world: World) -> list[RemedyChange]:
     """Return the fix of the mistake with which an explanation starts, if it has one."""
     mistakes = select_statements(explanation, MISTAKE)
-    decision = run_scheduler(world) if mistakes else None
-    errors = find_config_errors(decision) if decision else ()
+    errors = list_mistakes(world) if mistakes else []
     return [error.fix for error in errors if error.fix and error.to_statement() in mistakes]

@@ -113,20 +113,21 @@ class RepairAdvisor:
         if view is None:  # No node runs the cluster.
             return remedies
         name = explanation.primitive
-        if self._find_second_copy(name, view):  # Earlier failures have nothing to do with a split brain.
+        outsider = self._find_second_copy(name, view)
+        if outsider:  # Earlier failures have nothing to do with a split brain.
             remedies.sort(key=lambda remedy: remedy.changes[0].key == "cleanup")
-            return self._end_split_brain(name, view) + remedies
+            return self._end_split_brain(name, outsider, view) + remedies
         # Look for a longer stop timeout that keeps a related fencing from recurring.
         missing = {node for node in list_cause_nodes(explanation.causes) if node not in view.members}
-        prevention = propose_stop_timeout(self._world, self._records, {explanation.subject, name, *missing})
-        if prevention is None:
+        timeout = propose_stop_timeout(self._world, self._records, {explanation.subject, name, *missing})
+        if timeout is None:
             return remedies
-        # A node that is merely brought back would be fenced again, so the first repair follows the prevention.
-        steps = changes.adapt_changes([prevention], view.cib)
+        # A node that is merely brought back would be fenced again, so the first repair follows that change.
+        steps = changes.adapt_changes([timeout], view.cib)
         if remedies and not _is_last_resort(remedies[0]):
             steps = tuple(dict.fromkeys(steps + remedies[0].changes))
-        preventive = self._tester.select_working([Remedy(steps, lang=self._lang)], goal=accept_any, resource=name)
-        return preventive + remedies
+        corrected = self._tester.select_working([Remedy(steps, lang=self._lang)], goal=accept_any, resource=name)
+        return corrected + remedies
 
     def _select_repairs(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that end an outage or, failing that, those that solve the explained problem."""
@@ -156,9 +157,8 @@ class RepairAdvisor:
             return ""
         return next((node for node in nodes if node not in view.members), "")
 
-    def _end_split_brain(self, name: str, view: Viewpoint) -> list[Remedy]:
+    def _end_split_brain(self, name: str, outsider: str, view: Viewpoint) -> list[Remedy]:
         """Return the remedy for a primitive that also runs on a node outside the cluster."""
-        outsider = self._find_second_copy(name, view)
         # A node that is cut off must be reconnected by hand. Otherwise, try starting its cluster services.
         if not self._world.network.is_connected(view.node, outsider):
             prevention = find_split_brain_prevention(self._world, name, outsider)
@@ -186,9 +186,8 @@ class RepairAdvisor:
         if starts:
             reconnected = RepairTester(repair_network(world), self._records, view, self._lang)
             candidate = Remedy(changes.adapt_changes(starts, view.cib), lang=self._lang)
-            found = reconnected.select_working(
-                [candidate], partial(self._tester.is_solved, explanation), explanation.primitive
-            )
+            is_solved = partial(self._tester.is_solved, explanation)
+            found = reconnected.select_working([candidate], is_solved, explanation.primitive)
             repair = self._proposer.propose_reconnecting(changes.list_started_nodes(starts), view)
             if found:
                 return [replace(found[0], changes=(repair, *found[0].changes))]

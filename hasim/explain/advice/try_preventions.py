@@ -18,13 +18,12 @@ from hasim.explain.cluster_copy import TrialStep, isolate_node, restore_cluster,
 from hasim.explain.live.fence_race import find_fence_race
 from hasim.explain.remedies import Remedy, RemedyChange
 from hasim.explain.remedies.changes import adapt_changes
+from hasim.explain.runtime_facts import create_scheduler
 from hasim.explain.scheduling.transition_prediction import (
     TransitionPrediction,
 )
-from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.replay.history.episodes import list_fencings
 from hasim.replay.log.board_actions import choose_installed_tools
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.world import World
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
@@ -101,7 +100,7 @@ def _does_less_harm(history: FaultHistory, edit: Edit) -> bool:
 
 def _stops_anything(world: World, cib: Cib, change: RemedyChange) -> bool:
     """Return whether making a change now would have the cluster stop or move a resource that it leaves alone."""
-    scheduler = WhatIfScheduler(cib, int(world.now), get_timezone(world.timezone))
+    scheduler = create_scheduler(cib, world)
     decision = scheduler.try_schedule(change.edit)
     if decision is None:
         return True

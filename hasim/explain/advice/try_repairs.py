@@ -20,6 +20,7 @@ from hasim.explain.cluster_copy import (
     Trial,
     TrialStep,
     list_leaves,
+    list_mistakes,
     list_start_steps,
     repair_network,
     run_scheduler,
@@ -29,7 +30,6 @@ from hasim.explain.context import Context
 from hasim.explain.explanation import NODE_SITUATIONS, Explanation
 from hasim.explain.live.outage import explain_outage, is_website_up
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
-from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange, SideEffect, changes
 from hasim.explain.remedies.search import find_side_effects
 from hasim.explain.runtime_facts import unpack_now
@@ -319,7 +319,7 @@ class RepairTester:
                 return all(key != "ordering-cycle" for key, _ in remaining)
             return after is not None and _has_recovered(explanation, after, trial)
         # For other findings, such as mistakes, the remedy's correction must no longer be needed.
-        needed_fixes = _list_fixes(trial.world)
+        needed_fixes = [(error.fix.key, error.fix.fields) for error in list_mistakes(trial.world) if error.fix]
         if any((change.key, change.fields) in needed_fixes for change in remedy.changes):
             return False
         has_new_problem = after is not None and explanation.primitive and after.is_problem
@@ -383,14 +383,6 @@ def _has_recovered(before: Explanation, after: Explanation, trial: Trial) -> boo
 def _collect_cause_pairs(explanation: Explanation) -> set[tuple[str, str]]:
     """Return the key of each cause, paired with each of its nodes and with ""."""
     return {(key, node) for key, _, node in collect_obstacles(explanation)}
-
-
-def _list_fixes(world: World) -> list[tuple[str, object]]:
-    """Return the corrections that the configuration still needs."""
-    decision = run_scheduler(world)
-    if decision is None:
-        return []
-    return [(error.fix.key, error.fix.fields) for error in find_config_errors(decision) if error.fix]
 
 
 def _read_placement(world: World) -> dict[str, tuple[str, ...]]:

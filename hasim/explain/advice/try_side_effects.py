@@ -12,9 +12,7 @@ from hasim.explain.cluster_copy import Trial, list_leaves
 from hasim.explain.mistakes.dependencies import LOCAL_STORAGE_AGENTS
 from hasim.explain.remedies import Assessment, SideEffect
 from hasim.explain.remedies.cib_edits import override_node_attribute
-from hasim.explain.runtime_facts import NO_FACTS
-from hasim.explain.scheduling.what_if import WhatIfScheduler
-from hasim.simulator.linux.time_formats import get_timezone
+from hasim.explain.runtime_facts import NO_FACTS, create_scheduler
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, MONITORING_AGENTS
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
@@ -77,7 +75,7 @@ def _describe_failover_obstacle(world: World, resource: str, lang: str) -> str:
         return ""
     host = leaves[0].active_on[0].name
     without_host = override_node_attribute(viewpoint.cib, host, "standby", "on")
-    scheduler = WhatIfScheduler(without_host, int(world.now), get_timezone(world.timezone))
+    scheduler = create_scheduler(without_host, world)
     explainer = ResourceExplainer(scheduler, resource, lang, NO_FACTS)
     if not explainer.has_problem:
         return ""

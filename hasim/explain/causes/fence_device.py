@@ -24,17 +24,18 @@ def add_device_fault(
     explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib, members: Sequence[str]
 ) -> Explanation:
     """Start an explanation with the fault of a fence device that it concerns, as `members` would find it now."""
+    devices = read_devices(cib, int(world.now))
     fault = (
-        _find_wrong_address(explanation, world, cib)
-        or _find_wrong_login(explanation, world, cib)
-        or _find_silent_device(explanation, world, cib, members)
+        _find_wrong_address(explanation, world, devices)
+        or _find_wrong_login(explanation, world, devices)
+        or _find_silent_device(explanation, world, devices, members)
         or _find_delay(explanation, world)
     )
-    wrong_victim = _find_wrong_victim(explanation, world, records, cib)
+    wrong_victim = _find_wrong_victim(explanation, world, records, devices)
     return add_statements(explanation, wrong_victim, fault, first=True)
 
 
-def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
+def _find_wrong_address(explanation: Explanation, world: World, devices: Sequence[FenceDevice]) -> Statement | None:
     """Name a device that has failed to start or to fence, and at whose address there is no hardware."""
     failed = select_causes(explanation.causes, *DEVICE_FAILURE)
     # The elements of a fencing cause are device ids. After a failed start, the subject itself may be the device.
@@ -45,7 +46,7 @@ def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Sta
     node = next((name for name in world.nodes if world.machines[name].on), "")
     if not suspect_ids or not node:
         return None
-    for device in read_devices(cib, int(world.now)):
+    for device in devices:
         if device.id in suspect_ids:
             notice = find_missing_hardware(device.id, device.type, build_call(Simulation(world), node, device))
             if notice is not None:
@@ -53,14 +54,14 @@ def _find_wrong_address(explanation: Explanation, world: World, cib: Cib) -> Sta
     return None
 
 
-def _find_wrong_login(explanation: Explanation, world: World, cib: Cib) -> Statement | None:
+def _find_wrong_login(explanation: Explanation, world: World, devices: Sequence[FenceDevice]) -> Statement | None:
     """Name a device whose login is wrong, which its agent reports in the same words as a wrong address."""
     # The device is either cited as evidence by a cause, or is the explained resource itself.
     suspect_ids = {name for cause in explanation.causes for name in cause.elements} | {explanation.primitive}
     connected = [name for name in world.nodes if world.machines[name].on and name not in world.network.unplugged]
     if not connected or not world.network.power_switch_login:
         return None  # No node could try the login, or the hardware does not check it.
-    for device in read_devices(cib, int(world.now)):
+    for device in devices:
         if device.id in suspect_ids and _is_login_refused(world, connected[0], device):
             return Statement(HIDDEN_CAUSE, "hidden_cause.login", {"device": device.id})
     return None
@@ -79,7 +80,9 @@ def _is_login_refused(world: World, node: str, device: FenceDevice) -> bool:
     return not device.agent.find_problem(build_call(sim, node, device))
 
 
-def _find_silent_device(explanation: Explanation, world: World, cib: Cib, members: Sequence[str]) -> Statement | None:
+def _find_silent_device(
+    explanation: Explanation, world: World, devices: Sequence[FenceDevice], members: Sequence[str]
+) -> Statement | None:
     """Name a failed fence device whose hardware exists but answers none of the nodes in `members`."""
     failed = select_causes(explanation.causes, *DEVICE_FAILURE)
     # A failed fencing names its devices in `elements`, and a failed start names its device in the field "resource".
@@ -88,7 +91,7 @@ def _find_silent_device(explanation: Explanation, world: World, cib: Cib, member
     if not suspect_ids or not nodes or not explanation.is_problem:
         return None
     sim = Simulation(world)
-    for device in read_devices(cib, int(world.now)):
+    for device in devices:
         if device.id in suspect_ids and device.agent is not None:
             fault = _diagnose_silence(sim, world, device, nodes)
             if fault:
@@ -124,14 +127,14 @@ def _find_delay(explanation: Explanation, world: World) -> Statement | None:
 
 
 def _find_wrong_victim(
-    explanation: Explanation, world: World, records: Sequence[EventRecord], cib: Cib
+    explanation: Explanation, world: World, records: Sequence[EventRecord], devices: Sequence[FenceDevice]
 ) -> Statement | None:
     """If a node is missing, name a device that maps a fencing target to another machine's plug, or to no machine."""
     if not explanation.cause_keys & (OFFLINE | LOST_CONTACT):
         return None
     last_requests = {record.target: record for record in records if isinstance(record, FenceRequestRecord)}
     for request in last_requests.values():
-        for device in read_devices(cib, int(world.now)):
+        for device in devices:
             fault = _diagnose_plug(explanation, world, request, device)
             if fault:
                 return fault

@@ -16,12 +16,12 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, list_cause_nodes, merge_by_kind
 from hasim.explain.causes.placement import select_deciding
-from hasim.explain.causes.resource import ResourceExplainer, explain_resource
+from hasim.explain.causes.resource import ResourceExplainer
 from hasim.explain.explanation import RESTART_SITUATIONS, Explanation, describe_links
 from hasim.explain.live.history import STOP_OUTCOMES, describe_fencing_reason, to_epoch
 from hasim.explain.live.wording import Clause, ReactionWriter
 from hasim.explain.remedies.cib_edits import set_meta_attribute
-from hasim.explain.runtime_facts import NO_FACTS, is_running, unpack_now
+from hasim.explain.runtime_facts import NO_FACTS, create_scheduler, is_running, unpack_now
 from hasim.explain.scheduling.transition_prediction import TransitionPrediction, resolve_primitives, strip_instance
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
 from hasim.replay.history.effects import Effect
@@ -305,9 +305,8 @@ class DeciderFinder(ReactionWriter):
             return None  # The resource did not exist yet.
 
         # Explain the state before the trigger, in which the obstacle still existed.
-        now = int(episode.before.now)
-        zone = get_timezone(self.world.timezone)
-        before_trigger = explain_resource(cib, now, outcome.resource, lang=self.lang, zone=zone)
+        scheduler = create_scheduler(cib, episode.before)
+        before_trigger = ResourceExplainer(scheduler, outcome.resource, self.lang, NO_FACTS).explain()
         for cause in before_trigger.causes:
             if outcome.node in cause.nodes and cause.key in (*categories.FAILURE_BAN, "cli-ban"):
                 obstacle = self._describe_cause(replace(cause, nodes=(outcome.node,), links=()))

@@ -21,16 +21,14 @@ from hasim.explain.live.history import describe_fencing_reason, find_last_placem
 from hasim.explain.live.triggers import describe_trigger
 from hasim.explain.live.wording import Clause
 from hasim.explain.remedies.cib_edits import set_meta_attribute
-from hasim.explain.runtime_facts import is_running, unpack_now
+from hasim.explain.runtime_facts import create_scheduler, is_running, unpack_now
 from hasim.explain.scheduling.transition_prediction import TransitionPrediction, resolve_primitives, strip_instance
-from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.explain.situations import Situation
 from hasim.explain.statement import NOTE, Statement
 from hasim.i18n import translate
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import KILLS, NODE_LOSSES, Episode, Outcome, find_ended_constraints
 from hasim.replay.history.kinds import EffectKind
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_fail_counts
 from hasim.simulator.stack.world import World
@@ -233,7 +231,7 @@ class ReactionExplainer(DeciderFinder):
             return False
         names = {leaf.configured_id for leaf in unpack_now(cib, self.world).leaves() if not leaf.in_clone}
         edits = [partial(set_meta_attribute, resource=name, name="resource-stickiness", value="0") for name in names]
-        decision = WhatIfScheduler(cib, int(self.world.now), get_timezone(self.world.timezone)).schedule(*edits)
+        decision = create_scheduler(cib, self.world).schedule(*edits)
         return tuple(TransitionPrediction(decision).get_state(present.primitive).planned) == present.nodes
 
     def _find_ineffective_move(self, present: Explanation) -> Effect | None:

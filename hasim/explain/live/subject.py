@@ -30,7 +30,7 @@ from hasim.explain.causes.membership import (
     diagnose_quorum,
     is_starting,
 )
-from hasim.explain.causes.node import explain_fencing, explain_scheduled_node
+from hasim.explain.causes.node import explain_scheduled_node
 from hasim.explain.causes.preference import find_missing_instance
 from hasim.explain.causes.resource import ResourceExplainer, find_unsettled_resources
 from hasim.explain.causes.storage import add_storage_fault
@@ -41,8 +41,8 @@ from hasim.explain.remedies import Remedy
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import ACTUAL_STATE, GROUP_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
+from hasim.replay.history.episodes import Fencing
 from hasim.simulator.engine import EventRecord
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import World
@@ -263,9 +263,7 @@ def explain_stopped_cluster(world: World, name: str, lang: str, records: Sequenc
     # The last transition shows whether the node that computed it had to fence itself.
     last = history.find_last_transition(records)
     if last is not None:
-        decided = history.to_epoch(world, last.time)
-        zone = get_timezone(world.timezone)
-        reason = explain_fencing(last.cib, decided, last.node, lang, zone=zone)
+        reason = history.describe_fencing_reason(Fencing(last.node, last.time, decision=last), world, lang)
         if reason:
             fencing = Statement(HIDDEN_CAUSE, "hidden_cause.self-fenced", {"node": last.node, "reason": reason})
             explanation = add_statements(explanation, fencing)
