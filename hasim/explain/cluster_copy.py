@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -41,7 +41,7 @@ def run_scheduler(world: World) -> Decision | None:
     return create_scheduler(view.cib, world).schedule()
 
 
-def list_mistakes(world: World) -> list[Mistake]:
+def list_mistakes(world: World) -> Sequence[Mistake]:
     """Return the mistakes in the present CIB, or [] if no node runs the cluster."""
     decision = run_scheduler(world)
     return find_config_errors(decision) if decision else []

@@ -95,8 +95,8 @@ def _describe_obstacles(name: str, context: Context, trial: Trial) -> Iterator[s
     search = BlockerSearch(context.decision, context.facts)
     lang = context.lang
     own_leaves = select_instances(search.cluster, name)
-    for leaf in own_leaves:
-        for cause in find_ordering_cycle(context.decision, leaf, context.scheduler.try_schedule):
+    for instance in own_leaves:
+        for cause in find_ordering_cycle(context.decision, instance, context.scheduler.try_schedule):
             yield cause.describe(lang)
     own_actions = [action for action in search.decision.actions if action.resource in own_leaves]
     for action in _list_awaited(own_actions):
