@@ -70,7 +70,8 @@ def _compile_in_steps(name: str, specs: dict[str, ModuleSpec | None]) -> Iterato
     # Unlike `importlib.util.find_spec`, PathFinder does not import the parent package.
     folders = getattr(specs[parent], "submodule_search_locations", None) if parent else sys.path
     specs[name] = None
-    with suppress(KeyError):  # A namespace package cannot be found before its parent is imported.
+    # A namespace package cannot be found before its parent is imported. Before Python 3.15, the error is a KeyError.
+    with suppress(ModuleNotFoundError, KeyError):
         specs[name] = PathFinder.find_spec(name, folders or [])
     spec = specs[name]
     if spec is None or not isinstance(spec.loader, SourceFileLoader):
