@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from html import escape
+from numbers import Integral
 from typing import Any, ClassVar, Unpack
 
 from hasim.core import configuration
-from hasim.core.errors import check_name
+from hasim.core.errors import VerbError, check_name
 from hasim.core.setting_keywords import ClusterSettings, show_keywords
 from hasim.i18n import LANGUAGES, translate
 from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.log.inputs import CLUSTER_KEY
+from hasim.replay.scenarios.header_validation import MAX_NODES
 from hasim.session import Session
 from hasim.simulator.stack.status import cluster_status
 
@@ -33,8 +35,9 @@ class Cluster(Session):
 
     Parameters
     ----------
-    nodes : list of str
-        The names of 1 to 16 nodes. Each node has one vote.
+    nodes : int or list of str
+        The number of nodes, from 1 to 16, or their names. ``Cluster(3)`` has the nodes node1, node2, and node3.
+        Each node has one vote.
     lang : {"en", "ja"}, default "en"
         The language of explanations, plots, and errors.
     **settings
@@ -43,7 +46,7 @@ class Cluster(Session):
     Raises
     ------
     ValueError
-        If a name is invalid or used twice, or if a setting is unknown or invalid.
+        If the number of nodes is out of range, a name is invalid or used twice, or a setting is unknown or invalid.
 
     See Also
     --------
@@ -69,10 +72,10 @@ class Cluster(Session):
     _HEADER: ClassVar[Mapping[str, Any]] = {CLUSTER_KEY: True}
 
     @show_keywords(ClusterSettings)
-    def __init__(self, nodes: Iterable[str], *, lang: str = "en", **settings: Unpack[ClusterSettings]) -> None:
+    def __init__(self, nodes: int | Iterable[str], *, lang: str = "en", **settings: Unpack[ClusterSettings]) -> None:
         """Start the nodes."""
         check_name("language", lang, LANGUAGES, "en")
-        names = configuration.convert_names(nodes, lang)
+        names = _list_node_names(nodes, lang)
         super().__init__("two-servers", nodes=names, configure="property stonith-enabled=false", lang=lang)
         if settings:
             self.configure(**settings)
@@ -97,3 +100,13 @@ class Cluster(Session):
         stopped = escape(", ".join(id for id, nodes in running.items() if not nodes))
         caption = stopped and f"<caption>{translate('cluster.stopped', self.lang, names=stopped)}</caption>"
         return f"<table>{caption}<thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
+
+
+def _list_node_names(nodes: Any, lang: str) -> list[str]:
+    """Return valid node names for a number of nodes or a list of names. Raises VerbError."""
+    if isinstance(nodes, bool) or not isinstance(nodes, Integral):
+        return configuration.convert_names(nodes, lang)
+    count = int(nodes)
+    if not 1 <= count <= MAX_NODES:
+        raise VerbError(translate("cluster.node_count", lang, limit=MAX_NODES, value=count))
+    return [f"node{number}" for number in range(1, count + 1)]

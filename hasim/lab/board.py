@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import reprlib
 from collections.abc import Iterable
 from html import escape
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import ipywidgets as widgets
+import traitlets
 
+from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
@@ -60,6 +63,9 @@ class Board(widgets.Box):  # type: ignore[misc]
         file.
     title : str, optional
         The label of the Board's tab. Defaults to the name of the variable that holds the session.
+    **kwargs
+        The keywords of an ``ipywidgets.Box``, such as ``layout``, except ``children``. They take effect when the Board
+        is inside another box. A Board that is displayed by itself fills the side panel.
 
     Attributes
     ----------
@@ -70,6 +76,8 @@ class Board(widgets.Box):  # type: ignore[misc]
 
     Raises
     ------
+    TypeError
+        If `session` is not a cluster, or a keyword is unknown.
     SessionError
         If `script` has an invalid input or was written for another scenario.
 
@@ -84,6 +92,20 @@ class Board(widgets.Box):  # type: ignore[misc]
     >>> board.undo()
     >>> board.session.running()["httpd"]
     ['node1']
+
+    Observe `revision` to follow the Board with your own code:
+
+    >>> board.observe(lambda change: print(board.session.fail_count("httpd", "node1")), "revision")
+    >>> board.kill("httpd")
+    1
+    >>> board.undo()
+    0
+    """
+
+    revision = traitlets.Int(read_only=True)
+    """A read-only trait that increases once for each action, undo, and redo, after the session has changed.
+
+    The changes that a cell makes to the session itself count as one action, when the Board shows them.
     """
 
     def __init__(
@@ -94,13 +116,19 @@ class Board(widgets.Box):  # type: ignore[misc]
         autosave: bool | str | None = None,
         script: ScriptRows | str | Path | None = None,
         title: str = "",
+        **kwargs: Any,
     ) -> None:
+        if not isinstance(session, Session):
+            raise TypeError(translate("board.not_a_cluster", lang or language(), value=reprlib.repr(session)))
+        for keyword in kwargs:  # traitlets would only warn about a misspelled keyword.
+            if keyword == "children" or keyword not in widgets.Box.class_trait_names():
+                raise TypeError(f"Board() got an unexpected keyword argument {keyword!r}")
         self.controller = controller = BoardController(session, lang or session.lang)
         if script is not None:
             controller.lecture.load(script)
         title = title or find_variable_name(session, session.name or session.replay.scenario)
         self.view = view = BoardView(controller, title)
-        super().__init__([view.widget])
+        super().__init__([view.widget], **kwargs)
         self.add_class("hasim-embedded")  # Only a container renders this box. The dock renders its child.
         # Set when the Board is displayed by itself, as opposed to inside a container.
         self._has_placeholder = False
@@ -119,6 +147,8 @@ class Board(widgets.Box):  # type: ignore[misc]
         if DOCK.resuming and controller.autosave:
             controller.autosave.resume(progress=lambda done, total: None)
         controller.refresh()
+        self._counted_session, self._counted_world = self.session, self.session.world
+        controller.observe(self._update_revision, "revision")
         DOCK.add(view)
         if is_batch_run():
             call_after_cell(self._embed_picture)
@@ -273,6 +303,13 @@ class Board(widgets.Box):  # type: ignore[misc]
         if not self.controller.is_ticking:
             DOCK.show(self.view)
         kernel.schedule_refresh()
+
+    def _update_revision(self, _: object) -> None:
+        """Count a refresh only if the session has changed, because a change of mode also causes one."""
+        session = self.session
+        if session is not self._counted_session or session.world is not self._counted_world:
+            self._counted_session, self._counted_world = session, session.world
+            self.set_trait("revision", self.revision + 1)
 
     def _on_embedded(self) -> None:
         if not self._has_placeholder:  # A placeholder refers the reader to the dock.

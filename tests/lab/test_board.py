@@ -1,9 +1,11 @@
 """Tests for the Board's actions, command log, and undo."""
 
 import gc
+from typing import Any
 
 import pytest
 from ipywidgets.widgets import widget
+from traitlets import TraitError
 
 from hasim.lab import Board
 from hasim.lab.magics import shell
@@ -306,3 +308,39 @@ def test_undo_button_is_enabled_only_after_a_step(board: Board) -> None:
     button.click()
     assert button.disabled
     assert not board.session.history
+
+
+@pytest.mark.parametrize("value", ["tutorial", None, ["node1", "node2"], Session])
+def test_board_says_that_it_needs_a_cluster(value: Any) -> None:
+    with pytest.raises(TypeError, match=r"needs a cluster, such as Cluster\(3\)"):
+        Board(value)
+
+
+def test_board_takes_the_keywords_of_a_box(start: Session) -> None:
+    board = Board(start.fork(), layout={"width": "50%"}, box_style="info")
+    assert (board.layout.width, board.box_style) == ("50%", "info")
+
+
+@pytest.mark.parametrize("keyword", ["auto_save", "children", "revision"])
+def test_board_rejects_other_keywords(start: Session, keyword: str) -> None:
+    keywords: dict[str, Any] = {keyword: ()}
+    with pytest.raises(TypeError, match=keyword):
+        Board(start, **keywords)
+
+
+def test_revision_changes_once_after_each_change_of_the_session(board: Board) -> None:
+    seen = []
+    board.observe(lambda _: seen.append(board.session.fail_count("httpd", "node1")), "revision")
+    board.undo()  # There is nothing to undo.
+    board.view.toolbar._kill.click()
+    board.large = board.hidden = True
+    board.large = board.hidden = False
+    board.kill("httpd")
+    board.why("httpd")
+    board.undo()
+    board.redo()
+    board.session.cleanup("httpd")
+    board.view.refresh_if_stale()  # As at the end of a cell.
+    assert seen == [1, 2, 1, 2, 0]
+    with pytest.raises(TraitError, match="read-only"):
+        board.revision = 0

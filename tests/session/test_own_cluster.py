@@ -213,6 +213,17 @@ def test_move_without_effect_says_why() -> None:
         session.move("httpd", "node2", force=True)
 
 
+@pytest.mark.parametrize("count", [1, np.int64(2)])
+def test_number_of_nodes_stands_for_their_names(count: Any) -> None:
+    assert Cluster(count).replay.header == Cluster(["node1", "node2"][:count]).replay.header
+
+
+@pytest.mark.parametrize("count", [0, -1, 17, 10**12])
+def test_number_of_nodes_is_limited(count: int) -> None:
+    with pytest.raises(ValueError, match=f"from 1 to 16, not {count}"):
+        Cluster(count)
+
+
 def test_numpy_arguments_can_be_saved() -> None:
     cluster = Cluster(np.array(["a", "b"]))
     cluster.add_resource(np.str_("web"), stickiness=np.float64(5))
