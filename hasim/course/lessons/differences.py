@@ -14,15 +14,24 @@ from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_fail_counts, read_statuses
 
 _MAX_QUOTE_LENGTH: Final = 90
-"""The number of characters of a command or of its output that a notice quotes."""
-_LOG_PREFIX: Final = re.compile(r"^.*\b(info|notice|warning|error): ")
+"""The number of characters of a command that a notice quotes."""
+_LOG_ENTRY: Final = re.compile(r"[A-Z][a-z]{2} \d+ \d\d:\d\d:\d\d")
+_SENDER: Final = re.compile(r"\b(client|origin)=\S+")
+"""The program and the node that sent a request. They depend on how and where the learner typed it."""
 _DATE: Final = re.compile(r"Last change:.*|([A-Z][a-z]{2} +){1,2}\d+ \d\d:\S+|\w+ \d{4}-\d\d-\d\d")
 _WORD: Final = re.compile(r"[A-Za-z0-9-]+")
 _FINAL_VALUE: Final = re.compile(r":\s+(-?\d+)\s*$")
 
 
 def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
-    """Return a sentence about a line of a command's recorded output that it no longer prints, or "".
+    """Return a sentence about a command that does not print what the text may rely on, or ""."""
+    if _has_recorded_output(step, recorded):
+        return ""
+    return translate("lesson.differs.output", lang, command=_quote_command(step))
+
+
+def _has_recorded_output(step: Step, recorded: Step) -> bool:
+    """Return whether a command prints the lines of its recorded output.
 
     Further lines are harmless, unless the text can refer to the output as empty or as a single line. Even a single
     line may be joined by lines that name an id that only the learner's configuration has.
@@ -30,7 +39,10 @@ def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
     lines = _list_output_lines(step)
     expected = _list_output_lines(recorded)
     if lines == expected:
-        return ""
+        return True
+    # A log also shows how the earlier steps were solved, which is up to the learner. Only its last entry is required.
+    is_log = all(_LOG_ENTRY.match(line) for line in expected)
+    required = expected[-1:] if is_log else expected
     # The learner may have chosen other ids, so ignore the words that only the recorded ids have.
     id_words = _list_id_words(step.world)
     recorded_id_words = _list_id_words(recorded.world)
@@ -38,33 +50,31 @@ def describe_output_difference(step: Step, recorded: Step, lang: str) -> str:
     words_by_line = {line: _list_words(line, step.world) for line in lines}
     # Pair each recorded line with the shortest unused line that has all its words in order.
     unmatched = sorted(lines, key=lambda line: len(words_by_line[line]))
-    for expected_line in expected:
+    for expected_line in required:
         words = [word for word in _list_words(expected_line, recorded.world) if word not in renamed]
         matches = (line for line in unmatched if _is_subsequence(words, words_by_line[line]))
         match = next(matches, None)
         if match is None:
-            return translate("lesson.differs.missing_line", lang, line=_quote(expected_line))
+            return False
         unmatched.remove(match)
     if expected:
         # A listing may also show what the learner's own solution has added, such as a second constraint.
         added = id_words - recorded_id_words
         unmatched = [line for line in unmatched if added.isdisjoint(_WORD.findall(line))]
-    if unmatched and len(expected) <= 1:
-        return translate("lesson.differs.extra_line", lang, line=_quote(unmatched[0]))
-    return ""
+    return not unmatched or len(expected) > 1
 
 
 def describe_exit_difference(step: Step, recorded: Step, lang: str) -> str:
     """Return a sentence about an input that does not have its recorded exit status, or ""."""
     if step.result.exit == recorded.result.exit:
         return ""
-    data = step.input.to_json()
     key = "lesson.differs.fails" if step.result.exit else "lesson.differs.succeeds"
-    return translate(key, lang, command=_quote(data.get("run") or data.get("write", "")))
+    return translate(key, lang, command=_quote_command(step))
 
 
-def _quote(line: str) -> str:
-    return truncate(_LOG_PREFIX.sub("", line), _MAX_QUOTE_LENGTH)
+def _quote_command(step: Step) -> str:
+    data = step.input.to_json()
+    return truncate(data.get("run") or data.get("write", ""), _MAX_QUOTE_LENGTH)
 
 
 def _is_subsequence(words: list[str], others: list[str]) -> bool:
@@ -85,7 +95,7 @@ def _list_words(line: str, world: World) -> list[str]:
     Most words with digits are times, process IDs, and counters. The exceptions are the name of a node, and a value
     after a label, such as a score. An operation such as ``httpd_monitor_10000`` counts as three words.
     """
-    words = _WORD.findall(_DATE.sub("", line))
+    words = _WORD.findall(_SENDER.sub("", _DATE.sub("", line)))
     stable = [word for word in words if word in world.machines or not re.search(r"\d", word)]
     return stable + _FINAL_VALUE.findall(line)
 

@@ -35,8 +35,8 @@ def test_own_names_and_another_pace_need_no_reset(place: Place) -> None:
 @pytest.mark.parametrize(
     ("name", "mistake", "reason"),
     [
-        ("constraints/stickiness", "crm resource meta db set resource-stickiness 20", "score on node3: 300"),
-        ("screens/start-httpd", "ip addr del 192.168.0.203/24 dev ens33\ncrm resource cleanup vip", "vip_monitor"),
+        ("constraints/stickiness", "crm resource meta db set resource-stickiness 20", "output of “crm_simulate"),
+        ("screens/start-httpd", "ip addr del 192.168.0.203/24 dev ens33\ncrm resource cleanup vip", "output of “grep"),
         ("resources/threshold", "reboot", "the DC is node2 instead of node1"),
     ],
 )
@@ -47,6 +47,22 @@ def test_reset_names_the_difference(name: str, mistake: str, reason: str) -> Non
     assert outcome is not None
     assert reason in outcome.reset
     assert not outcome.problems
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("tools", "node", "line"),
+    [
+        ("crm", "node1", "stonith_admin --reboot node1"),
+        ("crm", "node2", "stonith_admin --reboot node1"),
+        ("pcs", "node1", "pcs stonith fence node1"),
+    ],
+)
+def test_sender_of_a_fencing_request_needs_no_reset(tools: str, node: str, line: str) -> None:
+    place = next(place for place in PLACES if (place.name, place.tools) == ("fencing/test", tools))
+    outcome = take_detour(place, "by-hand", [{"at": node, "run": line}])
+    assert outcome is not None
+    assert (outcome.reset, outcome.problems) == ("", [])
 
 
 @pytest.mark.parametrize("lesson", CLAIMS)

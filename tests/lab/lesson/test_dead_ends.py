@@ -149,7 +149,7 @@ def test_example_whose_output_is_missing_runs_on_the_checkpoint() -> None:
         apply_answer(lesson, "screens/standby", "crm node standby node2\ncrm node standby node1\ncrm node online node2")
         assert panel.status == "done"
         output = lesson.run("two-logs")
-        assert "would lack “Actions: Move vip" in output
+        assert "discusses the output of “grep" in output
         assert re.search(r"Move +httpd +\( node1 -> node2", output)
 
 
