@@ -23,6 +23,7 @@ from hasim.course import ExerciseResult, Task
 from hasim.course.harm.reversals import iter_reversals
 from hasim.course.lessons import obstacles
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
+from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.continuation import ClusterProgress, Keep, Reset
 from hasim.course.lessons.registry import load_step
 from hasim.course.solutions import is_wait
@@ -196,7 +197,8 @@ class Walk:
 def _replay_cluster(lesson: str, tools: str, opening: int) -> ClusterProgress:
     """Return the progress on a cluster. Its copies share the checkpoints."""
     cells = parse_cells(get_builtin_path(lesson, tools).read_text("utf-8"))
-    progress = ClusterProgress(cells, opening, Session._from_header(cells[opening].header))
+    mentions_dc = next(each.mentions_dc for each in LESSONS if each.name == lesson)
+    progress = ClusterProgress(cells, opening, Session._from_header(cells[opening].header), mentions_dc=mentions_dc)
     progress.compute_checkpoint()
     return progress
 

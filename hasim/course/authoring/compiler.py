@@ -118,6 +118,8 @@ class LessonSource:
         setup = settings.pop("setup", None)
         tools = settings["tools"]
         code = "\n".join(self._format_code(block) for block in self._list_blocks("task", "code-cell"))
+        if any(re.search(r"\bDC\b", block.body, re.ASCII) for cell in self._shown for block in cell.versions):
+            settings["mentions_dc"] = True
         return {
             "title": {lang: self._find_title(Edition(lang, tools[0])) for lang in settings["languages"]},
             **settings,

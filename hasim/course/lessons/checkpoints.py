@@ -98,9 +98,11 @@ class Checkpoints:
 
     A position is the number of recorded inputs that have been applied. `session` supplies the initial state.
     With `is_example`, the text discusses what the inputs print, so that is part of their effect.
+    Without `mentions_dc`, a trial may have another DC than the recording.
     """
 
-    def __init__(self, session: Session, inputs: Iterable[Mapping[str, Any]]) -> None:
+    def __init__(self, session: Session, inputs: Iterable[Mapping[str, Any]], *, mentions_dc: bool) -> None:
+        self._mentions_dc = mentions_dc
         self._inputs = list(inputs)
         self._actions = [parse_input(dict(data), _list_machines(data, session)).action for data in self._inputs]
         self._reference = session.fork()
@@ -148,12 +150,12 @@ class Checkpoints:
 
         Only the status and the results of the commands are compared, so the configuration may differ.
         """
-        if not _matches_status(session.world, self.get(start).world):
+        if not self._matches_status(session.world, self.get(start).world):
             return None
         trial = simulate(session, *self._inputs[start:end], settle=False)
         if self._describe_result_difference(trial, start, end, is_example):
             return None
-        return trial if _matches_status(trial.world, self.get(end).world) else None
+        return trial if self._matches_status(trial.world, self.get(end).world) else None
 
     def describe_difference(self, session: Session, start: int, end: int, is_example: bool) -> str:
         """Return a sentence that says why `try_inputs` fails, or "" if there is none for the difference.
@@ -162,18 +164,28 @@ class Checkpoints:
         """
         lang = session.lang
         recorded_before = self.get(start).world
-        difference = next(describe_status_differences(session.world, recorded_before, lang), "")
+        difference = next(
+            describe_status_differences(session.world, recorded_before, lang, with_dc=self._mentions_dc), ""
+        )
         if difference:
             return translate("lesson.differs.before", lang, difference=difference)
-        if not _matches_status(session.world, recorded_before):  # The inputs may not even apply.
+        if not self._matches_status(session.world, recorded_before):  # The inputs may not even apply.
             return ""
         trial = simulate(session, *self._inputs[start:end], settle=False)
         if sentence := self._describe_result_difference(trial, start, end, is_example):
             return sentence
-        difference = next(describe_status_differences(trial.world, self.get(end).world, lang), "")
+        difference = next(
+            describe_status_differences(trial.world, self.get(end).world, lang, with_dc=self._mentions_dc), ""
+        )
         if difference:
             return translate("lesson.differs.after", lang, difference=difference)
         return ""
+
+    def _matches_status(self, world: World, recorded: World) -> bool:
+        """Compare two statuses, but only the fail counts of resources that have failed in the recording."""
+        failed = {resource for resource, _ in read_fail_counts(recorded)}
+        with_dc = self._mentions_dc
+        return summarize_status(world, failed, with_dc) == summarize_status(recorded, failed, with_dc)
 
     def _describe_result_difference(self, trial: Session, start: int, end: int, is_example: bool) -> str:
         """Describe the first of the tried commands that does not have its recorded result, or return "".
@@ -260,16 +272,10 @@ def hash_configuration(world: World) -> str:
     return sha256(json.dumps(summarize_configuration(world), sort_keys=True).encode()).hexdigest()[:16]
 
 
-def _matches_status(world: World, recorded: World) -> bool:
-    """Compare two statuses, but only the fail counts of resources that have failed in the recording."""
-    failed = {resource for resource, _ in read_fail_counts(recorded)}
-    return summarize_status(world, failed) == summarize_status(recorded, failed)
-
-
-def summarize_status(world: World, resources: Container[str] | None = None) -> object:
+def summarize_status(world: World, resources: Container[str] | None = None, with_dc: bool = True) -> object:
     """Return a comparable summary of the machines, the network, the membership, the placement, and the failures.
 
-    If `resources` is given, the failures of other resources are left out.
+    If `resources` is given, the failures of other resources are left out. Without `with_dc`, so is the DC's name.
     """
     machines = {}
     for name, machine in world.machines.items():
@@ -277,7 +283,8 @@ def summarize_status(world: World, resources: Container[str] | None = None) -> o
         machines[name] = machine.power, machine.chains, active_units
     statuses = {}
     for node, view in read_statuses(world).items():
-        membership = view.dc, view.quorate, view.nodes, view.settled
+        dc = view.dc if with_dc else bool(view.dc)
+        membership = dc, view.quorate, view.nodes, view.settled
         failures = {name: counts for name, counts in view.failcounts.items() if resources is None or name in resources}
         statuses[node] = membership, failures
     network = replace(world.network, hypervisor_keys=frozenset())  # Each generated key is different.

@@ -75,6 +75,8 @@ class Lesson:
     pause_seconds : float
         The simulated time that passes before each cell or click while the cluster is healthy. It can change when a
         monitor operation detects a failure, so check the lesson's text after changing it.
+    mentions_dc : bool
+        Whether the text mentions the DC. If not, it does not matter which node is the DC of a learner's cluster.
     """
 
     name: str
@@ -94,6 +96,7 @@ class Lesson:
     prerequisite: int | None = None
     is_core: bool = False
     pause_seconds: float = 60
+    mentions_dc: bool = False
 
     @classmethod
     def from_compiled(cls, name: str, compiled: Mapping[str, Any], folder: Path | None = None) -> Lesson:

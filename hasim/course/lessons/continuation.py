@@ -85,9 +85,14 @@ class ClusterProgress:
         The cell that starts this cluster.
     session : Session
         A session with the recorded header. What it has done so far is never credited to a cell.
+    mentions_dc : bool, default True
+        Whether the text can depend on which node is the DC.
     """
 
-    def __init__(self, cells: Sequence[RecordedCell], opening: int, session: Session) -> None:
+    def __init__(
+        self, cells: Sequence[RecordedCell], opening: int, session: Session, *, mentions_dc: bool = True
+    ) -> None:
+        self._mentions_dc = mentions_dc
         self._cells = cells
         self._opening = opening
         self._initial = session.fork()
@@ -104,7 +109,7 @@ class ClusterProgress:
     @cached_property
     def _checkpoints(self) -> Checkpoints:
         inputs = (data for cell in self._cells[self._opening : self._next_opening] for data in cell.inputs)
-        return Checkpoints(self._initial, inputs)
+        return Checkpoints(self._initial, inputs, mentions_dc=self._mentions_dc)
 
     def compute_checkpoint(self) -> bool:
         """Compute one more recorded state, and return False if all of them are known."""

@@ -18,6 +18,8 @@ _MAX_QUOTE_LENGTH: Final = 90
 _LOG_ENTRY: Final = re.compile(r"[A-Z][a-z]{2} \d+ \d\d:\d\d:\d\d")
 _SENDER: Final = re.compile(r"\b(client|origin)=\S+")
 """The program and the node that sent a request. They depend on how and where the learner typed it."""
+_DC: Final = re.compile(r"Current DC: \S+")
+"""The name of the DC, which is compared with the status if it matters."""
 _DATE: Final = re.compile(r"Last change:.*|([A-Z][a-z]{2} +){1,2}\d+ \d\d:\S+|\w+ \d{4}-\d\d-\d\d")
 _WORD: Final = re.compile(r"[A-Za-z0-9-]+")
 _FINAL_VALUE: Final = re.compile(r":\s+(-?\d+)\s*$")
@@ -95,7 +97,10 @@ def _list_words(line: str, world: World) -> list[str]:
     Most words with digits are times, process IDs, and counters. The exceptions are the name of a node, and a value
     after a label, such as a score. An operation such as ``httpd_monitor_10000`` counts as three words.
     """
-    words = _WORD.findall(_SENDER.sub("", _DATE.sub("", line)))
+    text = line
+    for pattern in (_DATE, _SENDER, _DC):
+        text = pattern.sub("", text)
+    words = _WORD.findall(text)
     stable = [word for word in words if word in world.machines or not re.search(r"\d", word)]
     return stable + _FINAL_VALUE.findall(line)
 
@@ -107,7 +112,7 @@ def _list_id_words(world: World) -> set[str]:
     return {word for element in elements for word in _WORD.findall(element.id)}
 
 
-def describe_status_differences(world: World, recorded: World, lang: str) -> Iterator[str]:
+def describe_status_differences(world: World, recorded: World, lang: str, *, with_dc: bool) -> Iterator[str]:
     """Yield a clause for each difference in the status, with causes before their likely effects."""
     yield from _describe_machines(world, recorded, lang)
     statuses = read_statuses(world)
@@ -119,7 +124,7 @@ def describe_status_differences(world: World, recorded: World, lang: str) -> Ite
     yield from _describe_resources(world, recorded, lang)
     yield from _describe_fail_counts(world, recorded, lang)
     for status, expected in pairs:
-        if status.dc and expected.dc and status.dc != expected.dc:
+        if with_dc and status.dc and expected.dc and status.dc != expected.dc:
             yield translate("lesson.differs.dc", lang, yours=status.dc, theirs=expected.dc)
     yield from _describe_units(world, recorded, lang)
 

@@ -400,7 +400,9 @@ class LessonFollower:
             # The learner may have opened an unrelated session file on the Board.
             is_usable = board is not None and has_same_start(board.session.replay.header, self._cells[opening].header)
             session = board.session if board and is_usable else self._create_session(opening)
-            self._progress[opening] = ClusterProgress(self._cells, opening, session)
+            self._progress[opening] = ClusterProgress(
+                self._cells, opening, session, mentions_dc=self.lesson.mentions_dc
+            )
         return self._progress[opening]
 
     def _decide_entry(self, index: int, *, may_wait: bool = True) -> Entry:

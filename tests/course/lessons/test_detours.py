@@ -37,7 +37,11 @@ def test_own_names_and_another_pace_need_no_reset(place: Place) -> None:
     [
         ("constraints/stickiness", "crm resource meta db set resource-stickiness 20", "output of “crm_simulate"),
         ("screens/start-httpd", "ip addr del 192.168.0.203/24 dev ens33\ncrm resource cleanup vip", "output of “grep"),
-        ("resources/threshold", "reboot", "the DC is node2 instead of node1"),
+        (
+            "fencing/enable",
+            "systemctl restart pacemaker\ncrm resource move web node1 force\ncrm resource clear web",
+            "the DC is node2 instead of node1",
+        ),
     ],
 )
 def test_reset_names_the_difference(name: str, mistake: str, reason: str) -> None:
@@ -61,6 +65,17 @@ def test_reset_names_the_difference(name: str, mistake: str, reason: str) -> Non
 def test_sender_of_a_fencing_request_needs_no_reset(tools: str, node: str, line: str) -> None:
     place = next(place for place in PLACES if (place.name, place.tools) == ("fencing/test", tools))
     outcome = take_detour(place, "by-hand", [{"at": node, "run": line}])
+    assert outcome is not None
+    assert (outcome.reset, outcome.problems) == ("", [])
+
+
+def test_another_dc_needs_no_reset_unless_the_lesson_mentions_it() -> None:
+    place, step = (
+        next(place for place in PLACES if place.name == "resources/threshold"),
+        load_step("resources/threshold"),
+    )
+    inputs = step.parse_inputs(["reboot", step.variant["solution"]], nodes=["node1"])
+    outcome = take_detour(place, "by-hand", [dict(data) for data in inputs])
     assert outcome is not None
     assert (outcome.reset, outcome.problems) == ("", [])
 
