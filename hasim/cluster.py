@@ -104,7 +104,8 @@ class Cluster(Session):
 
 def _list_node_names(nodes: Any, lang: str) -> list[str]:
     """Return valid node names for a number of nodes or a list of names. Raises VerbError."""
-    if isinstance(nodes, bool) or not isinstance(nodes, Integral):
+    is_count = isinstance(nodes, Integral) and type(nodes) is not bool
+    if not is_count:
         return configuration.convert_names(nodes, lang)
     count = int(nodes)
     if not 1 <= count <= MAX_NODES:
