@@ -35,8 +35,6 @@ OVERFLOW = "overflow"
 """The pseudo-selection that identifies the toolbar's overflow menu button."""
 CLEANUP = "cleanup"
 """The pseudo-selection that identifies the toolbar's Clean up button."""
-INVESTIGATION_KEYS = ("u", "r", "s", "l")
-"""The shortcuts that reveal nothing about the cluster: undo, redo, settle and the clock."""
 
 
 class BoardView:
@@ -238,7 +236,7 @@ class BoardView:
 
     def _handle_input(self, message: dict[str, str]) -> None:
         """Handle a click or a key, such as ``{"selection": "node:node1", "item": "reboot"}`` or ``{"key": "u"}``."""
-        if self.controller.investigating and message.get("key") not in INVESTIGATION_KEYS:
+        if self.controller.investigating:
             return
         try:
             if "item" in message:

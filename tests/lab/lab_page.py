@@ -177,7 +177,11 @@ class LabPage:
         elif name == "commands":
             page.click(".hasim-log:visible")
         elif name == "why":
-            page.press(".hasim-action-more:visible", "w")
+            for covering in page.query_selector_all(".hasim-toolbar [aria-pressed=true]:visible"):
+                covering.click()  # The terminal and What if? cover the diagram.
+            resource = page.input_value(".hasim-toolbar select:visible")
+            page.click(f"[data-hasim-playing=false] .hasim-resource[data-key='{resource}']:visible")
+            page.click(".hasim-menu [data-hasim-menu-item=why]")
         else:
             self.choose("overflow", name)
         page.wait_for_selector(content)

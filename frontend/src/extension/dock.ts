@@ -6,6 +6,7 @@ import { createButton, createElement, createNotice } from "../dom";
 import type { DockState } from "../generated/messages";
 import { isMissingModelError } from "../private_api";
 import { chooseLanguage, TEXTS } from "../texts";
+import { linkCardsToDock } from "./board_focus";
 import { BoardFrame } from "./board_frame";
 import { findBoardInView } from "./board_in_view";
 import { CellQueue } from "./cell_queue";
@@ -41,6 +42,7 @@ export class Dock {
   ) {
     area.sidebar.addWidget(new Widget({ node: this.bar }));
     area.sidebar.node.addEventListener("keydown", (event) => this.leaveTerminal(event), { capture: true });
+    linkCardsToDock(panel, area.sidebar.node);
     connection.subscribe(DOCK_TARGET, (state: DockState) => this.receive(state));
     connection.statusChanged.connect(() => this.render());
     resumer.statusChanged.connect(() => this.render());

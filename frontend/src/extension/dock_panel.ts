@@ -93,6 +93,7 @@ export class DockPanel {
     this.isFullscreen = enabled;
     this.app.shell.node.inert = enabled;
     this.sidebar.toggleClass("hasim-fullscreen", enabled);
+    this.sidebar.node.role = enabled ? "main" : null; // Jupyter's own landmarks are inert
     this.sidebar.parent = null;
     if (enabled) Widget.attach(this.sidebar, document.body);
     else {

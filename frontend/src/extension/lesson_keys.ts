@@ -87,14 +87,15 @@ export function attachLessonKeys(app: JupyterFrontEnd, panel: NotebookPanel, flo
     const hasModifier = event.ctrlKey || event.altKey || event.metaKey;
     const isRunKey = event.key === "Enter" && (hasModifier ? !!cell && isHidden(cell) : event.shiftKey);
     if (isRunKey) return void onRun(event, target);
-    if (hasModifier) return;
-    if (!flow.isLesson || !cell || !isOriginal(cell) || !notebook.node.contains(target) || target.closest(TEXT_INPUT))
-      return;
+    if (hasModifier || !flow.isLesson || !cell || !isOriginal(cell) || target.closest(TEXT_INPUT)) return;
+    const isOnBoard = !!target.closest(".hasim-dock");
+    if (!isOnBoard && !notebook.node.contains(target)) return;
+    if (/^\S$/.test(event.key)) (findTerminal(cell) ?? findTerminal(flow.stop))?.focus();
+    if (isOnBoard) return;
     const isEditable = ["shell", "python", "question"].includes(readProgress(cell).kind) && target === cell.node;
     const isAtEnd = event.key === "ArrowDown" && cell === flow.stop;
     if (event.key.length === 1 || isAtEnd || (event.key === "Enter" && !isEditable)) event.stopPropagation();
     if (event.key === " " && target.matches(".jp-Cell, .hasim-card")) event.preventDefault(); // it would scroll past the end of the lesson
-    if (/^\S$/.test(event.key)) (findTerminal(cell) ?? findTerminal(flow.stop))?.focus();
   }
 
   function onEvent(event: Event): void {

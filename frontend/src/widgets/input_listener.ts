@@ -13,6 +13,7 @@ const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, .hasim-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
 const MENU_BUTTONS: Record<string, string> = { [OVERFLOW]: ".hasim-action-more", cleanup: ".hasim-action-cleanup" };
+const CHARACTER = /^\S$/;
 const TERMINAL_KEY = "m";
 const WAITING = "data-hasim-waiting";
 const MENU_CLOSE_DELAY_MS = 60; // the longest that a menu waits for the first frame of the chosen action
@@ -187,9 +188,9 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     Object.assign(box.style, { left: `${left}px`, top: `${top}px` });
   }
 
-  /** Return whether a key is part of a command. A presenter who sees a terminal types without checking the focus. */
+  /** Return whether a key is part of a command. Whoever sees a terminal types without checking the focus. */
   function isMeantForTerminal(key: string): boolean {
-    if (!model.get("large") || !/^\S$/.test(key)) return false;
+    if (!CHARACTER.test(key)) return false;
     return isTerminalRequested || (root.matches(".hasim-terminal-open") && !root.querySelector(".hasim-page-message"));
   }
 
@@ -223,6 +224,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
       event.stopImmediatePropagation();
       return root.querySelector<HTMLElement>(".hasim-terminal-input")?.focus({ preventScroll: true });
     }
+    // Outside projector mode, a character is part of a command. It must not be a shortcut of the notebook either.
+    if (CHARACTER.test(event.key) && !model.get("large")) return event.stopPropagation();
     if (!model.get("known_keys").includes(event.key)) return;
     if (event.key === "Escape" && findView()?.dataset.hasimPlaying === "true") return; // the cluster view skips the animation
     if (event.key === "Escape" && target.closest('.hasim-outage[aria-expanded="true"]')) return; // it closes its card

@@ -1,6 +1,6 @@
 // The context menu of a selection in the diagram, and the toolbar's menu.
 
-import { createButton, createElement } from "../dom";
+import { createBox, createButton, createText } from "../dom";
 import type { MenuMessage } from "../generated/messages";
 
 const MARGIN_PX = 8;
@@ -29,12 +29,14 @@ export function createMenu(
   hasHeading: boolean,
   onChoose: (key: string) => void,
 ): HTMLElement {
-  const box = Object.assign(createElement("div", "hasim-menu"), { lang });
-  box.setAttribute("role", "menu");
-  box.setAttribute("aria-label", title);
-  if (hasHeading) box.appendChild(createElement("div", "", title)).setAttribute("role", "presentation");
+  const list = createBox("");
+  list.setAttribute("role", "menu");
+  const box = createBox("hasim-menu", hasHeading && createText("hasim-menu-heading", title), list);
+  box.lang = lang;
+  box.setAttribute("role", "region"); // the popup is outside all landmarks of the page
+  for (const part of [box, list]) part.setAttribute("aria-label", title);
   for (const [key, label, checked] of items) {
-    const item = box.appendChild(createButton("", label, () => onChoose(key)));
+    const item = list.appendChild(createButton("", label, () => onChoose(key)));
     item.dataset.hasimMenuItem = key;
     item.onmouseenter = () => item.focus();
     item.setAttribute("role", checked === null ? "menuitem" : "menuitemcheckbox");

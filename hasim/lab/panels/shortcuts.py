@@ -1,4 +1,7 @@
-"""The Board's keyboard shortcuts, as a table that is also shown as help."""
+"""The Board's keyboard shortcuts, as a table that is also shown as help.
+
+The page sends single characters only in projector mode. Elsewhere, they are usually part of a command.
+"""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -51,7 +54,7 @@ SHORTCUTS: Final[tuple[KeyboardShortcut, ...]] = (
     KeyboardShortcut(("PageUp",), "shortcut.script_back", lambda controller: controller.lecture.previous_scene()),
     KeyboardShortcut(("h", "."), "shortcut.hidden", _toggle("hidden")),
     KeyboardShortcut(("b",), "shortcut.bilingual", lambda controller: controller.lecture.toggle_bilingual()),
-    KeyboardShortcut(("+", "-"), "shortcut.projector", _toggle("large")),
+    KeyboardShortcut(("-",), "shortcut.projector", _toggle("large")),
     KeyboardShortcut(("Escape",), "shortcut.close", lambda controller: controller.dismiss()),
 )
 

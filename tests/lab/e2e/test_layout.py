@@ -16,18 +16,14 @@ SETTLED = "() => !document.getAnimations().some((each) => each instanceof CSSTra
 
 
 def find_violations(page: Any) -> list[str]:
-    """Run axe on the Board and its menu, and return the serious and critical accessibility violations."""
+    """Run axe on the Board, its menu, and the cards, and return the accessibility violations."""
     from axe_playwright_python.sync_playwright import Axe
 
     page.wait_for_function(SETTLED)
-    include = [[selector] for selector in (".hasim-controls", ".hasim-menu") if page.query_selector(selector)]
+    parts = (".hasim-dock", ".hasim-controls", ".hasim-menu", ".hasim-card")
+    include = [[selector] for selector in parts if page.query_selector(selector)]
     violations = Axe().run(page, context={"include": include}).response["violations"]
-    return [
-        f"{violation['id']}: {node['html'][:160]}"
-        for violation in violations
-        if violation["impact"] in ("serious", "critical")
-        for node in violation["nodes"]
-    ]
+    return [f"{violation['id']}: {node['html'][:160]}" for violation in violations for node in violation["nodes"]]
 
 
 @pytest.mark.exhaustive

@@ -56,7 +56,8 @@ def test_lecture_can_be_controlled_by_keyboard(lab_page: Any) -> None:
     page, keys = lab_page.page, lab_page.page.keyboard
     lab_page.open_lab(CELL, lang="en")
     lab_page.wait_for_board()
-    page.focus(".hasim-cluster-view")  # A learner would reach the view with the Tab key.
+    lab_page.choose("overflow", "large")
+    page.focus(".hasim-fullscreen .hasim-large .hasim-cluster-view")  # A learner would reach the view with the Tab key.
     keys.press("?")
     lab_page.wait_for_text(".hasim-keys", "next event")
     lab_page.save_screenshot("keys")

@@ -36,7 +36,7 @@ def test_dragging_the_threshold_turns_three_kills_into_a_dead_website(lab_page: 
     page.click(".hasim-what-if .noUi-base", position={"x": 70, "y": 1})  # The track, near the second value.
     page.locator(PLOT, has_text="threshold: 2").wait_for()
     page.click(".hasim-what-if-command input")
-    page.keyboard.type("crm configure bogus\n")  # Some of these letters are shortcuts of the Board.
+    page.keyboard.type("crm configure bogus\n")
     page.locator(PLOT, has_text="No such command").wait_for()
     page.click(".hasim-what-if-changes button:has-text('Command')")
     page.locator(PLOT, has_text="threshold: 2").wait_for()

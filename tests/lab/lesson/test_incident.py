@@ -63,7 +63,7 @@ def test_investigation_reveals_nothing(capsys: pytest.CaptureFixture[str]) -> No
     assert len(capsys.readouterr().out.splitlines()) == 1
     before = get_widget_states(panel.board)
     assert values["group"] not in "".join(before)
-    for key in set(HANDLED_KEYS) - set("ursl"):
+    for key in HANDLED_KEYS:
         view._handle_input({"key": key})
     view._handle_input({"selection": "overflow", "item": "next"})
     panel.session.fault("unplug", node=values["home"])

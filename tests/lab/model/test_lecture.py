@@ -349,7 +349,8 @@ def test_shortcuts_trigger_board_actions(board: Board) -> None:
     assert board.controller.panel == "keys"
     board.view._handle_input({"key": "Escape"})
     assert board.controller.panel == ""
-    board.view._handle_input({"key": "+"})
-    assert board.large
+    board.large = True
+    board.view._handle_input({"key": "-"})
+    assert not board.large
     board.view._handle_input({"key": "h"})
     assert board.hidden

@@ -13,6 +13,7 @@ import { type LoadedXterm, loadXterm, XtermScreen } from "./xterm_screen";
 
 const MAX_ROWS = 20;
 const LIVE_SCREEN_ROWS = 24; // in maintenance mode, the resource list of crm_mon ends below row 20
+const MAX_TAP_DISTANCE_PX = 10;
 const SCROLL_KEYS: Record<string, number> = { ArrowUp: -1, ArrowDown: 1 };
 const PAGE_KEYS: Record<string, number> = { PageUp: -1, PageDown: 1 };
 
@@ -64,6 +65,7 @@ export class Pane implements InputView {
 
     this.host.addEventListener("keydown", (event) => this.onKey(event), { capture: true });
     this.body.addEventListener("click", ({ target }) => target === this.body && this.focus());
+    this.listenForTaps();
     this.host.addEventListener("paste", (event) => this.onPaste(event), { capture: true });
     this.host.addEventListener("compositionend", () => {
       if (this.unopenedXterm) setTimeout(() => this.fit());
@@ -74,6 +76,18 @@ export class Pane implements InputView {
 
   send(message: TerminalMessage): void {
     this.model.send(message);
+  }
+
+  /** Focus the screen on a tap. xterm.js cancels the touch events, so no click follows. A swipe only scrolls. */
+  private listenForTaps(): void {
+    let start = { x: 0, y: 0 };
+    this.host.addEventListener("pointerdown", ({ x, y }) => {
+      start = { x, y };
+    });
+    this.host.addEventListener("pointerup", ({ pointerType, x, y }) => {
+      const distance = Math.hypot(x - start.x, y - start.y);
+      if (pointerType !== "mouse" && distance <= MAX_TAP_DISTANCE_PX) this.focus();
+    });
   }
 
   /** Adapt the screen to the pane. This waits until the pane is shown, because xterm.js cannot measure hidden text. */
