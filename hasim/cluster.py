@@ -104,8 +104,7 @@ class Cluster(Session):
 
 def _list_node_names(nodes: Any, lang: str) -> list[str]:
     """Return valid node names for a number of nodes or a list of names. Raises VerbError."""
-    is_count = isinstance(nodes, Integral) and type(nodes) is not bool
-    if not is_count:
+    if not isinstance(nodes, Integral):
         return configuration.convert_names(nodes, lang)
     count = int(nodes)
     if not 1 <= count <= MAX_NODES:
