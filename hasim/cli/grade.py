@@ -21,7 +21,14 @@ from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.exercise_file import find_compiled_file
 from hasim.course.grading.feedback_pages import name_pages, render_feedback, translate_grades
-from hasim.course.grading.gradebook import BOM, LearnerGrades, format_gradebook, list_warnings, summarize_learning_gain
+from hasim.course.grading.gradebook import (
+    BOM,
+    LearnerGrades,
+    format_gradebook,
+    list_file_notices,
+    list_warnings,
+    summarize_learning_gain,
+)
 from hasim.course.grading.report import ClassReport, list_exam_tasks
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, grade_class
@@ -70,13 +77,16 @@ def run(args: Namespace) -> ExitStatus:
     own = list_own_exercises(args.exercises)
     report_path = args.report or _derive_path(args.output, ".html")
     feedback_folder = args.feedback or _derive_path(args.output, "-feedback")
-    submissions = _collect_submissions(args, feedback_folder)
+    submissions, skipped = _collect_submissions(args, feedback_folder)
     sources = _list_sources(args, submissions)
     _check_outputs(args.output, report_path, sources)
     exam_tasks = list_exam_tasks(args.exam, own)
     with show_progress("Grading") as progress:
         learners = grade_class(submissions, options, exam_tasks, progress)
     report = ClassReport(learners, options, exam_tasks)
+    own_files = {os.path.abspath(path) for path in (*sources, args.output, report_path) if path}
+    for message in list_file_notices(learners, [path for path in skipped if str(path) not in own_files], args.lang):
+        print_error(message)
     status = _report_problems(args, learners)
     if summary := summarize_learning_gain(learners, args.lang):
         print(summary, file=sys.stderr)
@@ -102,21 +112,22 @@ def _derive_path(output: str | None, ending: str) -> str:
     return stem + ending if suffix.lower() == ".csv" else ""
 
 
-def _collect_submissions(args: Namespace, feedback_folder: str) -> list[LearnerSubmission]:
-    """Find the submissions and match them to the roster, if there is one."""
+def _collect_submissions(args: Namespace, feedback_folder: str) -> tuple[list[LearnerSubmission], list[Path]]:
+    """Return the submissions, matched to the roster if there is one, and the files that belong to no learner."""
     try:
         roster = parse_roster(read_text(args.roster)) if args.roster else []
     except ValueError as error:
         raise CommandError(f"{args.roster}: {error}", ExitStatus.INVALID_DATA) from error
+    skipped: list[Path] = []
     submissions = [
         submission
-        for submission in find_submissions(args.paths, args.lang, exclude=args.exercises)
+        for submission in find_submissions(args.paths, args.lang, exclude=args.exercises, on_skip=skipped.append)
         if submission.files or submission.learner != Path(feedback_folder).name  # It may be in the class folder.
     ]
     if not submissions:
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
-    return apply_roster(submissions, roster) if roster else submissions
+    return apply_roster(submissions, roster) if roster else submissions, skipped
 
 
 def _list_sources(args: Namespace, submissions: list[LearnerSubmission]) -> list[str]:

@@ -128,6 +128,8 @@ class SessionGrade:
         Whether the exercise has changed since the revision that the session names.
     revision_remark : str
         How the session was graded if it does not name the current revision, or ``""``.
+    is_other_exam : bool
+        Whether the session was rejected because it has another exam number.
     """
 
     learner: str
@@ -159,6 +161,7 @@ class SessionGrade:
     revision: str = ""
     is_superseded: bool = False
     revision_remark: str = ""
+    is_other_exam: bool = False
 
 
 def shorten(text: str, limit: int = MAX_ID_CHARACTERS) -> str:
@@ -286,7 +289,7 @@ def _grade_attempt(
     `revisions` has the instructor's definitions of the exercise, oldest first. The file's header is untrusted, so it
     only selects a revision and a variant.
     """
-    header, _ = parse_session_file(text)
+    header, inputs = parse_session_file(text)
     seed = header.get("seed", 0)
     if not isinstance(seed, int) or seed.bit_length() > MAX_SEED_BITS:
         raise SessionError("seed must be a 64-bit integer")
@@ -294,7 +297,9 @@ def _grade_attempt(
     tables = _select_tables(revisions, grade.revision)
     is_exam_task = tables[0].get("exam")
     if is_exam_task and header.get("exam") != exam:
-        return mark_ungraded(grade, translate("grade.other-exam", lang, number=exam), GradeStatus.REJECTED)
+        other = shorten(str(header.get("exam", "?")))
+        remark = translate("grade.other-exam", lang, exercise=grade.exercise, other=other, number=exam)
+        return mark_ungraded(replace(grade, inputs=len(inputs), is_other_exam=True), remark, GradeStatus.REJECTED)
 
     # Replay the inputs under a header with the grader's language.
     _, _, input_lines = text.lstrip().partition("\n")

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from io import StringIO
+from pathlib import PurePath
 from unicodedata import category, normalize
 
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
@@ -24,7 +25,8 @@ BOM = "\ufeff"
 class LearnerGrades:
     """The grades and remarks for everything that a learner submitted.
 
-    `has_unread_work` says that a file could not be read, or that no file held any saved work.
+    `has_unread_work` says that a file could not be read, or that no file held any saved work. `notices` repeats the
+    remarks on files that were not counted or may be someone else's, with all of their names.
     """
 
     name: str
@@ -33,6 +35,7 @@ class LearnerGrades:
     predictions: tuple[SubmittedAnswer, ...] = ()
     has_unread_work: bool = False
     progress: Mapping[str, Progress] = field(default_factory=dict)
+    notices: tuple[str, ...] = ()
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str, int], lang: str = "en") -> str:
@@ -84,7 +87,7 @@ def is_total_known(learner: LearnerGrades) -> bool:
     statuses = {grade.status for grade in learner.grades}
     # If everything was rejected, the instructor may have given the wrong exam number.
     is_all_rejected = GradeStatus.REJECTED in statuses and GradeStatus.GRADED not in statuses
-    if learner.has_unread_work or is_all_rejected:
+    if learner.has_unread_work or is_all_rejected or _find_other_exam_tasks(learner):
         return False
     # An attempt that could not be graded does not matter if another one has settled the grade of its exercise.
     return all(select_grade(learner, grade.exercise) for grade in learner.grades if grade.status.is_inconclusive)
@@ -93,7 +96,21 @@ def is_total_known(learner: LearnerGrades) -> bool:
 def has_ungraded_work(learner: LearnerGrades, task: str) -> bool:
     """Return whether work that could not be graded belongs to a task, or may belong to it."""
     exercises = {grade.exercise for grade in learner.grades if grade.status.is_inconclusive}
+    exercises |= _find_other_exam_tasks(learner)
     return learner.has_unread_work or task in exercises or "" in exercises
+
+
+def _find_other_exam_tasks(learner: LearnerGrades) -> set[str]:
+    """Return the exam tasks on which a learner has worked only under another exam number."""
+    worked = [grade for grade in learner.grades if grade.inputs]
+    graded = {grade.exercise for grade in worked if grade.status is GradeStatus.GRADED}
+    return {grade.exercise for grade in worked if grade.is_other_exam} - graded
+
+
+def list_file_notices(learners: Iterable[LearnerGrades], skipped: Iterable[PurePath], lang: str) -> list[str]:
+    """Return a line for each file that belongs to no learner, followed by the learners' `notices`."""
+    lines = [translate("grade.no-learner", lang, file=path) for path in skipped]
+    return lines + [f"{learner.name}: {notice}" for learner in learners for notice in learner.notices]
 
 
 def list_warnings(learners: Iterable[LearnerGrades], lang: str) -> list[str]:

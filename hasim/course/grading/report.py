@@ -6,6 +6,7 @@ import warnings
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from os import PathLike, fspath
+from pathlib import Path
 from statistics import mode
 from typing import TYPE_CHECKING
 
@@ -18,6 +19,7 @@ from hasim.course.grading.gradebook import (
     format_total,
     has_ungraded_work,
     list_counted_grades,
+    list_file_notices,
     list_remarks,
     list_warnings,
 )
@@ -276,7 +278,8 @@ def grade_submissions(
     Warns
     -----
     UserWarning
-        For each learner whose points are incomplete because work could not be graded.
+        For each learner whose points are incomplete because work could not be graded, and for files that were not
+        counted or may belong to different learners.
 
     Examples
     --------
@@ -293,8 +296,9 @@ def grade_submissions(
     options = GradingOptions(exam or PRACTICE_EXAM, lang, exercise_file=fspath(exercises))
     own_ids = list_graded_ids(load_exercise_file(exercises)) if exercises else []
     tasks = list_exam_tasks(exam, own_ids)
-    submissions = find_submissions([fspath(path)], lang, exclude=options.exercise_file)
+    skipped: list[Path] = []
+    submissions = find_submissions([fspath(path)], lang, exclude=options.exercise_file, on_skip=skipped.append)
     learners = grade_class(submissions, options, tasks, lambda done, total: None)
-    for message in list_warnings(learners, lang):
+    for message in (*list_file_notices(learners, skipped, lang), *list_warnings(learners, lang)):
         warnings.warn("".join(filter(str.isprintable, message)), stacklevel=2)
     return ClassReport(learners, options, tasks)

@@ -10,6 +10,7 @@ import os
 import signal
 import subprocess
 import sys
+from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -27,9 +28,10 @@ from hasim.course.grading.autograde import (
     mark_ungraded,
     shorten,
 )
+from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX
 from hasim.course.grading.exercise_file import list_lessons_beside
 from hasim.course.grading.gradebook import LearnerGrades
-from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, read_exercise_name
+from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, get_file_kind, read_exercise_name
 from hasim.course.lessons.compiled import Lesson
 from hasim.course.lessons.progress import count_started
 from hasim.i18n import translate
@@ -141,7 +143,7 @@ def grade_class(
     own_lessons = list_lessons_beside(options.exercise_file)
     results = SessionGrader(options).grade_all(submissions, tasks, progress)
     return [
-        _collect_grades(submission, graded, own_lessons, options.lang)
+        _collect_grades(submission, graded, tasks, own_lessons, options.lang)
         for submission, graded in zip(submissions, results, strict=True)
     ]
 
@@ -149,6 +151,7 @@ def grade_class(
 def _collect_grades(
     submission: LearnerSubmission,
     graded: Mapping[SubmittedSession, SessionGrade],
+    tasks: Collection[str],
     own_lessons: Sequence[Lesson],
     lang: str,
 ) -> LearnerGrades:
@@ -164,15 +167,41 @@ def _collect_grades(
         remarks.append(translate("grade.not-on-roster", lang))
     remarks += submission.remarks
     remarks += [f"{session.name}: {grade.remark}" for session, grade in graded.items() if grade.remark]
-    if not grades and submission.unused:
-        remarks.append(translate("grade.no-work", lang, files=_format_file_names(submission.unused)))
-    elif not (grades or remarks or started):
+    # In a learner's own lesson folder, it is normal that most files have nothing to grade.
+    uncounted = {} if submission.is_workspace and grades else _find_uncounted_files(submission, tasks)
+    files_by_message = uncounted | _find_merged_files(submission)
+    remarks += [translate(key, lang, files=_format_file_names(names)) for key, names in files_by_message.items()]
+    notices = tuple(translate(key, lang, files=", ".join(names)) for key, names in files_by_message.items())
+    if not (grades or remarks or started):
         remarks.append(translate("grade.nothing", lang))
 
-    has_work = any((grades, predictions, started))
-    # The submission's own remarks are about files that could not be read. `unused` names those without sessions.
-    has_unread_work = bool(submission.remarks or (submission.unused and not has_work))
-    return LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work, started)
+    has_work = bool(grades) if tasks else any((grades, predictions, started))
+    # The submission's own remarks are about files that could not be read.
+    has_unread_work = bool(submission.remarks or (uncounted and not has_work))
+    return LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work, started, notices)
+
+
+def _find_uncounted_files(submission: LearnerSubmission, tasks: Collection[str]) -> dict[str, list[str]]:
+    """Return the names of the files that have nothing to grade, by the key of the message that says why."""
+    exercises = [(session.name, read_exercise_name(session.text)) for session in submission.sessions]
+    counted = {name for name, exercise in exercises if _should_grade(exercise, tasks)}
+    with_exercises = {name for name, exercise in exercises if exercise}
+    found = {"grade.no-work": set(submission.unused), "grade.no-exam": with_exercises - counted}
+    return {key: sorted(map(shorten, names)) for key, names in found.items() if names}
+
+
+def _find_merged_files(submission: LearnerSubmission) -> dict[str, list[str]]:
+    """Return the names of the files that could belong to different learners, as `_find_uncounted_files` does.
+
+    They were assigned to one learner by their names, or are notebooks with the same exercise.
+    """
+    notebooks_by_exercise = defaultdict(set)
+    for session in submission.sessions:
+        if get_file_kind(session.name) == NOTEBOOK_SUFFIX and (exercise := read_exercise_name(session.text)):
+            notebooks_by_exercise[exercise].add(session.name)
+    groups = (submission.sources, *notebooks_by_exercise.values())
+    names = {name for group in groups if len(group) > 1 for name in group}
+    return {"grade.merged": sorted(map(shorten, names))} if names else {}
 
 
 def _format_file_names(names: Sequence[str]) -> str:

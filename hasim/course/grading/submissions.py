@@ -6,7 +6,7 @@ import errno
 import os
 import re
 from collections import Counter
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from glob import glob
 from itertools import takewhile
@@ -27,11 +27,11 @@ from hasim.i18n import translate
 
 LESSONS_FOLDER = "hasim-lessons"
 """The lesson folder in a learner's home directory."""
-LMS_NAMES = (
-    re.compile(r"(?P<name>[^_/]*)_(?:LATE_|late_)?(?P<id>[1-9]\d*)_(?:\d+_|text\.html|link\.html)"),  # Canvas
-    re.compile(r"(?P<name>.*?)_(?P<id>\d+)_assignsubmission_"),  # Moodle
-)
+CANVAS_NAME = re.compile(r"(?P<name>[^_/]*)_(?:LATE_|late_)?(?P<id>[1-9]\d*)_(?:\d+_|text\.html|link\.html)")
+MOODLE_NAME = re.compile(r"(?P<name>.*?)_(?P<id>\d+)_assignsubmission_")
+LMS_NAMES = (CANVAS_NAME, MOODLE_NAME)
 """How learning management systems name the files and folders in a download of all submissions."""
+SkipHandler = Callable[[Path], None]
 
 
 class _ClassReader:
@@ -56,7 +56,10 @@ class _ClassReader:
                 stem, *_ = re.split(re.escape(suffix), name, flags=re.IGNORECASE)
             learner = stem.removesuffix(".hasim")
         new_reader = SubmissionReader(LearnerSubmission(learner, lms_id), self._lang)
-        return self._readers.setdefault((learner, lms_id), new_reader)
+        reader = self._readers.setdefault((learner, lms_id), new_reader)
+        # Only Moodle's names are unmistakable. "lesson_1_2023_lee.ipynb" merely looks like one from Canvas.
+        reader.submission.sources.add(f"{learner} ({lms_id})" if match and match.re is MOODLE_NAME else name)
+        return reader
 
     def list_submissions(self) -> list[LearnerSubmission]:
         """Return the submissions. Learners who have the same name are told apart by their numbers."""
@@ -66,16 +69,19 @@ class _ClassReader:
         return [reader.finish() for reader in self._readers.values()]
 
 
-def find_submissions(patterns: Sequence[str], lang: str = "en", *, exclude: str = "") -> list[LearnerSubmission]:
+def find_submissions(
+    patterns: Sequence[str], lang: str = "en", *, exclude: str = "", on_skip: SkipHandler = lambda path: None
+) -> list[LearnerSubmission]:
     """Return one submission per learner, sorted by name, including learners without files.
 
     A single folder or zip archive holds a class, with one entry per learner. With several paths, such as
     ``/home/*/hasim-lessons``, each belongs to one learner, unless all are downloads from Moodle or Canvas. `exclude`
-    is an instructor's file in the class folder. Raises OSError for a missing path or an unreadable class archive.
+    is an instructor's file in the class folder. `on_skip` receives each other file that belongs to no learner.
+    Raises OSError for a missing path or an unreadable class archive.
     """
     paths = list(dict.fromkeys(path for item in patterns for path in _expand_pattern(item)))
     by_name: dict[str, LearnerSubmission] = {}
-    for submission in _read_paths(paths, lang, exclude):
+    for submission in _read_paths(paths, lang, exclude, on_skip):
         if submission.learner in by_name:
             by_name[submission.learner].extend(submission)
         else:
@@ -83,29 +89,33 @@ def find_submissions(patterns: Sequence[str], lang: str = "en", *, exclude: str 
     return [by_name[name] for name in sorted(by_name)]
 
 
-def _read_paths(paths: Sequence[Path], lang: str, exclude: str) -> list[LearnerSubmission]:
+def _read_paths(paths: Sequence[Path], lang: str, exclude: str, on_skip: SkipHandler) -> list[LearnerSubmission]:
     """Read class archives, a class folder, a single file, or one path per learner. A learner may occur twice."""
     is_single = len(paths) == 1
     if all(_is_class_archive(path, is_only=is_single) for path in paths):
-        return [submission for path in paths for submission in _read_class_archive(path, lang)]
+        return [submission for path in paths for submission in _read_class_archive(path, lang, on_skip)]
     first = paths[0]
     if is_single and not first.is_dir():  # A single file.
         learners = _ClassReader(lang)
         learners.get_reader(first.name).read_path(first)
         return learners.list_submissions()
     if is_single and first.name != LESSONS_FOLDER:  # A class folder, as opposed to one learner's lessons.
-        return _read_class_folder(first, lang, exclude)
+        return _read_class_folder(first, lang, exclude, on_skip)
     return _read_learner_paths(paths, lang)
 
 
-def _read_class_folder(folder: Path, lang: str, exclude: str) -> list[LearnerSubmission]:
+def _read_class_folder(folder: Path, lang: str, exclude: str, on_skip: SkipHandler) -> list[LearnerSubmission]:
     """Return one submission for each learner who has a file or a subfolder in a folder."""
     learners = _ClassReader(lang)
     excluded_path = os.path.abspath(exclude) if exclude else ""
     for path in sorted(folder.iterdir()):
         is_folder = os.path.isdir(path) or os.path.islink(path)
-        if _is_learner_entry(path.name, is_folder) and str(path) != excluded_path:
+        if str(path) == excluded_path:
+            continue
+        if _is_learner_entry(path.name, is_folder):
             learners.get_reader(path.name).read_path(path)
+        elif _may_be_submitted(path.name):
+            on_skip(path)
     return learners.list_submissions()
 
 
@@ -125,7 +135,9 @@ def _read_learner_paths(paths: Sequence[Path], lang: str) -> list[LearnerSubmiss
         # A folder between the learner's own and the path may be a link, which the reader reports instead of following.
         inner_folders = path.parents[: len(suffix.parts[1:])]
         link = next((folder for folder in inner_folders if os.path.islink(folder)), None)
-        learners.get_reader(name).read_path(link or path)
+        reader = learners.get_reader(name)
+        reader.submission.is_workspace = LESSONS_FOLDER in suffix.parts
+        reader.read_path(link or path)
     return _find_missing_learners(prefix, suffix, by_name, lang) + learners.list_submissions()
 
 
@@ -137,6 +149,11 @@ def _is_learner_entry(name: str, is_folder: bool) -> bool:
     """Return whether an entry at the top of a class folder or archive is a learner's."""
     is_hidden = name.startswith(".") or name in IGNORED
     return not is_hidden and bool(is_folder or get_file_kind(name) or _match_lms_name(name))
+
+
+def _may_be_submitted(name: str) -> bool:
+    """Return whether a person may have submitted an entry, as opposed to a program that leaves hidden files."""
+    return bool(get_file_kind(name)) or not (name.startswith(".") or name in IGNORED)
 
 
 def _is_class_archive(path: Path, *, is_only: bool) -> bool:
@@ -152,7 +169,7 @@ def _is_class_archive(path: Path, *, is_only: bool) -> bool:
     return is_only
 
 
-def _read_class_archive(path: Path, lang: str) -> list[LearnerSubmission]:
+def _read_class_archive(path: Path, lang: str, on_skip: SkipHandler) -> list[LearnerSubmission]:
     """Return one submission for each learner who has a file or a folder in a zip archive."""
     learners = _ClassReader(lang)
     with open_archive(path, lang) as archive:
@@ -169,6 +186,8 @@ def _read_class_archive(path: Path, lang: str) -> list[LearnerSubmission]:
                 is_folder = len(parts) > depth + 1 or entry.is_dir()
                 if is_escaping or _is_learner_entry(name, is_folder):
                     learners.get_reader(name).read_entries(archive, [entry], path)
+                elif _may_be_submitted(name):
+                    on_skip(path.joinpath(*parts))
     submissions = learners.list_submissions()
     for submission in submissions:
         submission.files.append(path)

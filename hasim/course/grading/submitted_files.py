@@ -76,7 +76,8 @@ class LearnerSubmission:
     """A learner's sessions, and any problems in collecting them.
 
     `lms_id` is the learner's number in a learning management system. `files` are the real files that were read, and
-    `unused` names the submitted files that hold no sessions.
+    `unused` names the submitted files that hold no exercises. `sources` has the names of the files and folders that
+    were assigned to the learner. `is_workspace` is true for a learner's own lesson folder, which has unopened lessons.
     """
 
     learner: str
@@ -88,6 +89,8 @@ class LearnerSubmission:
     predictions: dict[str, SubmittedAnswer] = field(default_factory=dict)
     is_on_roster: bool = True
     done_keys: set[str] = field(default_factory=set)
+    sources: set[str] = field(default_factory=set, compare=False)
+    is_workspace: bool = False
 
     def extend(self, other: LearnerSubmission) -> None:
         """Add another submission of the same learner."""
@@ -96,6 +99,8 @@ class LearnerSubmission:
         self.remarks += other.remarks
         self.unused += other.unused
         self.done_keys |= other.done_keys
+        self.sources |= other.sources
+        self.is_workspace |= other.is_workspace
         self.predictions = other.predictions | self.predictions
 
 
@@ -160,7 +165,7 @@ class SubmissionReader:
         """Add the work that counts to the submission, and return it. Call this once, after all files are read."""
         for file in select_work(self._files, self._notebooks):
             work = file.work
-            self._add_sessions(file.path.name, [*work.attempts.values(), *work.sessions.values()], file.modified)
+            self._add_sessions(file.path, [*work.attempts.values(), *work.sessions.values()], file.modified)
             self._add_predictions(work)
             # These keys mark the lesson cards that the learner has finished.
             done_keys = list(work.select(DONE_PREFIX).answers)
@@ -197,8 +202,8 @@ class SubmissionReader:
                 continue
             elif stat.S_ISLNK(entry.external_attr >> 16):  # The upper 16 bits are the Unix file mode.
                 self._report(parts[-1], "grade.link")
-            elif HIDDEN_FOLDER in parts and not get_file_kind(parts[-1]):  # The learner did not mean to submit it.
-                continue
+            elif (HIDDEN_FOLDER in parts or parts[-1].startswith(".")) and not get_file_kind(parts[-1]):
+                continue  # The learner did not mean to submit it.
             elif not entry.is_dir():
                 self._read_entry(archive, entry, path.joinpath(*parts), depth)
 
@@ -271,13 +276,14 @@ class SubmissionReader:
         except (OSError, ValueError) as error:
             self._report(name, "grade.unreadable", reason=getattr(error, "strerror", None) or error)
 
-    def _add_sessions(self, name: str, texts: list[str], modified: float) -> None:
-        """Add the sessions from the file `name`, up to a limit. A notebook without an exercise is noted as unused."""
+    def _add_sessions(self, path: PurePath, texts: list[str], modified: float) -> None:
+        """Add the sessions from a file, up to a limit. One without an exercise is unused, unless it is an autosave."""
+        name = path.name
         room = MAX_FILES - len(self.submission.sessions)
         self.submission.sessions += [SubmittedSession(name, text, modified) for text in texts[:room]]
         if len(texts) > room:
             self._report("", "grade.too-many-files", count=MAX_FILES)
-        if get_file_kind(name) == NOTEBOOK_SUFFIX and not any(map(read_exercise_name, texts[:room])):
+        if HIDDEN_FOLDER not in path.parts and all(read_exercise_name(text) == "" for text in texts):
             self.submission.unused.append(name)
 
     def _add_predictions(self, record: NotebookRecord) -> None:

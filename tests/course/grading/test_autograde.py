@@ -104,7 +104,7 @@ def test_invalid_language_does_not_affect_grade(lang: object) -> None:
 
 def test_wrong_exam_number_is_rejected() -> None:
     text = get_exercise("exam/maintain", 7).setup.create_session("en", "exam/maintain").dumps()
-    assert grade_session("a", text).remark == "the exam number is not 1"
+    assert grade_session("a", text).remark == "the work on exam/maintain with exam number 7 does not count for exam 1"
     assert grade_session("a", text, exam=7).remark == ""
 
 

@@ -83,9 +83,9 @@ def test_modules_in_class_folder_are_not_imported(tmp_path: Path, monkeypatch: p
     assert grade_files(tmp_path, hanako=dump_session())["hanako"].remarks == ()
 
 
-def test_session_without_exercise_is_ignored(tmp_path: Path) -> None:
+def test_session_without_exercise_is_listed(tmp_path: Path) -> None:
     learners = grade_files(tmp_path, hanako='{"hasim": 1, "scenario": "tutorial"}\n')
-    assert learners["hanako"] == LearnerGrades("hanako", (), ("nothing submitted",))
+    assert (learners["hanako"].grades, learners["hanako"].remarks) == ((), ("no saved exercises in hanako.jsonl",))
 
 
 def test_remaining_sessions_are_skipped_after_repeated_timeouts(

@@ -1,0 +1,111 @@
+"""Tests that ``hasim grade`` says what became of every submitted file, and of work on another exam."""
+
+import csv
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+
+from hasim.cli import main
+from hasim.course.grading import runner
+from hasim.course.grading.autograde import SessionGrade, grade_session
+from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
+from hasim.course.grading.submitted_files import read_exercise_name
+from hasim.course.learner.record import METADATA_KEY, NotebookRecord
+
+pytestmark = pytest.mark.slow
+
+
+def dump_notebook(*exercises: str) -> str:
+    sessions = {name: json.dumps({"hasim": 1, "exercise": name}) for name in exercises}
+    return json.dumps({"cells": [], "metadata": {METADATA_KEY: NotebookRecord(sessions).to_json()}})
+
+
+EXAM, LESSON, BLANK = dump_notebook("exam/build"), dump_notebook("failover/bring-back"), dump_notebook()
+
+
+@pytest.fixture(autouse=True)
+def _pass_every_session(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def grade(data: bytes, _: object) -> SessionGrade:
+        return SessionGrade("", read_exercise_name(data.decode()) or "", done=True, points=100)
+
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(runner, "_grade_in_subprocess", grade)
+
+
+def write_class(files: dict[str, str]) -> None:
+    """Write the folder ``class`` and the archive ``class.zip``."""
+    for name, text in files.items():
+        Path("class", name).parent.mkdir(parents=True, exist_ok=True)
+        Path("class", name).write_text(text, encoding="utf-8")
+    shutil.make_archive("class", "zip", "class")
+
+
+@pytest.mark.parametrize("path", ["class", "class.zip"])
+def test_exactly_the_uncounted_files_are_listed(path: str, capsys: pytest.CaptureFixture[str]) -> None:
+    uncounted = {
+        "bo.html": "",
+        ".cy.ipynb": EXAM,
+        "ann/lesson.ipynb": LESSON,
+        "ann/playground.hasim.jsonl": '{"hasim": 1}',
+        "ann/essay.pdf": "",
+        **{f"ann/blank-{number}.ipynb": BLANK for number in range(30)},
+    }
+    quiet = {"ann/exam.ipynb": EXAM, "di.ipynb": EXAM, ".DS_Store": "", "ann/.DS_Store": ""}
+    write_class(uncounted | quiet)
+    assert main(["grade", path, "--exam", "7", "--lang", "en"]) == 0
+    errors = capsys.readouterr().err
+    assert [name for name in uncounted | quiet if Path(name).name in errors] == list(uncounted)
+
+
+@pytest.mark.parametrize("path", ["class", "class.zip"])
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"lesson_1_20231236_lee.ipynb": LESSON, "lesson_1_20231237_kim.ipynb": EXAM},
+        {"week.ipynb.lee.ipynb": LESSON, "week.ipynb.kim.ipynb": EXAM},
+        {"Ann Lee.ipynb": LESSON, "annlee.ipynb": EXAM},
+        {"group/lee.ipynb": EXAM, "group/kim.ipynb": EXAM},
+    ],
+)
+def test_merged_files_are_named(path: str, files: dict[str, str], capsys: pytest.CaptureFixture[str]) -> None:
+    write_class(files | {"di.ipynb": EXAM})
+    Path("roster.txt").write_text("Ann Lee\nDi\n", encoding="utf-8")
+    main(["grade", path, "--roster", "roster.txt", "--lang", "en"])
+    output = capsys.readouterr()
+    notice = "counted as the work of one learner: " + ", ".join(sorted(Path(name).name for name in files))
+    assert notice in output.out
+    assert notice in output.err
+
+
+def test_expected_files_cause_no_notice(capsys: pytest.CaptureFixture[str]) -> None:
+    moodle = {"Bo_1_assignsubmission_file_a.ipynb": EXAM, "Bo_1_assignsubmission_file_b.ipynb": LESSON}
+    write_class({**moodle, "roster.csv": "Bo", "grades.csv": "", "grades.html": ""})
+    assert main(["grade", "class", "--roster", "class/roster.csv", "-o", "class/grades.csv"]) == 0
+    write_class({"ann/hasim-lessons/a.ipynb": LESSON, "ann/hasim-lessons/b.ipynb": BLANK})
+    assert main(["grade", "class/*/hasim-lessons"]) == 0
+    assert "hasim: " not in capsys.readouterr().err
+
+
+def test_lesson_submitted_instead_of_exam_is_not_zero(capsys: pytest.CaptureFixture[str]) -> None:
+    write_class({"ann.ipynb": LESSON})
+    assert main(["grade", "class", "--exam", "7", "--lang", "en"]) == 2
+    (row,) = csv.DictReader(capsys.readouterr().out.splitlines())
+    assert (row["total"], row["remarks"]) == ("", "no exam tasks in ann.ipynb")
+
+
+@pytest.mark.parametrize(
+    ("practice_inputs", "exam_inputs", "cells"),
+    [(1, None, ["100", "", ""]), (1, 0, ["100", "", ""]), (1, 1, ["100", "0", "100"]), (0, None, ["100", "", "100"])],
+)
+def test_total_is_blank_if_a_task_has_work_only_in_another_exam(
+    practice_inputs: int, exam_inputs: int | None, cells: list[str]
+) -> None:
+    header = json.dumps({"hasim": 1, "exercise": "exam/protect", "exam": 1}) + "\n"
+    practice = grade_session("", header + '{"at": "node1", "run": "true"}\n' * practice_inputs, exam=4711)
+    grades = [SessionGrade("", "exam/build", done=True, points=100, inputs=9), practice]
+    if exam_inputs is not None:
+        grades.append(SessionGrade("", "exam/protect", inputs=exam_inputs))
+    table = format_gradebook([LearnerGrades("ann", tuple(grades))], {"exam/build": 100, "exam/protect": 100})
+    assert table.splitlines()[1].split(",")[1:4] == cells
