@@ -425,7 +425,13 @@ class Task:
         removable = self.variant.get("removes", ())
         healthy = surveys.get("healthy")
         return find_harm(
-            surveys["start"], surveys["solved"], attempt, healthy=healthy, removable=removable, is_step=self.is_step
+            surveys["start"],
+            surveys["solved"],
+            attempt,
+            healthy=healthy,
+            removable=removable,
+            is_step=self.is_step,
+            is_exam=self.is_exam,
         )
 
     def _list_warnings(self, session: Session, lang: str, checkpoint: World | None) -> tuple[str, ...]:

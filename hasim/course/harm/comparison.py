@@ -36,6 +36,7 @@ class SurveyComparison:
     healthy: Survey | None = None
     removable: Collection[str] = ()
     is_step: bool = False
+    is_exam: bool = False
     original: SurveyComparison | None = None
 
     def reboot(self) -> SurveyComparison:

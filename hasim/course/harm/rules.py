@@ -58,6 +58,7 @@ def find_harm(
     healthy: Survey | None = None,
     removable: Collection[str] = (),
     is_step: bool = False,
+    is_exam: bool = False,
     rules: Sequence[Rule] = (),
 ) -> Iterator[Harm]:
     """Compare an attempt at a task with the initial and the solved cluster.
@@ -72,6 +73,8 @@ def find_harm(
         The primitives that the learner may delete or replace.
     is_step : bool, default False
         Whether the task is a step, which starts from the learner's own cluster and may break it on purpose.
+    is_exam : bool, default False
+        Whether the task is part of the exam, in which only the goals can require the removal of a hazard.
     rules : sequence of callable, optional
         The rules to apply. The default is `STEP_RULES` or `GRADED_RULES`.
 
@@ -80,7 +83,7 @@ def find_harm(
     Harm
         Causes come before their likely consequences, and trials on a copy run last.
     """
-    case = SurveyComparison(start, solved, attempt, healthy, removable, is_step)
+    case = SurveyComparison(start, solved, attempt, healthy, removable, is_step, is_exam)
     default_rules = STEP_RULES if is_step else GRADED_RULES
     for rule in rules or default_rules:
         yield from rule(case)
@@ -102,7 +105,7 @@ def find_leftovers(case: SurveyComparison) -> Iterator[Harm]:
 def find_new_hazards(case: SurveyComparison) -> Iterator[Harm]:
     """Find settings from the catalog of hazards, which remove a protection even if everything runs."""
     known = {hazard.key for survey in case.references for hazard in survey.hazards}
-    if case.is_step:  # Only graded work must also remove the hazards that it started with.
+    if case.is_step or case.is_exam:  # Only exercises and incidents must also remove the hazards that they start with.
         original = case.original or case  # If `case` is after a reboot, use the comparison before it.
         known |= {hazard.key for hazard in original.start.hazards}
     for hazard in case.attempt.hazards:

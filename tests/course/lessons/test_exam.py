@@ -53,6 +53,58 @@ def test_each_exam_is_solvable(number: int, name: str) -> None:
     assert [] == [text for text, met in verdict.goals if not met]
 
 
+SWITCH = "crm configure primitive st stonith:fence_apc params ip=192.168.0.250 username=apc password=apc"
+LITERAL_ANSWERS = {
+    "exam/build": [
+        SWITCH + ' pcmk_host_map="node1:1;node2:2"',
+        "crm configure primitive {address} IPaddr2 params ip={ip} nic=ens33 cidr_netmask=24 op monitor interval=10s",
+        (
+            "crm configure primitive {server} apache params configfile=/etc/httpd/conf/httpd.conf"
+            " statusurl=http://127.0.0.1/server-status op monitor interval=10s meta migration-threshold={crashes}"
+        ),
+        "crm configure colocation together inf: {address} {server}",  # The task does not name a direction.
+        "crm configure order in-turn Mandatory: {address} {server}",
+        "crm configure location home {server} 50: {home}",
+        "crm configure rsc_defaults resource-stickiness=100",
+    ],
+    "exam/protect": [
+        SWITCH + ' pcmk_host_map="{node1}:1;{node2}:2;{node3}:3" pcmk_delay_base={delay}',
+        "crm configure property stonith-enabled=true",
+    ],
+    "exam/maintain": [
+        "ssh {passive_node} sed -i /{directive}/d {file}",
+        "crm configure delete {constraint}",
+        "crm resource meta httpd set failure-timeout {minutes}m",
+        "ssh {passive_node} reboot",
+        "reboot",
+        "crm resource ban web {there}",
+        "crm resource clear web",
+    ],
+}
+"""Commands that do what a task states and nothing else, unlike the sample solutions, which follow good practice."""
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("number", [4711, *range(2, 21)])
+@pytest.mark.parametrize("name", NAMES)
+def test_literal_answer_earns_full_points(number: int, name: str) -> None:
+    task = get_exercise(name, number)
+    if task.incident:
+        answer = next(iter(task.variant["alternatives"].values()))
+    else:
+        answer = [line.format_map(task.values) for line in LITERAL_ANSWERS[name]]
+    result = task.evaluate(apply_inputs(number, name, task.parse_inputs(answer)))
+    assert result, (result.goals, result.hint)
+
+
+@pytest.mark.exhaustive
+def test_wrong_node_does_not_fail_the_monitor_goal() -> None:
+    task = get_exercise("exam/build")
+    move = task.parse_inputs([f"crm node {verb} {task.values['home']}" for verb in ("standby", "online")])
+    result = task.evaluate(apply_inputs(PRACTICE_EXAM, task.name, (*task.list_solution(), *move)))
+    assert [is_met for _, is_met in result.goals[:3]] == [False, True, True]
+
+
 @pytest.mark.parametrize("name", NAMES)
 def test_solution_of_another_exam_is_rejected(name: str) -> None:
     try:
