@@ -17,6 +17,7 @@ import {
   isPlainCode,
 } from "./cell_kinds";
 import { type Connection, OPEN_CELL_CODE } from "./connection";
+import { readExamNumber, showsOtherExam } from "./exam_number";
 import { getLanguage, getSource, isCodeCell } from "./notebooks";
 
 const SKIPPED_KEY = "hasim_skipped";
@@ -88,6 +89,8 @@ export class LessonFlow {
   private sizeObserver: ResizeObserver | undefined;
   private readonly controls = new WeakMap<Cell, HTMLElement>();
   private readonly opened = new WeakSet<Cell>();
+  /** The exam number with which a card was last reopened. */
+  private readonly examNumbers = new WeakMap<Cell, string>();
 
   constructor(
     private readonly panel: NotebookPanel,
@@ -295,6 +298,20 @@ export class LessonFlow {
     });
     if (this.isLesson && !isPlaying && progress[stop]?.state === "new" && isCardKind(progress[stop].kind))
       this.openIfReached(stop, progress);
+    if (first) void this.followExamNumber(first);
+  }
+
+  /** Reopen the cards of another exam once the learner has left the number, even without running its cell. */
+  private async followExamNumber(first: Cell): Promise<void> {
+    const number = readExamNumber(first);
+    if (!number || !this.hasUserActed || this.isResuming || this.connection.isCutOff) return;
+    if (first.editor?.hasFocus() || this.cells.some(isRunning)) return;
+    const outdated = this.cells.filter((cell) => this.examNumbers.get(cell) !== number && showsOtherExam(cell, number));
+    if (!outdated.length) return;
+    for (const cell of outdated) this.examNumbers.set(cell, number);
+    await this.wake();
+    await this.open(first);
+    await Promise.all(outdated.map((cell) => this.open(cell)));
   }
 
   /** Open a card once the code above it has run and its place is on the screen. */

@@ -31,6 +31,7 @@ from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
     render_checklist,
+    render_exam_number,
     render_hint,
     render_instruction,
     render_note,
@@ -499,7 +500,7 @@ class ExercisePanel:
         if self._is_showing_trial:
             self.card.show(
                 "done" if self.result else "open",
-                render_instruction(self.exercise.title.render(self.lang)),
+                self._render_heading(),
                 feedback=self._trial_html + render_note(remark),
                 actions=self._list_trial_actions(),
                 has_terminal=True,
@@ -509,22 +510,27 @@ class ExercisePanel:
         else:
             self._render_task(self.exercise, remark)
 
+    def _render_heading(self, text: str = "", progress: str = "") -> str:
+        """Render the title and the instruction, below the exam number if there is one."""
+        instruction = render_instruction(self.exercise.title.render(self.lang), text, progress)
+        number = self.exercise.setup.metadata.get("exam")
+        return instruction if number is None else render_exam_number(number, self.lang) + instruction
+
     def _render_task(self, task: Task, remark: str) -> None:
         """Show the transcript of a passed task, or else its instruction, goals, and terminal."""
-        title = task.title.render(self.lang)
         attempt = _find_passed_attempt(task) if self.is_graded else ""
         notes = self._render_grading_notes(task, has_passed=bool(attempt)) + render_note(remark)
         progress = self._progress.render(self.lang)
         verdict = self._render_verdict()
         actions = self._list_actions()
         if self.result:  # A result is true only if the task is solved.
-            instruction = render_instruction(title, "", progress)
+            instruction = self._render_heading("", progress)
             transcript = self.card.render_transcript(self._checked_session.history)
             self.card.show("done", instruction, feedback=notes, details=transcript, verdict=verdict, actions=actions)
             return
         self.card.show(
             "open",
-            render_instruction(title, task.text.render(self.lang), progress),
+            self._render_heading(task.text.render(self.lang), progress),
             feedback=self._render_goals() + notes,
             details=self._render_hints(),
             verdict=verdict,
@@ -629,7 +635,7 @@ class ExercisePanel:
         actions.append(self._create_action("check", self._check_and_play, enabled=self.answer and not verdict))
         self.card.show(
             "done" if verdict else "open",
-            render_instruction(quiz.title.render(lang), quiz.text.render(lang), self._progress.render(lang)),
+            self._render_heading(quiz.text.render(lang), self._progress.render(lang)),
             feedback=feedback + render_note(remark),
             details=self._render_hints(),
             verdict=verdict,

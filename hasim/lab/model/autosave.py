@@ -364,6 +364,7 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     """Return the autosave file for a new Board, or None. `setting` is the Board's `autosave` argument.
 
     The name is ``NOTEBOOK.CELL.hasim.jsonl``, with ``CELL-2`` for the second Board that one run of a cell creates.
+    In an exam, ``CELL`` also depends on the exam number, so that the work on each exam is kept.
     """
     folder = get_autosave_folder(setting)
     if folder is None:
@@ -373,12 +374,29 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     number = board_count + 1 if run == last_run else 1
     _boards_per_cell[cell] = (run, number)
     counter = "" if number == 1 else f"-{number}"
-    suffix = f".{cell}{counter}{AUTOSAVE_SUFFIX}"
-    path = folder / f"{get_notebook_name(folder)}{suffix}"
+    name, key = get_notebook_name(folder), f"{cell}{counter}"
+    path = folder / f"{name}.{key}{AUTOSAVE_SUFFIX}"
+    # A session that was saved under the plain name stays there, but only for its own exam.
+    if "exam" in header and _read_exam_number(path, key) != header["exam"]:
+        exam_cell = hash_text(f"{cell} exam {header['exam']}")
+        path = folder / f"{name}.{exam_cell}{counter}{AUTOSAVE_SUFFIX}"
     with suppress(OSError):  # an error is reported when the file is written
         if folder.name == HIDDEN_FOLDER:
             create_autosave_folder(folder)
     return str(path)
+
+
+def _read_exam_number(path: Path, record_key: str) -> object:
+    """Return the exam number of the session that a Board with this autosave file would resume, or None."""
+    text = ""
+    with suppress(OSError):
+        text = HostStorage().read(str(path))
+    if RECORD.is_connected:
+        text = RECORD.get_session(record_key, text)
+    with suppress(SessionError):
+        if contents := autosave_journal.parse_journal(text):
+            return contents.header.get("exam")
+    return None
 
 
 def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:

@@ -146,6 +146,12 @@ def render_instruction(title: str, text: str = "", progress: str = "") -> str:
     return f'<div>{corner}<b class="hasim-card-title">{escape(title)}</b> {render_markdown(text) if text else ""}</div>'
 
 
+def render_exam_number(number: int, lang: str) -> str:
+    """Render the line above an exam task. The page compares its attribute with the number in the set-up cell."""
+    text = translate("exercise.exam_number", lang, number=number)
+    return f'<div data-hasim-exam="{number}"><b>{escape(text)}</b></div>'
+
+
 def render_credit(steps: Iterable[Step], lang: str) -> str:
     """Render the note for a cell that the learner has anticipated, and what its commands would have printed."""
     printed = translate_notices("".join(step.result.stdout + step.result.stderr for step in steps), lang)

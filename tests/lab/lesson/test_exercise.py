@@ -1,5 +1,6 @@
 """Tests that the exercise panel shows goals and hints without revealing the solution."""
 
+import re
 from dataclasses import replace
 from pathlib import Path
 
@@ -153,6 +154,31 @@ def cell(name: str, lang: str = "en") -> ExercisePanel:
     """Simulate running an exercise's cell."""
     autosave._boards_per_cell.clear()
     return exercise(name, lang=lang)
+
+
+@pytest.mark.parametrize("is_connected", [True, False])
+@pytest.mark.parametrize("has_plain_name", [True, False])
+@pytest.mark.exhaustive(sample=2)
+def test_each_exam_number_keeps_its_own_work(
+    folder: Path, monkeypatch: pytest.MonkeyPatch, is_connected: bool, has_plain_name: bool
+) -> None:
+    def open_task(number: int) -> ExercisePanel:
+        autosave._boards_per_cell.clear()
+        panel = exercise("exam/build", lang="en", hints=False, exam=number)
+        assert f"Exam number {number}<" in panel.card.html
+        assert panel.session.replay.header["exam"] == number
+        return panel
+
+    monkeypatch.setattr(autosave, "get_cell_id", lambda: "task-1")
+    monkeypatch.setattr(RECORD, "is_connected", is_connected)
+    with monkeypatch.context() as patch:
+        if has_plain_name:  # Earlier versions saved every exam under the name of its cell.
+            patch.setattr(autosave, "_read_exam_number", lambda *_: 7)
+        open_task(7).session.run("node1", "echo 7")
+    for number in (4711, 1):
+        open_task(number).session.run("node1", f"echo {number}")
+    for number in (7, 4711, 1):
+        assert re.findall(r"echo (\d+)", open_task(number).session.dumps()) == [str(number)]
 
 
 @pytest.mark.exhaustive(sample=1)
