@@ -10,6 +10,7 @@ import signal
 from argparse import Namespace
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
+from importlib.metadata import PackageNotFoundError, version
 from itertools import count, product
 from pathlib import Path
 from tempfile import TemporaryFile
@@ -54,6 +55,8 @@ NO_LANGUAGE_SERVERS_OPTION = "--LanguageServerManager.autodetect=False"
 """The search for language servers runs npm in a thread that can outlive the server."""
 SINGLE_KERNEL_OPTION = "--KernelSpecManager.allowed_kernelspecs=python3"
 """A notebook could otherwise name a kernel that imports modules from its folder."""
+SAFE_JUPYTERLAB = (4, 7, 0)
+"""Some earlier versions trust a crafted notebook when it is saved, and run its script after the next reload."""
 SESSION_SUFFIXES = (".jsonl", ".jsonl.gz", ".jsonl.bz2")
 
 EXAMPLES = (
@@ -265,6 +268,7 @@ def _build_notebook(code: str) -> dict[str, Any]:
 
 def open_lab(folder: Path, notebook: Path, lang: str, *, verbose: bool = False) -> None:
     """Run JupyterLab on `folder` with the notebook open until it is stopped. Raise `CommandError` if it fails."""
+    _warn_about_old_jupyterlab(lang)
     for name in ("JUPYTER_CONFIG_PATH", "JUPYTER_PATH"):
         os.environ[name] = os.pathsep.join(filter(None, [str(SETTINGS), os.environ.get(name)]))
     with nullcontext() if verbose else _hide_log(lang):
@@ -275,6 +279,14 @@ def open_lab(folder: Path, notebook: Path, lang: str, *, verbose: bool = False) 
         signal.signal(signal.SIGINT, lambda *_: server.stop(from_signal=True))
         server.start()
     print("\n" + translate("launch.stopped", lang))
+
+
+def _warn_about_old_jupyterlab(lang: str) -> None:
+    with suppress(PackageNotFoundError):  # Starting the server reports this.
+        installed = version("jupyterlab")
+        if tuple(map(int, re.findall(r"\d+", installed))) < SAFE_JUPYTERLAB:
+            safe = ".".join(map(str, SAFE_JUPYTERLAB))
+            print_error(translate("launch.old_jupyterlab", lang, installed=installed, safe=safe))
 
 
 def _create_server(folder: Path, notebook: Path) -> ServerApp:

@@ -12,6 +12,7 @@ import urllib.request
 from itertools import count
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock, patch
 
 import pytest
 from jupyter_client.manager import start_new_kernel
@@ -42,6 +43,19 @@ def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path, 
     monkeypatch.setenv("HASIM_LESSONS", str(tmp_path / "mine"))
     monkeypatch.setenv("LC_ALL", "C.UTF-8")
     return calls
+
+
+@pytest.mark.parametrize(
+    ("version", "warns"), [("4.2.0", True), ("4.6.0", True), ("4.7.0", False), ("4.10.0a1", False)]
+)
+def test_lab_warns_about_old_jupyterlab(
+    version: str, warns: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(lab, "version", lambda _: version)
+    monkeypatch.setattr(lab, "_create_server", Mock(side_effect=KeyboardInterrupt))
+    with patch.dict(os.environ), pytest.raises(KeyboardInterrupt):
+        lab.open_lab(tmp_path, Path("a.ipynb"), "en", verbose=True)
+    assert (f"JupyterLab {version}" in capsys.readouterr().err) is warns
 
 
 def test_lab_opens_copy_of_first_lesson(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
