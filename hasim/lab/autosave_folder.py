@@ -9,7 +9,7 @@ from typing import Any
 
 from IPython.core.getipython import get_ipython
 
-from hasim.course.learner.record import sanitize_name
+from hasim.course.learner.record import format_autosave_name, sanitize_name
 from hasim.host_files import HIDDEN_FOLDER
 
 ENV_VARIABLE = "HASIM_AUTOSAVE"
@@ -70,17 +70,19 @@ def _get_session_name() -> str:
 
 def get_notebook_name(folder: Path) -> str:
     """Return the notebook's name in an autosave folder. In a shared folder, it ends with a hash of the path."""
-    elsewhere = folder != get_notebook_folder() / HIDDEN_FOLDER
     path = _get_session_name()
-    stem = sanitize_name(Path(path).stem) or "session"
-    return f"{stem}-{hash_text(f'{get_notebook_folder()}/{path}')}" if elsewhere else stem
+    stem = Path(path).stem or "session"
+    if folder == get_notebook_folder() / HIDDEN_FOLDER:
+        return format_autosave_name(stem)
+    return f"{sanitize_name(stem)}-{hash_text(f'{get_notebook_folder()}/{path}')}"
 
 
 def is_notebook_missing(folder: Path, name: str) -> bool:
     """Return whether the notebook with a name in an autosave folder no longer exists, as after a rename."""
     if folder != get_notebook_folder() / HIDDEN_FOLDER:  # A shared folder also has the files of notebooks elsewhere.
         return False
-    return all(sanitize_name(notebook.stem) != name for notebook in folder.parent.glob("*.ipynb"))
+    stems = [notebook.stem for notebook in folder.parent.glob("*.ipynb")]
+    return all(name not in (format_autosave_name(stem), sanitize_name(stem)) for stem in stems)
 
 
 def hash_text(text: str) -> str:

@@ -24,6 +24,7 @@ from hasim.course.learner.copies import Owner, RecordCopy, contains, is_session_
 from hasim.course.learner.record import MAX_SESSION_CHARACTERS, RECORD_SUFFIX, NotebookRecord
 from hasim.host_files import HostStorage, create_autosave_folder, refuse_links
 from hasim.lab.autosave_folder import AUTOSAVE_SUFFIX, get_notebook_name, get_notebook_path, is_notebook_missing
+from hasim.lab.old_autosaves import rename_old_autosaves
 
 BACKUP_SUFFIX: Final = ".backup.json"
 UNREAD_SUFFIX: Final = ".backup.unread"
@@ -46,6 +47,7 @@ class RecordFolder:
     """The files of this kernel's notebook in an autosave folder. Methods that write raise OSError on failure."""
 
     def __init__(self, path: Path) -> None:
+        rename_old_autosaves(path)
         self._path = path
         self._name = get_notebook_name(path)
         self._storage = HostStorage([get_notebook_path()])

@@ -11,7 +11,7 @@ from typing import Any
 from unittest.mock import patch
 from uuid import uuid4
 
-from hasim.course.learner.record import METADATA_KEY
+from hasim.course.learner.record import METADATA_KEY, format_autosave_name
 from hasim.lab import autosave_folder, record
 from hasim.lab.record import RecordKeeper, RecordMessage
 
@@ -77,7 +77,8 @@ class RecordPage:
         with self.use_kernel(is_delivered=is_delivered) as kernel:
             text = (kernel.get_session("cell") or HEADER) + json.dumps({"at": "node1", "run": f"echo {word}"}) + "\n"
             kernel.update_session("cell", text)
-        (self.path.parent / ".hasim" / f"{self.path.stem}.cell.hasim.jsonl").write_text(text, "utf-8")
+        name = format_autosave_name(self.path.stem)
+        (self.path.parent / ".hasim" / f"{name}.cell.hasim.jsonl").write_text(text, "utf-8")
 
     def save(self, *, tells_kernel: bool = True) -> None:
         """Save the notebook."""

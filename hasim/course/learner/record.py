@@ -158,6 +158,15 @@ def sanitize_name(name: str) -> str:
     return re.sub(r"[^\w-]", "_", name)
 
 
+def format_autosave_name(stem: str) -> str:
+    """Return the start of the names of a notebook's autosave files, which differs for "a.b" and "a_b".
+
+    Earlier versions used `sanitize_name` alone.
+    """
+    name = sanitize_name(stem)
+    return name if name == stem else f"{name}~{compute_digest(stem)[:8]}"
+
+
 def compute_digest(text: str) -> str:
     """Return a short hash of a text, which reveals accidental changes."""
     return sha256(text.encode(errors="surrogatepass")).hexdigest()[:16]

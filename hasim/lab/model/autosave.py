@@ -26,6 +26,7 @@ from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.notebook import get_cell_id, get_parent_message
+from hasim.lab.old_autosaves import rename_old_autosaves
 from hasim.lab.record import RECORD
 from hasim.replay.files import autosave_journal
 from hasim.replay.log.inputs import CHECKSUM_KEY
@@ -369,6 +370,7 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     folder = get_autosave_folder(setting)
     if folder is None:
         return None
+    rename_old_autosaves(folder)
     cell, run = _identify_cell(header)
     last_run, board_count = _boards_per_cell.get(cell, ("", 0))
     number = board_count + 1 if run == last_run else 1
