@@ -5,6 +5,7 @@ import type { Cell, CodeCell } from "@jupyterlab/cells";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { INotebookModel, NotebookPanel } from "@jupyterlab/notebook";
 import type { IRenderMime } from "@jupyterlab/rendermime";
+import type { Contents } from "@jupyterlab/services";
 import type { BoxLayout, Panel, Widget } from "@lumino/widgets";
 import type { Terminal as Xterm } from "@xterm/xterm";
 
@@ -124,6 +125,13 @@ export function guardKernelStarts(session: NotebookPanel["sessionContext"], canS
     const guarded = async (options?: object) => ((await canStart()) ? start(options) : null);
     if (!Reflect.set(session, name, guarded)) reportMissing(`SessionContext.${name}`);
   }
+}
+
+/** Rename a file only after `check` has resolved. Jupyter signals a rename only afterward. */
+export function guardRenames(contents: Pick<Contents.IManager, "rename">, check: () => Promise<unknown>): void {
+  const rename = contents.rename.bind(contents);
+  const guarded = (path: string, newPath: string) => check().then(() => rename(path, newPath));
+  if (!Reflect.set(contents, "rename", guarded)) reportMissing("ContentsManager.rename");
 }
 
 /** Change a notebook's content whenever it is loaded. Its outputs are rendered before any signal reports them. */

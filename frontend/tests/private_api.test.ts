@@ -49,6 +49,7 @@ const USES: Record<string, () => void> = {
   "NotebookPanel.layout": () => assert.equal(api.findContentLayout({ layout: {} } as never), null),
   "Terminal._term": () => assert.equal(api.findXterm({} as never), null),
   "Context.save": () => api.wrapSaves(makeReadOnly({ save() {}, saveAs() {} }, "save"), () => {}),
+  "ContentsManager.rename": () => api.guardRenames(makeReadOnly({ rename() {} }, "rename"), async () => {}),
   "SessionContext.startKernel": () => {
     const session = makeReadOnly({ changeKernel() {}, startKernel() {} }, "startKernel");
     api.guardKernelStarts(session, async () => true);

@@ -80,7 +80,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   panel.addClass("hasim-notebook");
   panel.node.lang = getLanguage(panel);
   attachUnsavedWork(panel);
-  const connection = new Connection(panel, app.serviceManager.contents, guardFile(panel.context, app.serviceManager));
+  const connection = new Connection(panel, app.serviceManager.contents, guardFile(app, panel));
   connection.kernelEnded.connect(() => disconnectWidgets(panel.context));
   const flow = new LessonFlow(panel, connection);
   const resumer = new Resumer(app, panel, connection, flow);

@@ -54,7 +54,7 @@ function saveOnChange(app: JupyterFrontEnd, panel: NotebookPanel, connection: Co
   }, panel);
 
   const saveIfEnabled = () => {
-    if (canAutosave(app, panel, connection)) context.save().catch(() => {}); // Jupyter reports it
+    if (canAutosave(app, panel, connection)) connection.guard.saveQuietly().catch(() => {}); // Jupyter reports it
   };
   const schedule = () => {
     if (panel.isDisposed) return; // another view of the notebook may remain

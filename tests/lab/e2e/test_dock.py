@@ -79,7 +79,8 @@ def test_second_browser_tab_shows_same_state_after_a_reload(lab_page: LabPage) -
     wait_for_current_state(other)
     browser.run_cell(lab_page.page, "c1")
     wait_for_current_state(lab_page.page)
-    other.click(".hasim-stale .hasim-reload")  # The tab in use has saved the file.
+    lab_page.save()
+    other.reload()
     wait_for_current_state(other)
     assert count_failures(other) == 2
     assert not lab_page.page.is_visible(".hasim-stale")

@@ -1,13 +1,18 @@
 """Browser tests of notebooks that do not use hasim, or start to use it after they were opened."""
 
+from dataclasses import replace
+
 import pytest
 
 from scripts import browser
 from tests.lab.lab_page import LabPage
+from tests.lab.untrusted import wait_for_rest
 
 pytestmark = pytest.mark.browser
 
 IS_IMPORTED = "'hasim.lab.page' in __import__('sys').modules"
+WRITE_SOURCE = "(text) => window.jupyterapp.shell.currentWidget.model.cells.get(0).sharedModel.setSource(text)"
+START_COMMAND = "(id) => void window.jupyterapp.commands.execute(id)"
 NOTEBOOK_SCROLL = "document.querySelector('.jp-WindowedPanel-outer').scrollTop"
 
 
@@ -28,3 +33,31 @@ def test_notebook_is_left_alone_until_it_uses_hasim(lab_page: LabPage) -> None:
     assert page.evaluate(NOTEBOOK_SCROLL) > 0
     page.keyboard.type("autosaved")
     lab_page.read_saved("autosaved")
+
+
+@pytest.mark.exhaustive
+def test_own_notebook_can_be_saved_after_an_outside_edit(lab_page: LabPage) -> None:
+    page = lab_page.page
+    lab_page.open_lab("import hasim")
+    page.wait_for_selector(".hasim-notebook")
+    wait_for_rest(page)
+    edited = lab_page.save().replace("import hasim", "import hasim  # outside")
+    lab_page.path.write_text(edited, encoding="utf-8")
+    page.evaluate(WRITE_SOURCE, "import hasim  # inside")
+    wait_for_rest(page)
+    assert page.locator(".jp-Dialog, .hasim-stale").count() == 0
+    assert lab_page.path.read_text(encoding="utf-8") == edited
+
+    copy = lab_page.path.with_stem("saved-as")
+    page.evaluate(START_COMMAND, "docmanager:save-as")
+    page.fill(".jp-Dialog input", f"en/{copy.name}")
+    page.click(".jp-Dialog .jp-mod-accept")
+    replace(lab_page, path=copy).read_saved("# inside")
+    assert lab_page.path.read_text(encoding="utf-8") == edited
+
+    page.locator(".lm-TabBar-tab", has_text=lab_page.path.name).click()
+    page.evaluate(START_COMMAND, "docmanager:save")
+    page.get_by_role("button", name="Overwrite").click()
+    lab_page.read_saved("# inside")
+    page.evaluate(WRITE_SOURCE, "import hasim  # autosaved")
+    lab_page.read_saved("# autosaved")

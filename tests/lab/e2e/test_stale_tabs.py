@@ -36,6 +36,12 @@ TRY_TO_WRITE = """async () => {
   await Promise.allSettled([context.save(), sessionContext.startKernel(), sessionContext.changeKernel({})]);
   return !!sessionContext.session;
 }"""
+TRY_TO_WRITE_WITHOUT_KERNEL = f"""async () => {{
+  window.jupyterapp.shell.currentWidget.sessionContext.session?.dispose();
+  return ({TRY_TO_WRITE})();
+}}"""
+RENAME = """(path) => window.jupyterapp.serviceManager.contents.rename(path, path.replace("01-", "renamed-"))
+  .then(() => "renamed", String)"""
 
 
 @contextmanager
@@ -187,3 +193,41 @@ def test_edit_during_the_last_save_can_be_downloaded(lab_page: LabPage) -> None:
     page.evaluate("window.jupyterapp.shell.currentWidget.context.save().catch(() => {})")
     page.wait_for_selector(STALE)
     assert page.is_visible(f"{STALE} .hasim-backup-download")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("is_status_blocked", [False, True])
+def test_leftover_tab_changes_no_file_of_the_next_server(
+    lab_page: LabPage, tmp_path: Path, is_status_blocked: bool
+) -> None:
+    """The two files are identical, so only the server's status can tell them apart."""
+    first, second, port = tmp_path / "class" / "alice", tmp_path / "class" / "bob", browser.find_free_port()
+    write_submission(first, "ALICE_TYPED")
+    with open_submission(lab_page, first, port) as old:
+        wait_for_rest(old.page)
+        old.save()
+        wait_for_rest(old.page)
+    second.mkdir()
+    shutil.copy(old.path, second)
+    if is_status_blocked:
+        old.page.route("**/api/status*", lambda route: route.fulfill(status=500))
+    with browser.serve_lab(second, tmp_path / "settings", port=port):
+        if not is_status_blocked:
+            assert "out of date" in old.page.evaluate(RENAME, LESSON)
+        old.page.evaluate(WRITE_NOTES)
+        assert not old.page.evaluate(TRY_TO_WRITE_WITHOUT_KERNEL)
+    assert [path.name for path in second.iterdir()] == [LESSON]
+    assert (second / LESSON).read_bytes() == old.path.read_bytes()
+
+
+@pytest.mark.exhaustive
+def test_only_the_user_saves_while_the_server_is_unconfirmed(lab_page: LabPage) -> None:
+    page = lab_page.page
+    lab_page.open_lesson(LESSON, "en")
+    wait_for_rest(page)
+    page.route("**/api/status*", lambda route: route.fulfill(status=500))
+    page.evaluate(WRITE_NOTES)
+    wait_for_rest(page)
+    assert "MY NOTES" not in lab_page.path.read_text("utf-8")
+    assert "MY NOTES" in lab_page.save()
+    assert page.evaluate(RENAME, lab_page.path.relative_to(lab_page.server("jupyter").folder).as_posix()) == "renamed"
