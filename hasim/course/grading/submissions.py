@@ -26,7 +26,7 @@ from hasim.course.grading.submitted_files import (
 from hasim.i18n import translate
 
 LESSONS_FOLDER = "hasim-lessons"
-"""The lesson folder in a learner's home directory."""
+"""The lesson folder in a learner's home directory, and in the archive that "Download my work" makes."""
 CANVAS_NAME = re.compile(r"(?P<name>[^_/]*)_(?:LATE_|late_)?(?P<id>[1-9]\d*)_(?:\d+_|text\.html|link\.html)")
 MOODLE_NAME = re.compile(r"(?P<name>.*?)_(?P<id>\d+)_assignsubmission_")
 LMS_NAMES = (CANVAS_NAME, MOODLE_NAME)
@@ -159,13 +159,17 @@ def _may_be_submitted(name: str) -> bool:
 def _is_class_archive(path: Path, *, is_only: bool) -> bool:
     """Return whether a path is a zip archive of a whole class, rather than of one learner.
 
-    The only path given is assumed to be one. Any other must have entries that Moodle or Canvas has named.
+    The only path given is assumed to be one, unless it holds just a learner's lesson folder. Any other must have
+    entries that Moodle or Canvas has named.
     """
     if get_file_kind(path.name) != ARCHIVE_SUFFIX or not path.is_file() or _match_lms_name(path.name):
         return False
-    if not is_only and not path.is_symlink():
+    if is_only or not path.is_symlink():
         with suppress(OSError), open_archive(path, "en") as archive:
-            return any(_match_lms_name(name.partition("/")[0]) for name in archive.namelist())
+            names = {entry.filename.partition("/")[0] for entry in archive.infolist() if not escapes_archive(entry)}
+            if is_only:
+                return names.difference(IGNORED) != {LESSONS_FOLDER}
+            return any(map(_match_lms_name, names))
     return is_only
 
 

@@ -1,7 +1,9 @@
 """Tests for finding submissions in a class folder or in home directories."""
 
+import json
 import os
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 
@@ -56,6 +58,25 @@ def test_learner_folders_can_be_listed_explicitly(tmp_path: Path) -> None:
     paths = [put(tmp_path / name / "a.jsonl") for name in ("hanako", "taro")]
     submissions = find_submissions([str(path.parent) for path in paths])
     assert [(item.learner, item.files) for item in submissions] == [(path.parent.name, [path]) for path in paths]
+
+
+@pytest.mark.parametrize("argument", ["ann.zip", ".", "moodle"])
+@pytest.mark.parametrize("folder", ["", "notebooks/en/"])
+def test_downloaded_lessons_belong_to_one_learner(tmp_path: Path, argument: str, folder: str) -> None:
+    names = ["01-failover.ipynb", "02-status-and-logs.ipynb"]
+    record = {"version": 1, "attempts": {"key": '{"hasim": 1, "exercise": "a/b"}'}}
+    with ZipFile(tmp_path / "ann.zip", "w") as archive:
+        for name in names:
+            notebook = {"cells": [], "metadata": {"hasim_record": record}}
+            archive.writestr(f"hasim-lessons/{folder}{name}", json.dumps(notebook))
+        archive.writestr("../escaped.ipynb", "{}")
+    if argument == "moodle":
+        argument = "class.zip"
+        with ZipFile(tmp_path / argument, "w") as archive:
+            archive.write(tmp_path / "ann.zip", "ann_1_assignsubmission_file/hasim-lessons.zip")
+    [submission] = find_submissions([str(tmp_path / argument)])
+    assert (submission.learner, [session.name for session in submission.sessions]) == ("ann", names)
+    assert [remark.partition(":")[0] for remark in submission.remarks] == ["../escaped.ipynb"]
 
 
 def test_missing_path_raises(tmp_path: Path) -> None:
